@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, truncateSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ async function store(path: string, text: string): Promise<void> {
 }
 
 /** Unpacks a copy as a backup does. */
-async function copied(standStill: StandStill): Promise<string> {
+async function copied(standStill: StandStill, begun = (): void => undefined): Promise<string> {
   const to = join(root, 'copy');
   await mkdir(to);
   const tar = spawn('tar', ['--extract', '--ignore-zeros', `--directory=${to}`], {
@@ -40,6 +40,7 @@ async function copied(standStill: StandStill): Promise<string> {
   });
   const stream = new PassThrough();
   const unpacked = Promise.all([pipeline(stream, tar.stdin), once(tar, 'close')]);
+  stream.once('data', begun);
   await writeCopy(data, standStill, stream);
   stream.end();
   await unpacked;
@@ -74,6 +75,15 @@ test('a copy has what there was when Krill stood still', async () => {
   });
   expect(await readFile(join(copy, 'ca_objects/a.json'), 'utf8')).toBe('new');
   expect(await listOf(copy)).toMatchObject({ files: ['ca_objects/a.json'] });
+});
+
+test('a file is read again if tar could not read it to its end', async () => {
+  const file = 'cas/a/command-0.json';
+  await store(file, 'x'.repeat(8_000_000));
+  // tar treats this like a read that fails on the volume.
+  const cut = () => truncateSync(join(data, file), 1);
+  const copy = await copied(async () => ({ release: () => true }), cut);
+  expect((await readFile(join(copy, file))).length).toBe(1);
 });
 
 test('there is no copy if Krill went on too early', async () => {

@@ -31,11 +31,18 @@ export async function writeCopy(
   standStill: StandStill,
   to: Writable,
 ): Promise<CopyList> {
-  const look = changedFiles(data);
+  const findChanged = changedFiles(data);
+  // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
+  let unread: ReadonlySet<string> = new Set();
+  const look: typeof findChanged = async () => {
+    const { files, changed } = await findChanged();
+    const again = files.filter((file) => unread.has(file));
+    return { files, changed: [...new Set([...changed, ...again])] };
+  };
   // The second look finds what changed during the long first one.
   for (const _ of ['all files', 'changed files']) {
     const { changed } = await look();
-    await archive(data, changed, (tar) => pipeline(tar, to, { end: false }), krillWorks);
+    unread = await archive(data, changed, (tar) => pipeline(tar, to, { end: false }), krillWorks);
   }
   const { last, ...list } = await readLastChanges(data, look, standStill);
   await pipeline(last, to, { end: false });
@@ -82,13 +89,14 @@ async function writeList(list: CopyList, to: Writable): Promise<void> {
 /** Krill may remove or replace a file between a look and its reading. */
 const krillWorks = { options: ['--ignore-failed-read'], accepted: [0, 1] };
 
+/** @returns the files about which tar has warned */
 async function archive(
   directory: string,
   names: readonly string[],
   take: (tar: Readable) => Promise<void>,
   { options, accepted }: { options: string[]; accepted: number[] } = { options: [], accepted: [0] },
-): Promise<void> {
-  const listed = ['--null', '--verbatim-files-from', '--files-from=-'];
+): Promise<ReadonlySet<string>> {
+  const listed = ['--quoting-style=literal', '--null', '--verbatim-files-from', '--files-from=-'];
   const child = spawn('tar', ['--create', `--directory=${directory}`, ...options, ...listed], {
     cwd: '/',
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -103,4 +111,5 @@ async function archive(
   ]);
   if (code === null || !accepted.includes(code))
     throw new Error(`tar ended with exit code ${code}: ${said.trim()}`);
+  return new Set(said.match(/(?<=^tar: ).+?(?=: )/gm));
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { archiveFile } from '../commands/backup.ts';
 import { backupList } from './backup-list.ts';
 import { backupName, makeBackup } from './make-backup.ts';
 import { readRepository } from './read-repository.ts';
@@ -112,4 +113,18 @@ test('published objects are those of the last state and of the changes since', a
     rsync: 'rsync://s.test/repo/',
   });
   expect(await readRepository(join(root, 'none'))).toBe(null);
+});
+
+test('lost data gives no backup, but a cluster that waits for its data does', async () => {
+  const { file } = await make(await copyOf({}, []));
+  const before = await readFile(file);
+  await put('volume', { 'krill/guard/state.json': { state: 'initialised' } });
+  await expect(make(await copyOf({}, []))).rejects.toThrow('its data directory is empty');
+  expect(await readFile(file)).toEqual(before);
+  await make(await copyOf({ 'keys/a': {} }, ['keys/a']));
+});
+
+test('an archive does not replace a pipe or a device', async () => {
+  execFileSync('mkfifo', [join(root, 'pipe')]);
+  await expect(archiveFile(join(root, 'pipe'), 'b.tgz')).rejects.toThrow('not a regular file');
 });

@@ -2,8 +2,8 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { type CopyList, copyList } from '@krillmanager/agent';
-import { onVolume } from '@krillmanager/core';
-import { readText, runCommand } from '@krillmanager/host';
+import { onVolume, UserError } from '@krillmanager/core';
+import { orWhenMissing, readText, runCommand } from '@krillmanager/host';
 import {
   type BackupList,
   backupList,
@@ -43,6 +43,7 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     await mkdir(data, { recursive: true });
     await unpackCopy(source.krill, data);
     await copySmall(source, work);
+    await refuseLostData(join(content, volumePart));
     const objects = (await readRepository(data))?.objects.size ?? 0;
     await writeList(content, { ...source, objects });
     const others = (await readdir(content)).filter((name) => name !== backupList);
@@ -59,6 +60,20 @@ async function unpackCopy(copy: Readable, data: string): Promise<void> {
   }
   const [missing] = listed;
   if (missing !== undefined) throw new Error(`the copy of Krill's data lacks ${missing}`);
+}
+
+/** Scheduled backups of lost data would replace the good ones, one each day. */
+async function refuseLostData(volume: string): Promise<void> {
+  const state = await orWhenMissing('', readText(join(volume, onVolume.krillState)));
+  if (!state.includes('"initialised"')) return;
+  const entries = await readdir(join(volume, onVolume.krillData), { withFileTypes: true });
+  if (entries.some((entry) => entry.isDirectory())) return;
+  throw new UserError(
+    'Krill was initialised, but its data directory is empty: no backup was made',
+    {
+      hint: 'run "krillmanager restore FILE" with an earlier backup',
+    },
+  );
 }
 
 /** In another process, because the volume may hang. */

@@ -1,4 +1,4 @@
-import { chmod, rename, stat } from 'node:fs/promises';
+import { chmod, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { withWorkDirectory } from '../work-directory.ts';
 import { sha256 } from './backup-list.ts';
@@ -33,9 +33,18 @@ export const writeArchive = <About extends object>(
     await runTar(['--create', '--gzip', `--file=${archive}`, `--directory=${directory}`, ...names]);
     await chmod(archive, 0o600);
     const made = { bytes: (await stat(archive)).size, sha256: await sha256(archive) };
+    // Otherwise a power cut may leave an empty file, in the place of older backups.
+    await writeToDisk(archive);
     await rename(archive, file);
+    // Some network file systems refuse this for a directory.
+    await writeToDisk(dirname(file)).catch(() => undefined);
     return { file, ...made, ...about };
   });
+
+async function writeToDisk(path: string): Promise<void> {
+  const handle = await open(path);
+  await handle.sync().finally(() => handle.close());
+}
 
 /** A time for the name of an archive, e.g. 20261121-153012, in UTC. */
 export const timeInName = (now: Date): string =>

@@ -81,7 +81,12 @@ export async function archiveFile(given: string | undefined, name: string): Prom
     return join(paths.backups, name);
   }
   const path = resolve(given);
-  const isDirectory = (await orWhenMissing(null, stat(path)))?.isDirectory() === true;
+  const found = await orWhenMissing(null, stat(path));
+  const isDirectory = found?.isDirectory() === true;
+  // The archive is renamed to this path, so it would replace /dev/null.
+  if (found !== null && !isDirectory && !found.isFile()) {
+    throw usageError(`${path} is not a regular file`, 'name a file or a directory');
+  }
   const file = isDirectory ? join(path, name) : path;
   if (`${file}/`.startsWith(`${paths.volume}/`)) {
     throw usageError(
