@@ -1,4 +1,4 @@
-import { type ClusterSettings, onVolume, paths, UserError } from '@krillmanager/core';
+import { type ClusterSettings, messageOf, onVolume, paths, UserError } from '@krillmanager/core';
 import type { OpenedBackup } from './open-backup.ts';
 import { readRepository } from './read-repository.ts';
 
@@ -12,6 +12,8 @@ export interface DataChange {
   readonly added: number;
   /** How many published objects disappear. */
   readonly removed: number;
+  /** Why the present data cannot be read. Then it counts as empty. */
+  readonly unreadable?: string;
 }
 
 /**
@@ -27,22 +29,34 @@ export async function compareData(
   refuseOtherNames(restored, settings);
   // A running Krill may replace these files at any moment.
   const now = () => readRepository(`${volume}/${onVolume.krillData}`);
-  const present = (await now().catch(now))?.objects ?? new Set<string>();
+  // Damaged data is a reason for a restore, so it must not prevent one.
+  const found = await now().catch(now).catch(messageOf);
+  const isUnreadable = typeof found === 'string';
+  const present = (isUnreadable ? null : found)?.objects ?? new Set<string>();
   const objects = restored?.objects ?? new Set<string>();
   return {
     madeAt: new Date(madeAtMs).toISOString(),
     objects: objects.size,
     added: countMissing(objects, present),
     removed: countMissing(present, objects),
+    ...(isUnreadable && { unreadable: found }),
   };
 }
 
 const countMissing = (from: ReadonlySet<string>, others: ReadonlySet<string>): number =>
   [...from].filter((uri) => !others.has(uri)).length;
 
-export const describeChange = ({ madeAt, objects, added, removed }: DataChange): string[] => [
+export const describeChange = ({
+  madeAt,
+  objects,
+  added,
+  removed,
+  unreadable,
+}: DataChange): string[] => [
   `Krill gets the state of ${madeAt.slice(0, 16).replace('T', ' ')} UTC; all later changes are lost`,
-  `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
+  unreadable !== undefined
+    ? `it publishes ${objects} objects; others may disappear, but the present data cannot be read: ${unreadable}`
+    : `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
 ];
 
 /** Certificates contain the names of their repository, so it cannot move to others. */

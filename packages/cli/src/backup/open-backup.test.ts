@@ -1,13 +1,23 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import {
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  symlink,
+  utimes,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { openSettings } from '@krillmanager/core';
 import { backupList, hashesOf } from './backup-list.ts';
-import { compareData } from './compare-data.ts';
+import { compareData, describeChange } from './compare-data.ts';
 import { openBackup } from './open-backup.ts';
 import { putData } from './put-data.ts';
+import { readRepository } from './read-repository.ts';
 import { renewChanged, renewData } from './renew-data.ts';
 
 let root: string;
@@ -221,4 +231,55 @@ test('a CA that changes while the data is copied gets a new manifest, too', asyn
   const next_update = new Date(now).toISOString();
   expect(await revisionOf('ca.json')).toEqual({ ...ofCa.revision, next_update });
   expect(await revisionOf('b.json')).toEqual(ofCa.revision);
+});
+
+test.each(['plain', 'b.tgz'])('%s is refused if its keys are behind a link', async (file) => {
+  await put('plain');
+  await put('safe', { key: {} });
+  await symlink(join(root, 'safe'), join(root, 'plain/keys'));
+  pack('plain');
+  await expect(open(file)).rejects.toThrow(/^keys in .+ is a symbolic link/);
+});
+
+test('the data directory itself may be a link, and so may its published files', async () => {
+  await put('plain');
+  await symlink(join(root, 'nowhere'), join(root, 'plain/repo'));
+  await symlink(join(root, 'plain'), join(root, 'link'));
+  expect(await open('link')).toMatchObject({ krillVersion: '0.16.1' });
+});
+
+test('a data directory is as old as its last change', async () => {
+  await put('plain/data');
+  for (const name of ['cas', 'ca_objects', 'pubd_objects/0']) {
+    await utimes(join(root, 'plain/data', name), 5, 5);
+  }
+  expect((await open('plain')).madeAtMs).toBe(5000);
+});
+
+test('damaged data can be replaced', async () => {
+  await put('old');
+  await put('volume/krill/data');
+  await writeFile(join(root, 'volume/krill/data/pubd_objects/0/snapshot.json'), '{"revi');
+  const change = await compareData(opened(), settings, join(root, 'volume'));
+  expect(describeChange(change).join()).toContain('the present data cannot be read');
+});
+
+test('all objects of a repository of several megabytes are found', async () => {
+  const uris = Array.from({ length: 2000 }, (_, at) => `rsync://s.test/repo/ca/0/${at}.roa`);
+  const objects = Object.fromEntries(uris.map((uri) => [uri, 'MI+/'.repeat(600)]));
+  await put('old', { 'pubd_objects/0/snapshot.json': repository(objects) });
+  expect(await renew()).toBe(true);
+  expect((await readRepository(join(root, 'old')))?.objects).toEqual(new Set(uris));
+});
+
+asRoot('no file is copied to the volume after a failure', async () => {
+  await put('old', Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`keys/${at}`, {}])));
+  let copied = 0;
+  const failing = putData(join(root, 'old'), join(root, 'volume'), (done) => {
+    copied = done;
+    if (done === 1) throw new Error('no space');
+  });
+  await expect(failing).rejects.toThrow('no space');
+  expect(copied).toBeLessThan(100);
+  expect(await readdir(join(root, 'volume/keys'))).toHaveLength(copied);
 });

@@ -1,5 +1,5 @@
-import { cp, mkdir, readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, lstat, mkdir, readdir, realpath, stat } from 'node:fs/promises';
+import { join, relative } from 'node:path';
 import { onVolume, parseStored, UserError } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { type BackupList, backupList, sha256, volumePart } from './backup-list.ts';
@@ -28,7 +28,8 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   if (found === null) throw new UserError(`there is no file ${file}`);
   const content = join(work, 'content');
   await mkdir(content);
-  if (found.isDirectory()) await copyFiles(file, join(content, 'data'));
+  const copy = join(content, 'data');
+  if (found.isDirectory()) await copyFiles(await realpath(file), copy);
   else await unpack(file, content);
   const list = parseStored<BackupList>(
     await orWhenMissing(null, readText(join(content, backupList))),
@@ -43,24 +44,43 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
       hint: 'name an archive of "krillmanager backup", or the data directory of a Krill or a tar archive of it',
     });
   }
+  await refuseLinks(file, data);
+  // Copied directories have the time of the copy.
+  const original = found.isDirectory() ? join(file, relative(copy, data)) : data;
   return {
     data,
     trustAnchor: join(data, '..', 'ta'),
-    madeAtMs: list === null ? await lastChange(data) : Date.parse(list.madeAt),
+    madeAtMs: list === null ? await lastChange(original) : Date.parse(list.madeAt),
     krillVersion: await krillVersionOf(data),
   };
 }
 
-/** Sockets and links are no part of Krill's state. */
+/** Sockets are no part of Krill's state. */
 const copyFiles = (from: string, to: string): Promise<void> =>
   cp(from, to, {
     recursive: true,
     preserveTimestamps: true,
     filter: async (path) => {
-      const entry = await stat(path);
-      return entry.isFile() || entry.isDirectory();
+      const entry = await lstat(path);
+      return entry.isFile() || entry.isDirectory() || entry.isSymbolicLink();
     },
   });
+
+/** The directories with Krill's state. Others may be links, e.g. `repo` to a web server's files. */
+const state = /^(?:cas|ca_objects|keys|properties|pubd|pubd_objects|signers|ta_\w+|tasks)(?:\/|$)/;
+
+/** Files behind a link would not reach the volume, and the restore would change the originals. */
+async function refuseLinks(file: string, data: string, below = ''): Promise<void> {
+  for (const entry of await readdir(join(data, below), { withFileTypes: true })) {
+    const path = join(below, entry.name);
+    if (!state.test(path)) continue;
+    if (entry.isDirectory()) await refuseLinks(file, data, path);
+    if (!entry.isSymbolicLink()) continue;
+    throw new UserError(`${path} in ${file} is a symbolic link, so its content would be missing`, {
+      hint: 'nothing was changed; pack the data with "tar --dereference", and restore that archive',
+    });
+  }
+}
 
 async function unpack(file: string, content: string): Promise<void> {
   const options = ['--no-same-owner', '--no-same-permissions', '--delay-directory-restore'];

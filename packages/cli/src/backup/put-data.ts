@@ -25,7 +25,10 @@ export async function putData(
     await makeDirectory(join(to, directory), 0o700);
   }
   let done = 0;
-  const left = files[Symbol.iterator]();
+  // If one loop fails, it ends the generator for all.
+  const left = (function* () {
+    yield* files;
+  })();
   const work = async (): Promise<void> => {
     for (const file of left) {
       const target = join(to, file);
@@ -37,7 +40,9 @@ export async function putData(
       progress(done, files.length);
     }
   };
-  await Promise.all(Array.from({ length: atATime }, work));
+  // After a failure the caller removes the directory, so no copy may still be under way.
+  const ended = await Promise.allSettled(Array.from({ length: atATime }, work));
+  for (const each of ended) if (each.status === 'rejected') throw each.reason;
 }
 
 /**

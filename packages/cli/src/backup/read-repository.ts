@@ -1,4 +1,5 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { orWhenMissing } from '@krillmanager/host';
 
@@ -44,7 +45,7 @@ export interface Repository {
 export async function readRepository(data: string): Promise<Repository | null> {
   const directory = join(data, 'pubd_objects', '0');
   const read = async <T>(name: string): Promise<T> =>
-    JSON.parse(await readFile(join(directory, name), 'utf8'));
+    JSON.parse(await readWithoutObjects(join(directory, name)));
   const names = new Set(await orWhenMissing([], readdir(directory)));
   if (!names.has('snapshot.json')) return null;
   const { revision, rrdp, rsync } = await read<Stored>('snapshot.json');
@@ -70,6 +71,28 @@ export async function readRepository(data: string): Promise<Repository | null> {
     rrdp: rrdp.rrdp_base_uri,
     rsync: rsync.base_uri,
   };
+}
+
+/** No publisher has a longer name. */
+const longestName = 512;
+
+/**
+ * Leaves out the objects' content, which is Base64. With 100,000 objects and their deltas, the whole
+ * file can be longer than a string may be.
+ */
+async function readWithoutObjects(file: string): Promise<string> {
+  const parts: Buffer[] = [];
+  const chunks: AsyncIterable<string> = createReadStream(file, {
+    encoding: 'utf8',
+    highWaterMark: 2 ** 20,
+  });
+  for await (const chunk of chunks) {
+    const short = chunk.replaceAll(/"[A-Za-z\d+/=]+"/g, (text) =>
+      text.length > longestName ? '""' : text,
+    );
+    parts.push(Buffer.from(short));
+  }
+  return Buffer.concat(parts).toString('utf8');
 }
 
 function apply(publishers: Publishers, change: Change): void {

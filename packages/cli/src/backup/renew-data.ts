@@ -34,11 +34,30 @@ export async function renewData(
   // The trust anchor of a test bed has its own numbers.
   await changeFiles(join(data, 'ta_signer', 'ta'), (text) => renew(text, { jump }));
   await askForManifests(join(data, 'tasks', 'pending'));
+  return beginSession(join(data, 'pubd_objects', '0'));
+}
+
+/** Works on bytes, because a large repository does not fit into a string. @returns false without one */
+async function beginSession(repository: string): Promise<boolean> {
   const session = randomUUID();
-  const begun = await changeFiles(join(data, 'pubd_objects', '0'), async (text) =>
-    text.replaceAll(recordedSession, `$1${session}`),
-  );
-  return begun > 0;
+  let isBegun = false;
+  for (const name of await orWhenMissing([], readdir(repository))) {
+    const bytes = await readFile(join(repository, name));
+    const offsets = [...findSessions(bytes)];
+    if (offsets.length === 0) continue;
+    for (const offset of offsets) bytes.write(session, offset);
+    await writeFile(join(repository, name), bytes);
+    isBegun = true;
+  }
+  return isBegun;
+}
+
+function* findSessions(bytes: Buffer): Iterable<number> {
+  const key = '"session":';
+  for (let at = bytes.indexOf(key); at >= 0; at = bytes.indexOf(key, at + 1)) {
+    const before = recordedSession.exec(bytes.toString('latin1', at, at + 100))?.[1];
+    if (before !== undefined) yield at + before.length;
+  }
 }
 
 /**
@@ -99,4 +118,4 @@ const renew = (text: string, { jump = 0, above = 0, dueAtMs }: Renewal): string 
     return `${before}${Math.max(Number(number), above) + jump}${between}${due}`;
   });
 
-const recordedSession = /("session":\s*")[\da-f-]{36}/g;
+const recordedSession = /^("session":\s*")[\da-f-]{36}/;

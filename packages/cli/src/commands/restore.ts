@@ -27,6 +27,7 @@ import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
 import { changeCluster, refuse } from '../init/apply-plan.ts';
 import { print, say } from '../render/write-text.ts';
+import { checkNames } from '../status/check-names.ts';
 import { withWorkDirectory } from '../work-directory.ts';
 import { heldTogether } from './accept.ts';
 import { runningDesired } from './running.ts';
@@ -46,6 +47,7 @@ export async function restoreCommand(options: Options, given?: string): Promise<
     const change = await compareData(backup, settings);
     const former = await moveService(backup.data, settings.domains);
     const lines = [...describeChange(change), ...describeMove(former, settings.domains)];
+    for (const note of await checkNames(settings.domains, settings.nodes)) say(`! ${note}`);
     if (options.dryRun) {
       print(options.json, change, `${lines.join('\n')}\n`);
       return 0;
