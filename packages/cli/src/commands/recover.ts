@@ -18,6 +18,7 @@ import {
   forgetBegun,
   recordBegun,
   type Survivors,
+  survivingSettings,
 } from '../recover/find-survivors.ts';
 import { print, say } from '../render/write-text.ts';
 
@@ -34,17 +35,18 @@ export async function recoverCommand(options: Options): Promise<number> {
   const { living, lost, epoch } = survivors;
   const act = severity(survivors);
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.lost]) say(line);
-  let { isBegun } = survivors;
+  let { isBegun, isConfirmed } = survivors;
   const scope = recovery(survivors);
   const check: CommandScope['check'] = (observed, desired) => {
     const faults = scope.check(observed, desired);
     return faults.length > 0 || isBegun ? faults : refuseNeedless(observed, desired);
   };
   const accept = async (): Promise<void> => {
-    if (isBegun) return;
+    if (isConfirmed) return;
     await confirm(act, options);
     await recordBegun(local, survivors);
     isBegun = true;
+    isConfirmed = true;
   };
   return changeCluster(
     {
@@ -81,14 +83,9 @@ async function awaitSwarm(
   await giveTime(isSettled, { clock, withinMs: settledMs });
 }
 
-async function survivingCluster({ settings, living, self }: Survivors): Promise<Desired> {
-  const { arbiter, ...storage } = settings.storage;
-  const stays = arbiter !== undefined && living.includes(arbiter);
-  const wanted = {
-    ...settings,
-    nodes: living,
-    storage: { ...storage, ...(stays && { arbiter }) },
-  };
+async function survivingCluster(survivors: Survivors): Promise<Desired> {
+  const { self } = survivors;
+  const wanted = survivingSettings(survivors);
   const release = await installedRelease();
   return desiredCluster(wanted, release, { self, slaveDeadlineSeconds: joinSeconds });
 }

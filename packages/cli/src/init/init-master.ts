@@ -14,6 +14,7 @@ import { presentSettings } from '../configuration/present-settings.ts';
 import { newerThanFile, recordReplaced } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import type { Options } from '../given-options.ts';
+import { forgetBegun } from '../recover/find-survivors.ts';
 import { print, say } from '../render/write-text.ts';
 import { changeCluster, refuse } from './apply-plan.ts';
 import { desiredCluster } from './desired-cluster.ts';
@@ -59,6 +60,8 @@ export async function initMaster(options: Options, given?: Draft): Promise<numbe
       },
       finish: async (desired, done, ports) => {
         await draft?.accept(false);
+        // An interrupted recovery is complete now. A later one must ask, and begin another epoch.
+        await forgetBegun(openMachine().local);
         if (text !== null) await keepAppliedText(text, ports.files);
         const before = draft?.applied ? serviceSettings(draft.applied) : null;
         await recordReplaced(ports.files, before, servicesOf(desired.settings));

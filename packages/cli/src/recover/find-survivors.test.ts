@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type NodeFacts, parseIp, paths } from '@krillmanager/core';
-import { findSurvivors, recordBegun } from './find-survivors.ts';
+import { findSurvivors, recordBegun, survivingSettings } from './find-survivors.ts';
 
 const [h1, h2, h3] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
 const files = new Map<string, string>();
@@ -47,4 +47,26 @@ test('another run goes on with the nodes and the epoch of the first one', async 
 test('a server in no cluster has nothing to recover', async () => {
   files.clear();
   await expect(find([])).rejects.toThrow('this server is not a member of a cluster');
+});
+
+test('another run asks again if one more server is silent', async () => {
+  await recordBegun(local, await find([h2]));
+  expect(await find([h2])).toMatchObject({ isConfirmed: true });
+  expect(await find([])).toMatchObject({ isBegun: true, isConfirmed: false });
+});
+
+test.each([
+  ['other servers', 2, [h1, '10.0.0.4']],
+  ['a later epoch', 3, [h1, h2]],
+])('an interrupted recovery is over if the cluster has %s', async (_what, epoch, nodes) => {
+  await recordBegun(local, await find([]));
+  files.set(`${paths.local}/cluster.json`, JSON.stringify({ id: 'c', epoch }));
+  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes }));
+  expect(await find([])).toMatchObject({ nodes, epoch: epoch + 1, isBegun: false });
+});
+
+test('a lost server is not drained any more', async () => {
+  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes: [h1, h2, h3], drained: [h2] }));
+  expect(survivingSettings(await find([]))).not.toHaveProperty('drained');
+  expect(survivingSettings(await find([h2])).drained).toEqual([h2]);
 });

@@ -19,6 +19,8 @@ interface BegunRecovery {
   /** The nodes before the loss. */
   readonly nodes: readonly Ip[];
   readonly epoch: number;
+  /** The servers that the operator has confirmed as lost. */
+  readonly lost?: readonly Ip[];
 }
 
 export interface Survivors extends BegunRecovery {
@@ -27,6 +29,8 @@ export interface Survivors extends BegunRecovery {
   readonly living: readonly Ip[];
   readonly lost: readonly Ip[];
   readonly isBegun: boolean;
+  /** An earlier run has asked about all servers that are lost now. */
+  readonly isConfirmed: boolean;
 }
 
 type Places = Pick<Machine, 'local' | 'mount' | 'files' | 'addresses'>;
@@ -45,14 +49,36 @@ export async function findSurvivors(
       hint: 'run the command on a server of the cluster that has a copy of the volume',
     });
   }
-  const begun = await recallJson<BegunRecovery>(machine.local, file);
+  const recorded = await recallJson<BegunRecovery>(machine.local, file);
+  // The cluster may have gone on since, by commands on another server.
+  const isCurrent =
+    recorded !== null &&
+    recorded.epoch >= cluster.epoch &&
+    settings.nodes.every((ip) => recorded.nodes.includes(ip));
+  const begun = isCurrent ? recorded : null;
   const { nodes, epoch } = begun ?? { nodes: settings.nodes, epoch: cluster.epoch + 1 };
   const self = ownAddressIn(nodes, machine.addresses());
   const answers = await Promise.all(nodes.map(async (ip) => ip === self || (await facts(ip))));
   const lost = nodes.filter((_ip, at) => answers[at] === null);
   await requireOff(lost, reaches);
   const living = nodes.filter((ip) => !lost.includes(ip));
-  return { nodes, epoch, settings, self, living, lost, isBegun: begun !== null };
+  const isBegun = begun !== null;
+  const isConfirmed = isBegun && lost.every((ip) => begun.lost?.includes(ip));
+  return { nodes, epoch, settings, self, living, lost, isBegun, isConfirmed };
+}
+
+/** The settings without the lost servers. New servers at their addresses must not be drained. */
+export function survivingSettings({ settings, living }: Survivors): ClusterSettings {
+  const { drained: before = [], ...others } = settings;
+  const drained = before.filter((ip) => living.includes(ip));
+  const { arbiter, ...storage } = settings.storage;
+  const stays = arbiter !== undefined && living.includes(arbiter);
+  return {
+    ...others,
+    nodes: living,
+    storage: { ...storage, ...(stays && { arbiter }) },
+    ...(drained.length > 0 && { drained }),
+  };
 }
 
 /** Agent, glusterd, SSH: a server that is up answers at one of them, or refuses. */
@@ -69,7 +95,7 @@ async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> 
   });
 }
 
-export const recordBegun = (local: Machine['local'], { nodes, epoch }: BegunRecovery) =>
-  local.write(file, JSON.stringify({ nodes, epoch }), rootOnly);
+export const recordBegun = (local: Machine['local'], { nodes, epoch, lost }: BegunRecovery) =>
+  local.write(file, JSON.stringify({ nodes, epoch, lost }), rootOnly);
 
 export const forgetBegun = (local: Machine['local']): Promise<void> => local.remove(file);
