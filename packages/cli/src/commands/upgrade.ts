@@ -116,7 +116,7 @@ async function install(upgrade: Upgrade, options: Options): Promise<number> {
     await follow();
     return 0;
   } catch (error) {
-    if (!(error instanceof UnfitRelease) || before === null) throw error;
+    if (!(error instanceof UnfitRelease) || before === null || before === to) throw error;
     say(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
     await installEverywhere({ id: randomUUID(), to: before, sha256: null }, options);
     await follow();

@@ -10,5 +10,10 @@ export function releaseBefore(
   applied: string,
 ): string | null {
   const isApplied = present.every((release) => release === applied);
-  return isApplied ? (own.installation?.previous ?? null) : applied;
+  if (!isApplied) return applied;
+  const { previous = null, change } = own.installation ?? {};
+  // In both cases the kept release is the one that was given up. A second rollback ends the first.
+  if (change?.state === 'returned' && change.to === previous) return null;
+  const isRolledBack = change?.sha256 === null && change.to === applied && change.from === previous;
+  return isRolledBack ? applied : previous;
 }

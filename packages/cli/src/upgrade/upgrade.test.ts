@@ -21,6 +21,14 @@ test.each<readonly [string, readonly string[], string, string | null]>([
   expect(releaseBefore(own, present, applied)).toBe(expected);
 });
 
+test.each([
+  ['a rollback', { from: '2', to: '1', sha256: null, state: 'done' }, '1'],
+  ['a failed upgrade', { from: '1', to: '2', sha256: 'ab', state: 'returned' }, null],
+] as const)('after %s, a rollback does not install the later release', (_what, last, expected) => {
+  const installation = { by: 'archive', previous: '2', change: { id: 'a', ...last } } as const;
+  expect(releaseBefore({ installation }, ['1', '1'], '1')).toBe(expected);
+});
+
 describe('the services follow', () => {
   /** A release whose command ends with this code. An old one does not know `upgrade`. */
   async function follow(code: number, isOld = false) {
