@@ -156,7 +156,7 @@ function addCommands(program: Command, add: Add): void {
       'prepare a server to be switched off, and say when it may be; it stays drained until "undrain", also after a reboot',
     )
     .argument('[node]', 'its address (default: this server)');
-  add(program, 'undrain', [dryRun, json], undrainCommand)
+  add(program, 'undrain', [dryRun, yes, noInput, json], undrainCommand)
     .description('let a drained server take part again')
     .argument('[node]', 'its address (default: this server)');
   add(program, 'accept', [dryRun, yes, noInput, json], acceptCommand).description(

@@ -141,3 +141,8 @@ test.each<readonly [string, Changes, string | null]>([
 ])('a drained server, if %s', (_what, changes, expected) => {
   expect(drainWaitsFor(ipOf(1), viewOf({ changes, drained: [1] }))).toBe(expected);
 });
+
+test('a drained server is not off if only its agent is silent', () => {
+  const seen = { ...viewOf({ changes: { 1: null }, drained: [1] }), storage: viewOf({}).storage };
+  expect(drainWaitsFor(ipOf(1), seen)).toBe('the agent on 10.55.0.1 does not answer');
+});

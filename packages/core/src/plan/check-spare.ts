@@ -62,8 +62,9 @@ function checkAbsence(node: Ip, seen: SpareView): Spare {
 export function drainWaitsFor(node: Ip, seen: SpareView): string | null {
   const { nodes, status } = seen;
   const own = status.get(node);
-  // It is off already.
-  if (own === undefined) return null;
+  // It is off already. If its copy runs, only its agent is silent, and the copy may be needed.
+  const hasCopy = seen.storage?.online.some(({ host }) => ipOfHost(host) === node);
+  if (own === undefined) return hasCopy ? `the agent on ${node} does not answer` : null;
   const others = nodes.filter((ip) => ip !== node);
   if (others.length > 0 && own.stopped !== true) {
     if (hasPart(own, 'krill')) return `Krill still runs on ${node}`;
