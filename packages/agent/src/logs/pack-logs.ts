@@ -1,9 +1,10 @@
 import { createWriteStream } from 'node:fs';
-import { type FileHandle, mkdir, rename } from 'node:fs/promises';
+import { type FileHandle, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { accessLogs, type LogSettings } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
 import { lineTime } from './log-entry.ts';
 import {
   closeAll,
@@ -40,7 +41,7 @@ export interface Packing {
 
 /**
  * Compresses new lines of the access logs, one file for each hour. If it is killed before a file is
- * recorded, the next run writes the same name again. So each line is packed once.
+ * recorded, the next run packs its lines again: see {@link removeUnrecorded}.
  * @param most it ends after so many bytes
  * @returns how many bytes it has read
  */
@@ -75,6 +76,13 @@ export async function packLogs(packing: Packing, most: number): Promise<number> 
   return bytes;
 }
 
+/** Removes a file that a killed run has packed and not recorded. Its lines would come twice. */
+export async function removeUnrecorded(directory: string, { next }: PackState): Promise<void> {
+  for (const name of await orWhenMissing([], readdir(directory, { recursive: true }))) {
+    if (name.endsWith(`.${next}.gz`)) await rm(join(directory, name));
+  }
+}
+
 /** Packs the lines of one hour. Returns where the next hour begins. */
 async function packHour(
   { to: directory, host, format, state }: Packing,
@@ -89,6 +97,8 @@ async function packHour(
   const service = name.replace(/\.log$/, '');
   const packed = join(directory, ...hour.split(/[-T]/), host, `${service}.${state.next}.gz`);
   const unfinished = `${directory}.unfinished`;
+  // If a power cut left the log shorter than recorded, its next lines would count as packed.
+  await file.datasync();
   const lines = linesBetween(file, from, to);
   await pipeline(
     format === 'plain' ? plain(lines) : records(lines, { host, service, at }),

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { appendFile, mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -26,13 +27,13 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-const upload = () =>
+const upload = (now = () => nowMs) =>
   uploadLogs(settings, {
     accessLogs: join(directory, 'access'),
     messages: join(directory, 'messages'),
     upload: join(directory, 'upload'),
     host: 'h1',
-    now: () => nowMs,
+    now,
   });
 const write = (hour: string) =>
   appendFile(
@@ -82,6 +83,23 @@ test(
     await upload();
     await upload();
     expect(hours()).toEqual(['01', '02', '03']);
+  },
+  timeoutMs,
+);
+
+test(
+  'lines come once if the server restarts before their file is recorded',
+  async () => {
+    await appendFile(join(directory, 'access/rsyncd.log'), '2026/12/23 04:00:00 [7] connect\n');
+    const dieAfterPacking = (): number => {
+      if (existsSync(join(directory, 'upload/ready'))) throw new Error('killed');
+      return nowMs;
+    };
+    await expect(upload(dieAfterPacking)).rejects.toThrow('killed');
+    // NGINX's file now gets the number that rsyncd's file had.
+    await write('05');
+    await upload();
+    expect(hours().filter((hour) => hour >= '04')).toEqual(['04', '05']);
   },
   timeoutMs,
 );

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type LogSettings, mebibyte, messageOf, paths, rootOnly } from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, recallJson } from '@krillmanager/host';
 import { localStore } from '../node/local-store.ts';
-import { type PackState, packLogs } from './pack-logs.ts';
+import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
 const hourMs = 3_600_000;
 /** So much is packed before it is uploaded. The rest waits in the logs, and needs no more disk. */
@@ -30,7 +30,8 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
   const { accessLogs: from, upload, host, now } = setup;
   const [ready, record] = [join(upload, 'ready'), join(upload, 'state.json')];
   const files = hostFiles();
-  let state = (await recallJson<State>(files, record)) ?? { next: now(), packed: {} };
+  const recalled = await recallJson<State>(files, record);
+  let state = recalled ?? { next: now(), packed: {} };
   const save = async (change: Partial<State>): Promise<void> => {
     state = { ...state, ...change };
     await files.write(record, JSON.stringify(state), rootOnly);
@@ -45,6 +46,9 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
 
   await mkdir(upload, { recursive: true, mode: 0o700 });
   try {
+    // The next run has to know the number of the first file, too.
+    if (state !== recalled) await save({});
+    await removeUnrecorded(ready, state);
     // What an earlier run could not upload.
     await move();
     for (let bytes = batchBytes; bytes >= batchBytes; ) {
