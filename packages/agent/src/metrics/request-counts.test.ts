@@ -111,3 +111,11 @@ test('no request is missed or counted twice while the log is rotated', async () 
   const labels = 'transport="https",file="notification",status="200",client="Routinator"';
   expect(await shown()).toEqual(line(labels, 4, 40));
 });
+
+test('a line that a full disk has cut off does not spoil the counts', async () => {
+  const { log, shown } = await scene();
+  const [cut = ''] = https({}).split(' "Routinator');
+  appendFileSync(log('nginx'), cut + https({}) + https({}));
+  const labels = 'transport="https",file="notification",status="200",client="Routinator"';
+  expect(await shown()).toEqual(line(labels, 1, 10));
+});

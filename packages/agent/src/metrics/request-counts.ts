@@ -90,7 +90,8 @@ const protocols: Readonly<Record<string, string>> = {
 function httpsRequest(line: string): readonly Request[] {
   const [begin = '', request = '', result = '', agent = ''] = line.split('"');
   const [, status = '', bytes = ''] = result.split(' ');
-  if (status.length !== 3) return [];
+  // A full disk cuts a line off, and the next one continues it.
+  if (status.length !== 3 || !Number.isInteger(Number(bytes))) return [];
   const file = rrdpFile.exec(request)?.[1] ?? protocols[protocol.exec(request)?.[1] ?? ''];
   const client = begin.endsWith(` ${krillTlsName} `) ? 'node' : clientOf(agent);
   return [{ transport: 'https', file: file ?? 'other', status, client, bytes: Number(bytes) }];
