@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { gunzipSync } from 'node:zlib';
 import { certificateTimeProblem } from '@krillmanager/agent';
 import { mebibyte, messageOf } from '@krillmanager/core';
 import { describeCertificate, errorCode, judgeAsClient, verifyServerAt } from '@krillmanager/host';
@@ -44,7 +45,9 @@ export async function askOverRrdp(
   client: Client,
 ): Promise<RrdpResult> {
   try {
-    const answer = await fetchFrom(address, { url: uri, method: 'GET' }, client, wholeBody);
+    // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
+    const asked = { url: uri, method: 'GET', gzip: true } as const;
+    const answer = await fetchFrom(address, asked, client, wholeBody);
     const { headers, certificate, ms } = answer;
     const [notified, problem] = readAnswer(answer, read);
     const [refused, missing] = await Promise.all([
@@ -94,7 +97,9 @@ function readAnswer(
 ): readonly [Notified | null, string | null] {
   if (status !== 200) return [null, `HTTP status ${status} instead of a notification`];
   try {
-    return [read(body), null];
+    const isPacked = headers['content-encoding']?.toLowerCase() === 'gzip';
+    const plain = isPacked ? gunzipSync(body, { maxOutputLength: notificationMaxBytes }) : body;
+    return [read(plain), null];
   } catch (error) {
     const type = headers['content-type'] ?? 'no content type';
     return [null, shown(`no valid notification (${type}): ${messageOf(error)}`)];
@@ -134,7 +139,9 @@ function staleProblem({ age }: IncomingHttpHeaders): string | null {
 }
 
 function cacheNotes({ 'cache-control': control = '' }: IncomingHttpHeaders): readonly string[] {
-  const seconds = Number(/\bmax-age=(\d+)/.exec(control)?.[1] ?? 0);
+  // A CDN goes by s-maxage, if there is one.
+  const found = /\bs-maxage=(\d+)/.exec(control) ?? /\bmax-age=(\d+)/.exec(control);
+  const seconds = Number(found?.[1] ?? 0);
   return seconds > cacheSeconds
     ? [`caches may keep the notification for ${seconds} s: clients see new content late`]
     : [];

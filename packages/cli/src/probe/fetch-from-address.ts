@@ -30,6 +30,13 @@ export interface Answer<T> {
   readonly ms: StepTimes;
 }
 
+interface Request {
+  readonly url: string;
+  readonly method: 'GET' | 'HEAD';
+  /** The caller can read a compressed body. */
+  readonly gzip?: boolean;
+}
+
 const deadlineMs = 10_000;
 
 /**
@@ -38,7 +45,7 @@ const deadlineMs = 10_000;
  */
 export async function fetchFrom<T>(
   address: string,
-  { url, method }: { readonly url: string; readonly method: 'GET' | 'HEAD' },
+  { url, method, gzip = false }: Request,
   { trust, stop }: Client,
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<Answer<T>> {
@@ -48,7 +55,7 @@ export async function fetchFrom<T>(
   const ms = { connect: 0, tls: 0 };
   const asked = request(url, {
     ...{ method, signal, lookup: alwaysTo(address), secureContext: trust, agent: false },
-    headers: { 'user-agent': 'krillmanager-probe' },
+    headers: { 'user-agent': 'krillmanager-probe', ...(gzip && { 'accept-encoding': 'gzip' }) },
     rejectUnauthorized: false,
   });
   // An error after the response also fails the reading of the body.

@@ -15,6 +15,7 @@ import { type AddressInfo, connect, createServer as createTcpServer } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { type KeyPair, parseIp } from '@krillmanager/core';
 import { knownAuthorities, opensslCertificates } from '@krillmanager/host';
@@ -205,6 +206,26 @@ test.each([
     expect(problemsOf(result)).toEqual([[], [], [expect.stringMatching(problem)]]);
   },
 );
+
+test('a long time for shared caches is noted', async () => {
+  await replaceThird((asked, response) => {
+    response.setHeader('cache-control', 'max-age=60, s-maxage=3600');
+    files(third)(asked, response);
+  });
+  expect((await run()).addresses[2]?.notes).toEqual([expect.stringContaining('for 3600 s')]);
+});
+
+test('an old compressed copy in a cache is found', async () => {
+  leaveBehind(third);
+  publish('c');
+  repository.touch(hourAgo + 600);
+  await replaceThird((asked, response) => {
+    if (!asked.headers['accept-encoding']?.includes('gzip')) return files(first)(asked, response);
+    const copy = readFileSync(join(dirs.get(third) ?? '', 'notification.xml'));
+    response.setHeader('content-encoding', 'gzip').end(gzipSync(copy));
+  });
+  expect(problemsOf(await run())[2]).toContainEqual(expect.stringMatching(/^it is behind/));
+});
 
 test('an address that stays silent ends with the probe', async () => {
   await replaceThird(() => undefined);
