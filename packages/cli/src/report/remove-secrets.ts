@@ -12,7 +12,7 @@ const forms: readonly RegExp[] = [
   // An option of a program: --token VALUE
   /(--[\w-]*(?:token|secret|password)\s+)[^\s"'\\]+/gi,
   // A variable, a field of JSON or YAML, or a part of an address: TOKEN=VALUE, "token": "VALUE"
-  /((?:token|secret|password|passwd|hmac_?key|eab_?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\&,}]+/gi,
+  /((?:token|secret|password|passwd|_pass|(?:hmac|eab|access)_?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\&,}]+/gi,
   // The private numbers of a JSON Web Key, as in an ACME account.
   /(\\?"(?:d|p|q|dp|dq|qi|k)\\?"\s*:\s*\\?")[\w-]{16,}/g,
   // A user's password in an address.

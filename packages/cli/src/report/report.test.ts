@@ -40,6 +40,7 @@ const leaks = [
   `krillc --token ${typed} list`,
   `KRILL_CLI_TOKEN=${typed} GET /login?token=${typed}&a=b Authorization: Bearer ${typed}`,
   `https_proxy=http://user:${typed}@proxy.example:3128`,
+  `secret_access_key = ${typed} RCLONE_CONFIG_STORE_PASS=${typed}`,
   'the last line',
 ].join('\n');
 const secrets = [adminToken, joinSecret, swarmSecret, eabKey, typed, ...keyLines, jwk.d, jwk.p];
