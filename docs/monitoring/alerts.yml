@@ -132,7 +132,10 @@ groups:
           todo: 'Take no other server away. See "gluster volume heal krillmanager info".'
           manual: "docs/operations.md#the-process-of-a-copy-ends"
       - alert: KrillManagerCertificateEnds
-        expr: krillmanager_certificate_end_timestamp_seconds - time() < 7 * 86400
+        # A short-lived certificate is renewed later. If that fails, the node has a problem.
+        expr: >-
+          krillmanager_certificate_end_timestamp_seconds - time() < 7 * 86400
+          unless (krillmanager_certificate_renewal_timestamp_seconds > time() and krillmanager_problems == 0)
         for: 1h
         labels: { severity: critical }
         annotations:

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { alertRules, prometheusPrograms } from './prometheus.ts';
+import { alertRules, dashboard, prometheusPrograms } from './prometheus.ts';
 
 type Series = Readonly<Record<string, string>>;
 
@@ -91,6 +91,12 @@ const drainedAway: Series = {
   ...one('volume_copies_online', steady(2)),
 };
 
+/** A certificate of six days, whose renewal is due after two hours. */
+const shortLived: Series = {
+  ...one('certificate_end_timestamp_seconds', steady(2 * day + 7200)),
+  ...one('certificate_renewal_timestamp_seconds', steady(7200)),
+};
+
 const expected = (expr: string, minutes: number, alert?: string) => ({
   ...{ expr, eval_time: `${minutes}m` },
   exp_samples: alert === undefined ? [] : [{ labels: `{alertname="${alert}"}`, value: 1 }],
@@ -111,6 +117,14 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
       ]),
     ),
     scenario('a drained server is off', { ...healthy, ...drainedAway }, [expected(firing, 200)]),
+    scenario('a short-lived certificate', { ...healthy, ...shortLived }, [
+      expected(firing, 119),
+      expected(firing, 181, 'KrillManagerCertificateEnds'),
+    ]),
+    // After a failure, the time of renewal is that of the next attempt.
+    scenario('a renewal fails', { ...healthy, ...shortLived, ...one('problems', steady(1)) }, [
+      expected(firing.replace('}', ',severity="critical"}'), 61, 'KrillManagerCertificateEnds'),
+    ]),
     scenario('no node', {}, [expected(firing, 11, 'KrillManagerNotMonitored')]),
   ];
   const file = join(mkdtempSync(join(tmpdir(), 'alerts-')), 'tests.json');
@@ -128,5 +142,14 @@ test('each alert has a test and a row in the manual, and says what to do', () =>
   expect([...manual.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name)).toEqual(names);
   for (const rule of rules) {
     expect(rule).toMatch(/ summary: .*\n +todo: .*\n +manual: /);
+  }
+});
+
+test('the dashboard shows whole serials, and leaves no colour to Grafana', () => {
+  const { panels } = JSON.parse(readFileSync(dashboard, 'utf8'));
+  for (const { type, title, fieldConfig } of panels) {
+    // Without thresholds, a value is red from 80 on.
+    if (type === 'stat') expect(fieldConfig.defaults).toHaveProperty('thresholds');
+    if (title.startsWith('Serial')) expect(fieldConfig.defaults.unit).toBe('none');
   }
 });
