@@ -36,8 +36,7 @@ interface Question {
 }
 
 /**
- * Asks glusterd. Repeats the question while another transaction runs or a peer cannot be locked
- * yet.
+ * Asks glusterd. Repeats the question while another transaction runs or a peer is behind.
  * @throws UserError with gluster's message; returns null for an accepted error number.
  */
 export async function askGluster(run: RunGluster, question: Question): Promise<Element | null> {
@@ -51,14 +50,19 @@ export async function askGluster(run: RunGluster, question: Question): Promise<E
   }
 }
 
-/** Of a peer, not of this server's glusterd. */
-const isBehind = /^Locking failed on |^Pre Validation failed on .+ is not started$/;
+/**
+ * This server's glusterd has accepted the command, and a peer refuses it before anything is changed.
+ * The reason depends on what that peer has missed.
+ */
+const isBehind = /^(Locking|Staging|Pre Validation) failed on (?!localhost|local node)/;
+/** Only a brick's own server checks this, so it says nothing about what that server has missed. */
+const isBrickInUse = /Source brick must be stopped|contained by an existing brick/;
 
 /** In milliseconds from the first attempt. */
 function patienceWith(output: CliOutput, { busyMs = busyDeadlineMs }: Question): number {
   if (output.opErrno === errnos.busy) return busyMs;
-  // A peer that has just joined or restarted does not know the pool, or how the volume has changed,
-  // yet. Nothing was changed.
+  if (isBrickInUse.test(output.opErrstr)) return -1;
+  // A peer that has just joined or restarted is connected before it knows the pool and the volume.
   return isBehind.test(output.opErrstr) ? busyDeadlineMs : -1;
 }
 

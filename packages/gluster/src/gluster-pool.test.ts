@@ -20,6 +20,9 @@ function glusterSaying(...answers: readonly string[]) {
 
 const saying = (...names: readonly string[]) => glusterSaying(...names.map(fixture));
 
+const peerRefuses = (reason: string): string =>
+  fixture('peer-behind-10.3.xml').replaceAll('volume: contract is not started', reason);
+
 describe('the peers of a pool', () => {
   test('are none when the server is alone', async () => {
     expect(await saying('peers-none-10.3.xml').pool.peers()).toEqual([]);
@@ -157,11 +160,19 @@ describe('a change', () => {
     expect(asked).toEqual(Array(3).fill('volume set gv0 network.ping-timeout 5'));
   });
 
+  test('is not tried again if a peer says that its brick runs', async () => {
+    const { pool, asked } = glusterSaying(peerRefuses('Source brick must be stopped.'));
+    const resetting = pool.resetBrick('gv0', { host: 'km-10-58-0-2', path: '/srv/brick' });
+    await expect(resetting).rejects.toThrow('must be stopped');
+    expect(asked).toHaveLength(1);
+  });
+
   test.each([
-    ['cannot be locked', 'locking-failed-10.3.xml'],
-    ['does not know yet that the volume is started', 'peer-behind-10.3.xml'],
+    ['cannot be locked', fixture('locking-failed-10.3.xml')],
+    ['does not know yet that the volume is started', fixture('peer-behind-10.3.xml')],
+    ['does not know a new brick yet', peerRefuses('brick: a:/b does not exist in volume: gv0')],
   ])('is tried again while a peer that has just joined %s', async (_what, answer) => {
-    const { pool, asked } = saying(answer, 'done-10.3.xml');
+    const { pool, asked } = glusterSaying(answer, fixture('done-10.3.xml'));
     await pool.setOptions('gv0', { 'network.ping-timeout': '5' });
     expect(asked).toHaveLength(2);
   });
