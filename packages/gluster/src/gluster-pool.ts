@@ -1,6 +1,8 @@
 import {
   type Brick,
+  familyOf,
   formatBrick,
+  hostName,
   type StoragePool,
   UserError,
   type VolumeState,
@@ -8,6 +10,7 @@ import {
 import { askGluster, type RunGluster, runGluster, runXml } from './ask-gluster.ts';
 import {
   errnos,
+  parseCliOutput,
   parseHealCount,
   parseHealPending,
   parseOnline,
@@ -19,6 +22,7 @@ import {
   changeSeconds,
   fewToHeal,
   healQuestionSeconds,
+  otherViewSeconds,
   questionSeconds,
 } from './policy.ts';
 
@@ -72,6 +76,13 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
     peers: async () => {
       const body = await question('asking for the pool', ['peer', 'status']);
       return body ? parsePeers(body) : [];
+    },
+    peersOf: async (ip) => {
+      const family = familyOf(ip) === 'ipv6' ? ['--inet6'] : [];
+      const argv = [`--remote-host=${hostName(ip)}`, ...family, 'peer', 'status'];
+      const { stdout } = await runXml(run, argv, otherViewSeconds);
+      const answer = parseCliOutput(stdout);
+      return answer?.opRet === 0 && answer.body ? parsePeers(answer.body) : null;
     },
     probe: (host) => change(`adding ${host} to the pool`, ['peer', 'probe', host]),
     // `force`: glusterd otherwise refuses while any other peer is down. It still refuses if the peer

@@ -1,5 +1,7 @@
 /** For questions that glusterd answers from its own state or by asking its peers. */
 export const questionSeconds = 30;
+/** For a question to another server's glusterd, which may have just lost its power. */
+export const otherViewSeconds = 10;
 /**
  * gluster checks each unhealed entry on every brick. Hundreds of entries take minutes on a busy
  * server.

@@ -70,7 +70,9 @@ describe('a new server that has the address of a lost one', () => {
       },
     };
     const local = { read: async () => JSON.stringify({ master, secret: null }) };
-    await rejoinPool(JSON.stringify(told) ?? null, { local, glusterd, addresses: () => [b] });
+    const peers = { peers: async () => [], peersOf: async () => null };
+    const ports = { local, glusterd, pool: peers, addresses: () => [b] };
+    await rejoinPool(JSON.stringify(told) ?? null, ports);
     return taken;
   };
 

@@ -4,6 +4,7 @@ import {
   type HostFiles,
   type HostNames,
   type Ip,
+  isAccepted,
   isIp,
   type JoinMaterial,
   type PoolRecord,
@@ -11,6 +12,7 @@ import {
   paths,
   rootOnly,
   Secret,
+  type StoragePool,
   sealedText,
 } from '@krillmanager/core';
 import { localStore } from './local-store.ts';
@@ -80,19 +82,21 @@ export async function rejoinPool(text: string | null, ports: RejoinPorts): Promi
 
 let rejoining: Promise<void> | null = null;
 
-async function takePlace(text: string, { local, glusterd, addresses }: RejoinPorts): Promise<void> {
+async function takePlace(text: string, ports: RejoinPorts): Promise<void> {
+  const { local, glusterd, addresses } = ports;
   const pool = parsePool(text);
   const self = pool?.members.find(({ ip }) => addresses().includes(ip))?.ip;
   if (pool === null || self === undefined) return;
   const master = (await readTerms(local))?.master ?? null;
   if (master !== null && !pool.members.some(({ ip }) => ip === master)) return;
   if ((await glusterd.isPooled()) || (await glusterd.volumes()).length > 0) return;
-  await glusterd.takePlace(self, pool);
+  await glusterd.takePlace(self, pool, () => isAccepted(ports.pool, self));
 }
 
 interface RejoinPorts {
   readonly local: Pick<HostFiles, 'read'>;
   readonly glusterd: Pick<Glusterd, 'isPooled' | 'volumes' | 'takePlace'>;
+  readonly pool: Pick<StoragePool, 'peers' | 'peersOf'>;
   readonly addresses: () => readonly Ip[];
 }
 

@@ -64,6 +64,8 @@ export interface StoragePool {
   version(): Promise<string>;
   /** The other servers, without this one. */
   peers(): Promise<readonly PoolPeer[]>;
+  /** The pool as another server's glusterd sees it; null if that does not answer. */
+  peersOf(ip: Ip): Promise<readonly PoolPeer[] | null>;
   /** Adds a peer. It is usable once it is a connected member. No-op for a member. */
   probe(host: string): Promise<void>;
   /**
@@ -93,6 +95,16 @@ export interface StoragePool {
   healPending(name: string): Promise<number>;
 }
 
+/** Whether all peers that answer count this server as a connected member. */
+export async function isAccepted(
+  pool: Pick<StoragePool, 'peers' | 'peersOf'>,
+  self: Ip,
+): Promise<boolean> {
+  const others = (await pool.peers()).flatMap((peer) => nodeOf(peer) ?? []);
+  const seen = await Promise.all(others.map((ip) => pool.peersOf(ip)));
+  return seen.every((peers) => peers === null || isMember(peers, self));
+}
+
 /** GlusterFS's daemon on this machine, and its address family. */
 export interface Glusterd {
   family(): Promise<IpFamily>;
@@ -109,8 +121,9 @@ export interface Glusterd {
   /**
    * Takes the place of a lost member of this pool that had the address `self`. The other members
    * accept this server by that identity, and tell it their volumes.
+   * @param isAccepted whether all of them have done so
    */
-  takePlace(self: Ip, pool: PoolRecord): Promise<void>;
+  takePlace(self: Ip, pool: PoolRecord, isAccepted: () => Promise<boolean>): Promise<void>;
   /** Leaves the pool without informing the peers, which still list this server. Its bricks end. */
   forgetPool(): Promise<void>;
 }

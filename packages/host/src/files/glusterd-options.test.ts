@@ -100,10 +100,16 @@ test('a new server gets the identity of the lost one, and its peers', async () =
   };
   const directory = async (path: string) => write(path, 'directory');
   const list = async () => ['krillmanager'];
-  const starts: string[] = [];
-  const run = async (argv: readonly string[]) => void starts.push(...argv.slice(1, 2));
-  await takePlace(b, { opVersion: 100_000, members }, { write, directory, list }, run);
-  expect(starts.filter((verb) => verb === 'start')).toHaveLength(2);
+  const events: string[] = [];
+  const run = async (argv: readonly string[]) => void events.push(...argv.slice(1, 2));
+  const isAccepted = async () => {
+    events.push('asked');
+    return events.filter((event) => event === 'asked').length > 1;
+  };
+  await takePlace(b, { opVersion: 100_000, members }, isAccepted, { write, directory, list }, run);
+  // The second restart has to wait for the peers.
+  const seen = events.filter((event) => ['start', 'asked'].includes(event));
+  expect(seen).toEqual(['start', 'asked', 'asked', 'start']);
   expect(written).toEqual({
     'glusterd.info': 'UUID=u-b\noperating-version=100000\n',
     'peers/u-a': 'uuid=u-a\nstate=3\nhostname1=km-10-0-0-1\n',

@@ -79,7 +79,7 @@ export const glusterd = (files: HostFiles, units: Units): Glusterd => ({
   opVersion: async () => opVersionIn((await files.read(identityFile)) ?? ''),
   isPooled: async () => (await recorded(files, 'peers')).length > 0,
   volumes: () => recorded(files, 'vols'),
-  takePlace: (self, pool) => takePlace(self, pool, files),
+  takePlace: (self, pool, isAccepted) => takePlace(self, pool, isAccepted, files),
   forgetPool: () => forgetPool(files),
 });
 
@@ -132,6 +132,7 @@ export const forgetPool = (files: Pick<HostFiles, 'remove'>, run: Run = runComma
 export async function takePlace(
   self: Ip,
   { opVersion, members }: PoolRecord,
+  isAccepted: () => Promise<boolean>,
   files: Pick<HostFiles, 'write' | 'directory' | 'list'>,
   run: Run = runCommand,
 ): Promise<void> {
@@ -146,16 +147,20 @@ export async function takePlace(
     }
     await files.directory(paths.brick, { mode: 0o755, uid: 0, gid: 0 });
   });
+  // If this server restarts while a peer accepts it, that peer never counts it as a member.
+  const deadlineMs = performance.now() + acceptedWithinMs;
+  while (performance.now() < deadlineMs) {
+    const hasVolume = (await recorded(files, 'vols')).length > 0;
+    if (hasVolume && (await isAccepted().catch(() => false))) break;
+    await sleep(acceptedLookMs);
+  }
   // glusterd looks for the copy's directory only when it reads the volume from its own records.
   // Before that, it refuses to fill the copy.
-  for (let left = volumeLooks; left > 0; left -= 1) {
-    if ((await recorded(files, 'vols')).length > 0) return whileStopped(run, async () => undefined);
-    await sleep(volumeLookMs);
-  }
+  await whileStopped(run, async () => undefined);
 }
 
-/** The peers tell their volumes within a few seconds. */
-const [volumeLooks, volumeLookMs] = [60, 500];
+/** The peers usually accept it, and tell their volumes, within a few seconds. */
+const [acceptedWithinMs, acceptedLookMs] = [120_000, 500];
 
 /** "Peer in Cluster" of glusterd's friend state machine (glusterd-sm.h). */
 const peerInCluster = 3;

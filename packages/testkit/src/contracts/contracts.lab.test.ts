@@ -1,6 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { type Clock, hostName, type Ip, type PoolRecord, parseIp } from '@krillmanager/core';
+import {
+  type Clock,
+  hostName,
+  type Ip,
+  isAccepted,
+  type PoolRecord,
+  parseIp,
+} from '@krillmanager/core';
 import { dockerContainers, dockerSwarm } from '@krillmanager/docker';
 import { glusterPool, type RunGluster } from '@krillmanager/gluster';
 import { takePlace } from '@krillmanager/host';
@@ -118,7 +125,9 @@ describe('a pool of real glusterds', () =>
       const directory = async () => void (await lab.exec(host, ['mkdir', brickPath]));
       const list = async (path: string) =>
         (await lab.sh(host, `ls ${path}`)).split('\n').filter((name) => name !== '');
-      await takePlace(ip, pool, { write, directory, list }, (argv) => lab.tryExec(host, argv));
+      const accepted = () => isAccepted(glusterPool({ run: glusterOn(host) }), ip);
+      const run = (argv: readonly string[]) => lab.tryExec(host, argv);
+      await takePlace(ip, pool, accepted, { write, directory, list }, run);
     };
     return { nodes, clock, run, brickPath, endBrick, replaceMachine };
   }));

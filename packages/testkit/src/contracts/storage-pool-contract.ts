@@ -81,6 +81,10 @@ export function storagePoolContract(make: () => Promise<StoragePoolSubject>): vo
       ]);
     });
 
+    test('tells how it sees the pool', async () => {
+      expect(await pool(0).peersOf(node(1).ip)).toEqual(await pool(1).peers());
+    });
+
     test('may be asked in again', async () => {
       const before = await pool(0).peers();
       await pool(0).probe(host(1));
@@ -262,6 +266,7 @@ export function storagePoolContract(make: () => Promise<StoragePoolSubject>): vo
     test('is taken out of the pool while another is down, and may be taken out again', async () => {
       await subject.run(node(1).ip, false);
       await soon(async () => (await peer(0, 1))?.connected === false);
+      expect(await pool(0).peersOf(node(1).ip)).toBeNull();
       await pool(0).detach(host(2));
       expect(await peer(0, 2)).toBeUndefined();
       await pool(0).detach(host(2));

@@ -42,6 +42,11 @@ export class FakeStoragePool implements StoragePool {
     ];
   }
 
+  async peersOf(ip: Ip): Promise<readonly PoolPeer[] | null> {
+    if (!this.#world.sees(this.#ip, ip)) return null;
+    return new FakeStoragePool(this.#world, ip).peers();
+  }
+
   async probe(host: string): Promise<void> {
     const what = `adding ${host} to the pool`;
     const pool = this.#own(what);

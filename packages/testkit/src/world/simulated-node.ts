@@ -177,9 +177,9 @@ export class SimulatedNode {
 
   /** The agent's answer to a master that knows this server's pool. */
   async recruit(pool: PoolRecord | undefined): Promise<NodeFacts> {
-    const { local, glusterd } = this;
-    const addresses = () => [this.machine.ip];
-    await rejoinPool(JSON.stringify(pool) ?? null, { local, glusterd, addresses });
+    const { local, glusterd, machine } = this;
+    const ports = { local, glusterd, pool: machine.pool, addresses: () => [machine.ip] };
+    await rejoinPool(JSON.stringify(pool) ?? null, ports);
     return this.facts();
   }
 
