@@ -185,7 +185,7 @@ test('relying parties take what follows from older data', async () => {
   expect(begun).toMatch(/^[\da-f-]{36}$/);
   expect(begun).not.toBe(session);
   const { revision, crl } = await read('old/ca_objects/ca.json');
-  const number = 7 + 72_000;
+  const number = hourMs;
   expect(revision).toEqual({ ...ofCa.revision, number, next_update: '1970-01-01T09:00:00.000Z' });
   expect(crl).toEqual(ofCa.crl);
   const anchor = await read('old/ta_signer/ta/command-1.json');
@@ -197,9 +197,21 @@ const issued = (number: number) => ({ revision: { ...ofCa.revision, number } });
 
 test('manifests get higher numbers than those before the restore', async () => {
   await put('old');
-  await put('present', { 'ca_objects/ca.json': issued(1_000_000) });
+  await put('present', { 'ca_objects/ca.json': issued(9_000_000) });
   await renew();
-  expect((await revisionOf('ca.json')).number).toBeGreaterThan(1_000_000);
+  expect((await revisionOf('ca.json')).number).toBeGreaterThan(9_000_000);
+});
+
+test('a newer backup gets higher numbers than an older one, whose restored data was lost', async () => {
+  const nowMs = Date.parse('2026-12-01');
+  const restored = async (madeAtMs: number, atMs: number): Promise<number> => {
+    await put('old');
+    await renewData(join(root, 'old'), join(root, 'lost'), madeAtMs, atMs);
+    return (await revisionOf('ca.json')).number;
+  };
+  const first = await restored(nowMs - 700 * hourMs, nowMs);
+  // Krill has issued ten manifests a second in the hour between.
+  expect(await restored(nowMs - hourMs, nowMs + hourMs)).toBeGreaterThan(first + 36_000);
 });
 
 test('Krill issues new manifests only where relying parties have later ones, and not all at once', async () => {

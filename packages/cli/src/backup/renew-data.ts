@@ -19,12 +19,15 @@ export async function renewData(
 ): Promise<boolean> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
   const jump = mostPerSecond * seconds;
+  // An earlier restore may have jumped further, and its data may be lost. The clock is above both.
+  const least = Math.ceil(nowMs);
   let outdated = 0;
   await changeFiles(join(data, objects), async (text, name) => {
     const last = numbersIn(
       await orWhenMissing('', readFile(join(present, objects, name), 'latin1')),
     );
-    const change = { jump, above: Math.max(0, ...last) };
+    const served = Math.max(0, ...last) + mostPerSecond * copiedWithinSeconds;
+    const change = { jump, least: Math.max(least, served) };
     // Relying parties have no later manifest of this CA.
     if (last.join() === numbersIn(text).join()) return renew(text, change);
     const round = Math.floor(outdated / manifestsPerRound);
@@ -32,7 +35,7 @@ export async function renewData(
     return renew(text, { ...change, dueAtMs: nowMs + issuedBeforeMs + round * roundMs });
   });
   // The trust anchor of a test bed has its own numbers.
-  await changeFiles(join(data, 'ta_signer', 'ta'), (text) => renew(text, { jump }));
+  await changeFiles(join(data, 'ta_signer', 'ta'), (text) => renew(text, { jump, least }));
   await askForManifests(join(data, 'tasks', 'pending'));
   return beginSession(join(data, 'pubd_objects', '0'));
 }
@@ -106,16 +109,16 @@ const numbersIn = (text: string): readonly number[] =>
 interface Renewal {
   /** Numbers get higher by this. */
   readonly jump?: number;
-  /** Numbers get higher than this. */
-  readonly above?: number;
+  /** No number stays below this. */
+  readonly least?: number;
   /** When the manifest seems to end, so that Krill issues another one in time. */
   readonly dueAtMs?: number;
 }
 
-const renew = (text: string, { jump = 0, above = 0, dueAtMs }: Renewal): string =>
+const renew = (text: string, { jump = 0, least = 0, dueAtMs }: Renewal): string =>
   text.replaceAll(revision, (_, before: string, number: string, between: string, end: string) => {
     const due = dueAtMs === undefined ? end : `"${new Date(dueAtMs).toISOString()}"`;
-    return `${before}${Math.max(Number(number), above) + jump}${between}${due}`;
+    return `${before}${Math.max(Number(number) + jump, least)}${between}${due}`;
   });
 
 const recordedSession = /^("session":\s*")[\da-f-]{36}/;
