@@ -65,8 +65,8 @@ test.each([
   expect(await find([])).toMatchObject({ nodes, epoch: epoch + 1, isBegun: false });
 });
 
-test('a lost server is not drained any more', async () => {
+test('no server stays drained, whether it is lost or not', async () => {
   files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes: [h1, h2, h3], drained: [h2] }));
   expect(survivingSettings(await find([]))).not.toHaveProperty('drained');
-  expect(survivingSettings(await find([h2])).drained).toEqual([h2]);
+  expect(survivingSettings(await find([h2]))).not.toHaveProperty('drained');
 });

@@ -67,17 +67,15 @@ export async function findSurvivors(
   return { nodes, epoch, settings, self, living, lost, isBegun, isConfirmed };
 }
 
-/** The settings without the lost servers. New servers at their addresses must not be drained. */
+/** The settings without the lost servers. No server stays drained, because none can be spared now. */
 export function survivingSettings({ settings, living }: Survivors): ClusterSettings {
-  const { drained: before = [], ...others } = settings;
-  const drained = before.filter((ip) => living.includes(ip));
+  const { drained: _, ...others } = settings;
   const { arbiter, ...storage } = settings.storage;
   const stays = arbiter !== undefined && living.includes(arbiter);
   return {
     ...others,
     nodes: living,
     storage: { ...storage, ...(stays && { arbiter }) },
-    ...(drained.length > 0 && { drained }),
   };
 }
 

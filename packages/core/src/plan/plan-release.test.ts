@@ -75,6 +75,7 @@ describe('before the first change, an upgrade refuses', () => {
       second({ storage: 'down', problems: ['its copy is down'] }),
       `${h2} is not well: its copy is down`,
     ],
+    ['a drained server', second({ drained: true }), `${h2} is drained`],
     [
       'a full disk',
       {

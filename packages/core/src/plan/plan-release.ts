@@ -76,6 +76,10 @@ function checkServer(
     const lost = `${ip} does not have release ${to} any more`;
     return previous === to ? null : finding(lost, { hint });
   }
+  if (status.drained) {
+    const hint = `run "krillmanager undrain ${ip}": each server needs the others while it changes`;
+    return finding(`${ip} is drained`, { hint });
+  }
   if (isWell(status)) return null;
   const hint = 'remove the cause first: an upgrade begins with servers that work';
   return finding(`${ip} is not well: ${problems.join('; ') || status.doing}`, { hint });
