@@ -17,6 +17,7 @@ export { keepLast, withinTime } from './logs/log-streams.ts';
 export { mergeByTime } from './logs/merge-by-time.ts';
 export { uploadNow } from './logs/upload-logs.ts';
 export { collectFacts, type Machine, openMachine, ourselves } from './machine.ts';
+export { type Metric, metricsText, secondsOf } from './metrics/metrics-text.ts';
 export { certificateTimeProblem } from './node/ask-nginx.ts';
 export { localStore } from './node/local-store.ts';
 export { printable } from './node/read-reports.ts';

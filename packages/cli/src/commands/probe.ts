@@ -34,7 +34,7 @@ export async function probeCommand(
   const result = await probe({ uri, rsync: rsync ?? own, nodes, trust }, reader);
   clearTimeout(slow);
   if (textfile === undefined) print(json, result, probeText(result));
-  else await writeTextfile(textfile, probeMetrics(result));
+  else await writeTextfile(textfile, await probeMetrics(result));
   return result.ok ? 0 : 1;
 }
 

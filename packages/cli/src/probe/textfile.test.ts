@@ -20,8 +20,8 @@ const result: ProbeResult = {
   ],
 };
 
-test('the metrics have all known values', () => {
-  const lines = probeMetrics(result).split('\n');
+test('the metrics have all known values', async () => {
+  const lines = (await probeMetrics(result)).split('\n');
   const first = `{uri="${uri}",address="192.0.2.1",transport="rrdp"}`;
   const second = `{uri="${uri}",address="2001:db8::1",transport="rsync"}`;
   const samples = lines.filter((line) => /^k(?!.*run_timestamp)/.test(line));

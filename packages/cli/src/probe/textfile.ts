@@ -1,22 +1,22 @@
+import { type Metric, metricsText, secondsOf } from '@krillmanager/agent';
 import { messageOf, UserError, usageError } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import type { ProbeResult } from './probe.ts';
 
-type Labels = Readonly<Record<string, string>>;
-type Sample = readonly [Labels, number | null | undefined];
+type Sample = Metric['samples'][number];
 
 /** The result as metrics in Prometheus' text format. Times are in seconds since 1970. */
-export function probeMetrics({ ok, uri, validUntil, addresses }: ProbeResult): string {
+export function probeMetrics({ ok, uri, validUntil, addresses }: ProbeResult): Promise<string> {
   const each = (measure: (result: ProbeResult['addresses'][number]) => Sample[1]): Sample[] =>
     addresses.map((result) => {
       const { address, transport } = result;
       return [{ uri, address, transport }, measure(result)];
     });
-  return [
+  return metricsText([
     metric('ok', '1 if relying parties get the same from all addresses.', [[{ uri }, Number(ok)]]),
     metric('run_timestamp_seconds', 'When the probe ended.', [[{ uri }, Date.now() / 1000]]),
     metric('valid_until_timestamp_seconds', 'When the first manifest ends that is valid now.', [
-      [{ uri }, seconds(validUntil)],
+      [{ uri }, secondsOf(validUntil)],
     ]),
     metric(
       'address_ok',
@@ -31,39 +31,26 @@ export function probeMetrics({ ok, uri, validUntil, addresses }: ProbeResult): s
     metric(
       'published_timestamp_seconds',
       'Last-Modified of the notification.',
-      each(({ publishedAt }) => seconds(publishedAt)),
+      each(({ publishedAt }) => secondsOf(publishedAt)),
     ),
     metric(
       'certificate_end_timestamp_seconds',
       'When the certificate of the address expires.',
-      each(({ certificate }) => seconds(certificate?.notAfter)),
+      each(({ certificate }) => secondsOf(certificate?.notAfter)),
     ),
     metric(
       'duration_seconds',
       'Time until the address had answered completely.',
       each(({ ms }) => ms && ms.total / 1000),
     ),
-  ].join('');
+  ]);
 }
 
-const seconds = (time: string | null | undefined): number | null =>
-  time == null ? null : Date.parse(time) / 1000;
-
-/** Samples without a value are left out. */
-function metric(name: string, help: string, samples: readonly Sample[]): string {
-  const full = `krillmanager_probe_${name}`;
-  const lines = samples.flatMap(([labels, value]) =>
-    value == null ? [] : [`${full}{${labelText(labels)}} ${value}\n`],
-  );
-  return lines.length === 0
-    ? ''
-    : `# HELP ${full} ${help}\n# TYPE ${full} gauge\n${lines.join('')}`;
-}
-
-const labelText = (labels: Labels): string =>
-  Object.entries(labels)
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-    .join(',');
+const metric = (name: string, help: string, samples: readonly Sample[]): Metric => ({
+  name: `probe_${name}`,
+  help,
+  samples,
+});
 
 /** @throws UserError (usage) for a file that node_exporter would not read, such as /dev/stdout */
 export function requireTextfile(file: string): void {
