@@ -2,8 +2,9 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
+import { killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
-import { whileAsking } from './undisturbed.ts';
+import { expectUndisturbed } from './undisturbed.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-drain', net: '10.83.0', net6: 'fd83::' };
@@ -31,45 +32,53 @@ afterAll(() => lab.down());
 const codeOf = (host: LabHost, path: string): Promise<string> =>
   lab.sh(host, `curl -s -o /dev/null -w '%{http_code}' localhost:9655${path}`);
 
+const answers = (host: LabHost, path: string, code: string, withinMs = minuteMs) =>
+  eventually(
+    () => codeOf(host, path),
+    (found) => found === code,
+    withinMs,
+  );
+
 test('the server that runs Krill is drained, rebooted and undrained, and no request fails', async () => {
   const session = await sessionAt(cluster, 'h1');
   const adding = addRoas(cluster, others);
-  const drained = await whileAsking(cluster, hosts, () =>
+  await expectUndisturbed('drain', cluster, hosts, () =>
     lab.exec(krills, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs }),
   );
-  expect(drained.failures).toEqual([]);
   expect((await cluster.status('h1')).krill.node).not.toBe(cluster.ip(krills));
   expect([await codeOf(krills, '/ready'), await codeOf(krills, '/cluster')]).toEqual([
     '503',
     '200',
   ]);
-  const off = await whileAsking(cluster, others, async () => {
+  await expectUndisturbed('reboot and undrain', cluster, others, async () => {
     await lab.reboot(krills);
-    await eventually(
-      () => codeOf(krills, '/ready'),
-      (code) => code === '503',
-      minuteMs,
-    );
+    await answers(krills, '/ready', '503');
     await lab.exec(krills, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
   });
-  expect(off.failures).toEqual([]);
-  await eventually(
-    () => codeOf(krills, '/ready'),
-    (code) => code === '200',
-    minuteMs,
-  );
+  await answers(krills, '/ready', '200');
   await cluster.wellAgain();
   const first = smallTestbed.cas * smallTestbed.roas;
   await expectRoas(cluster, hosts, { session, first, added: await adding.stop() });
 });
 
+test('drain and undrain that are killed can be run again', async () => {
+  const { krill } = await cluster.wellAgain();
+  const host = cluster.hostOf(krill.node ?? '');
+  await answers(host, '/cluster', '200', 5 * minuteMs);
+  for (const [command, ready] of Object.entries({ drain: '503', undrain: '200' })) {
+    const argv = ['krillmanager', command, '--json'];
+    await expectUndisturbed(`${command}, killed and again`, cluster, hosts, async () => {
+      await killCommand(lab, host, argv, { said: '"event":"started"' });
+      await lab.exec(host, argv, { deadlineMs: 5 * minuteMs });
+    });
+    await answers(host, '/ready', ready);
+  }
+  expect((await cluster.wellAgain()).krill.node).not.toBe(krill.node);
+});
+
 test('a second server is refused while one is drained', async () => {
   const [one = 'h1', two = 'h2'] = others;
-  await eventually(
-    () => codeOf(one, '/cluster'),
-    (code) => code === '200',
-    5 * minuteMs,
-  );
+  await answers(one, '/cluster', '200', 5 * minuteMs);
   await lab.exec(one, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
   const { code, stderr } = await lab.tryExec(two, ['krillmanager', 'drain', '--yes']);
   expect({ code, stderr }).toMatchObject({

@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
-import { allFaults, type Fault, fewFaults, type Scene } from './faults/faults.ts';
+import { allFaults, type Fault, fewFaults } from './faults/faults.ts';
+import { findScene } from './faults/find-scene.ts';
 import { KrillWitness } from './faults/krill-witness.ts';
 import { probeLiveness } from './faults/liveness.ts';
 import { smallTestbed } from './small-testbed.ts';
@@ -47,23 +48,7 @@ async function witnessNow(): Promise<KrillWitness> {
   return new KrillWitness(new Map(status.hosts.map(({ name, pid }) => [name, pid ?? 0])));
 }
 
-async function sceneNow(): Promise<Scene> {
-  const { krill } = await everybodyIsWell();
-  const leader = await leaderNow();
-  const frozen = (host: LabHost, is: boolean) => witness.frozen(host, is);
-  return { lab, hosts, krill: cluster.hostOf(krill.node ?? ''), leader, frozen };
-}
-
-/** While a manager comes back, the others may not answer for a moment. */
-async function leaderNow(): Promise<LabHost> {
-  const script = "docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'";
-  const nodes = await eventually(
-    () => lab.sh('h1', script),
-    (said) => / Leader$/m.test(said),
-    minuteMs,
-  );
-  return /^(h\d+) Leader$/m.exec(nodes)?.[1] as LabHost;
-}
+const sceneNow = () => findScene(cluster, hosts, (host, is) => witness.frozen(host, is));
 
 /** Adds a ROA on Krill's host. Returns once Krill's API has answered. */
 async function addRoa(host: LabHost): Promise<void> {

@@ -2,8 +2,9 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, type StatusJson } from './cluster.ts';
+import { inStep, killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
-import { whileAsking } from './undisturbed.ts';
+import { expectUndisturbed } from './undisturbed.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-recover', net: '10.82.0', net6: 'fd82::' };
@@ -57,8 +58,7 @@ test('two of four servers go on with every ROA, and their clients notice nothing
     code: 3,
     stderr: expect.stringContaining('10.82.0.2, 10.82.0.3 must stay off'),
   });
-  const { requests, failures } = await whileAsking(cluster, left, recovered);
-  expect({ failures, some: requests > 0 }).toEqual({ failures: [], some: true });
+  await expectUndisturbed('recover', cluster, left, recovered);
   // h4 had no copy before, and was a worker. It has followed by itself.
   const status = await cluster.wellAgain('h4');
   expect(status.cluster.epoch).toBe(2);
@@ -95,4 +95,21 @@ test('two new servers make it four again', async () => {
   await cluster.initWith([...lost, 'h4'], '--yes');
   await cluster.wellAgain('h1', 5 * minuteMs);
   await expectRoas(cluster, [...left, ...lost], { session, first, added });
+});
+
+test('a recover that is killed in three of its steps can be run again', async () => {
+  await eventually(
+    () => cluster.status('h1'),
+    ({ copiesWhole }) => copiesWhole,
+    5 * minuteMs,
+  );
+  await Promise.all([lab.kill('h2'), lab.kill('h3'), lab.kill('h4')]);
+  await expectUndisturbed('recover, killed and again', cluster, ['h1'], async () => {
+    for (const step of ['volume.removeBrick', 'cluster.renew', 'swarm.init']) {
+      await killCommand(lab, 'h1', ['krillmanager', 'recover', '--yes', '--json'], inStep(step));
+    }
+    expect(await recover('--yes')).toMatchObject({ code: 0 });
+  });
+  expect((await cluster.wellAgain('h1')).cluster.epoch).toBe(3);
+  await expectRoas(cluster, ['h1'], { session, first, added });
 });

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
+import { inStep, killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 import { eventually } from './until.ts';
@@ -47,12 +48,6 @@ interface Replacement {
   readonly after: string;
 }
 
-/** Kills `init` with SIGKILL in the middle of a step. */
-const killedInit = (argv: readonly string[], step: string): string => `
-  ${argv.join(' ')} --json >/tmp/events 2>&1 & init=$!
-  until grep -q '"started".*"${step}"' /tmp/events; do kill -0 $init; sleep 0.05; done
-  kill -KILL $init`;
-
 const killed = (step: string) => ({ killedAt: step, after: `, killed in ${step}` });
 
 const replacements: readonly Replacement[] = [
@@ -74,7 +69,7 @@ test.each(replacements)(
     const { requests, failures } = await whileAsking(cluster, living, async () => {
       await lab.kill(dead);
       if (by !== 'h4') await renew(by);
-      if (killedAt !== undefined) await lab.sh(on, killedInit(argv, killedAt));
+      if (killedAt !== undefined) await killCommand(lab, on, [...argv, '--json'], inStep(killedAt));
       const startedMs = Date.now();
       await lab.exec(on, argv, { deadlineMs: 10 * minuteMs });
       tookMs = Date.now() - startedMs;

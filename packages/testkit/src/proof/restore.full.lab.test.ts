@@ -2,9 +2,10 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { addRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
+import { killCommand } from './kill-command.ts';
 import { RelyingParty, type Validation } from './relying-party.ts';
 import { smallTestbed } from './small-testbed.ts';
-import { whileAsking } from './undisturbed.ts';
+import { expectUndisturbed } from './undisturbed.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-restore', net: '10.75.0', net6: 'fd75::' };
@@ -25,26 +26,22 @@ afterAll(() => lab.down());
 const secondsSince = (began: number): number => Math.round((performance.now() - began) / 100) / 10;
 
 async function backUp(host: LabHost, file: string): Promise<number> {
-  const began = performance.now();
   const argv = ['krillmanager', 'backup', '--json', '--yes', file];
-  const { objects } = JSON.parse(await lab.exec(host, argv, { deadlineMs: 10 * minuteMs }));
-  process.stdout.write(`backup of ${objects} objects: ${secondsSince(began)} s\n`);
-  return objects;
+  let printed = '';
+  await expectUndisturbed('backup', cluster, hosts, async () => {
+    printed = await lab.exec(host, argv, { deadlineMs: 10 * minuteMs });
+  });
+  return JSON.parse(printed).objects;
 }
 
 const restoreArgv = (file: string) => ['krillmanager', 'restore', '--yes', file];
 
 /** Restores while clients ask every host, and Krill on h3. No request of relying parties may fail. */
 async function restore(host: LabHost, file: string): Promise<void> {
-  const began = performance.now();
-  let awaySeconds = 0;
-  const { requests, failures } = await whileAsking(cluster, hosts, async () => {
-    awaySeconds = await krillAway(lab.exec(host, restoreArgv(file), { deadlineMs: 10 * minuteMs }));
+  await expectUndisturbed('restore', cluster, hosts, async () => {
+    const away = await krillAway(lab.exec(host, restoreArgv(file), { deadlineMs: 10 * minuteMs }));
+    process.stdout.write(`Krill was away for ${away} s\n`);
   });
-  process.stdout.write(
-    `restore: ${secondsSince(began)} s, Krill away for ${awaySeconds} s, ${failures.length} of ${requests} requests failed\n`,
-  );
-  expect(failures).toEqual([]);
 }
 
 const askKrill = `curl -sk -o /dev/null -m 1 -w '%{http_code}' \
@@ -107,12 +104,9 @@ test('a backup comes back while ROAs are added, and validators follow in their n
   await cluster.wellAgain();
 });
 
-/** Runs a restore, and kills it some seconds after it has said this. */
-const killedRestore = (file: string, said: string, seconds: number): string => `
-  ${restoreArgv(file).join(' ')} >/dev/null 2>/root/said & restore=$!
-  until grep -q '${said}' /root/said; do kill -0 $restore; sleep 0.05; done
-  sleep ${seconds}
-  kill -KILL $restore`;
+/** They contain private keys. */
+const workDirectories = (host: LabHost): Promise<string> =>
+  lab.sh(host, 'find /var/lib/krillmanager /root -maxdepth 1 -name ".krillmanager-*"');
 
 test.each([
   ['Checking', 1],
@@ -123,11 +117,18 @@ test.each([
 ])('a restore that is killed after "%s" and %d s can be run again', async (said, seconds) => {
   const file = '/root/killed.tgz';
   await backUp('h1', file);
-  await lab.sh('h1', killedRestore(file, said, seconds), { deadlineMs: 5 * minuteMs });
+  await killCommand(lab, 'h1', restoreArgv(file), { said, seconds });
   await restore('h1', file);
   await cluster.wellAgain();
   await published('h3');
-  // No files with keys are left.
-  const left = 'find /var/lib/krillmanager /root -maxdepth 1 -name ".krillmanager-*"';
-  expect(await lab.sh('h1', left)).toBe('');
+  expect(await workDirectories('h1')).toBe('');
+});
+
+test('a backup that is killed leaves no archive, and can be run again', async () => {
+  const file = '/root/half.tgz';
+  await killCommand(lab, 'h2', ['krillmanager', 'backup', file], { said: 'Copying', seconds: 0.2 });
+  await lab.sh('h2', `test ! -e ${file}`);
+  await cluster.wellAgain();
+  expect(await backUp('h2', file)).toBeGreaterThan(0);
+  expect(await workDirectories('h2')).toBe('');
 });

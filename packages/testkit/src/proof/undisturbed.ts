@@ -1,3 +1,4 @@
+import { expect } from '@jest/globals';
 import type { Lab, LabHost } from '../lab.ts';
 import { fetchContinuously, listContinuously } from './client.ts';
 import type { Cluster } from './cluster.ts';
@@ -26,6 +27,21 @@ export async function whileAsking(
     requests: results.reduce((sum, { requests }) => sum + requests, 0),
     failures: results.flatMap(({ failures }) => failures),
   };
+}
+
+/** Fails if a request fails during an operator's task. It prints the figures for the manual. */
+export async function expectUndisturbed(
+  task: string,
+  ...asking: Parameters<typeof whileAsking>
+): Promise<void> {
+  const beganMs = performance.now();
+  const { requests, failures } = await whileAsking(...asking);
+  const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
+  process.stdout.write(
+    `${task}: ${seconds} s, ${failures.length} of ${requests} requests failed\n`,
+  );
+  expect(failures).toEqual([]);
+  expect(requests).toBeGreaterThan(0);
 }
 
 const askKrill = `curl -sk -o /dev/null -w '%{http_code}' -m 70 \

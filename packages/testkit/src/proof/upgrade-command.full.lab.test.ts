@@ -4,8 +4,9 @@ import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { changedRelease } from './changed-release.ts';
 import { Cluster } from './cluster.ts';
+import { killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
-import { whileAsking } from './undisturbed.ts';
+import { expectUndisturbed } from './undisturbed.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-release', net: '10.87.0', net6: 'fd87::' };
 const cluster = new Cluster(place);
@@ -47,26 +48,25 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
   const session = await sessionAt(cluster, 'h1');
   const adding = addRoas(cluster, hosts, origin);
   origin += 1;
-  const beganMs = Date.now();
-  const { requests, failures } = await whileAsking(cluster, hosts, work);
-  const seconds = Math.round((Date.now() - beganMs) / 1000);
+  await expectUndisturbed('upgrade', cluster, hosts, work);
   const added = await adding.stop();
-  console.info(`${seconds} s, ${requests} requests, ${added.length} ROAs`);
-  expect(failures).toEqual([]);
   expect(added).not.toEqual([]);
   await cluster.wellAgain();
   await expectRoas(cluster, hosts, { session, first, added });
 }
 
-/** Kills the command while the second server installs the release. */
-const killed = `krillmanager upgrade --json /root/new.tar.gz >/root/events 2>/dev/null &
-until grep -q '"event":"done"' /root/events; do sleep 1; done
-sleep 5; kill -9 $!`;
+/** The second server installs the release. */
+const halfway = { said: '"event":"done"', seconds: 5 };
 
 test('a release comes to all servers, though the command is killed in its middle', async () => {
   const name = await give('1.1.0');
   await undisturbed(async () => {
-    await lab.sh('h1', killed, { deadlineMs: 5 * minuteMs });
+    await killCommand(
+      lab,
+      'h1',
+      ['krillmanager', 'upgrade', '--json', '/root/new.tar.gz'],
+      halfway,
+    );
     expect(await upgrade('/root/new.tar.gz')).toMatchObject({ code: 0 });
   });
   expect(await releases()).toEqual([name]);

@@ -119,7 +119,7 @@ export async function saidWith(
     docker service ls -q | xargs -r -n 1 docker service ps --no-trunc; docker config ls; docker secret ls
     journalctl --no-pager --output=json --all; gluster volume info
     krillmanager status --json; krillmanager config show --json; krillmanager version
-    for path in facts status ready live; do curl -s "http://127.0.0.1:9655/$path"; done
+    for path in facts status ready live history metrics metrics/krill ''; do curl -s "http://127.0.0.1:9655/$path"; done
     for part in krill nginx rsyncd krillsync agent; do krillmanager logs $part --tail=1000; done
     krillmanager report --yes ${scratch}/report.tar.gz && tar -xzOf ${scratch}/report.tar.gz
   } 2>&1 | tee ${scratch}/said | grep -aFf ${scratch}/patterns | head -c 2000 || true; test "$(wc -c <${scratch}/said)" -gt 100000`;
