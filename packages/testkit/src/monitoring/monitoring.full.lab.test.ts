@@ -3,17 +3,18 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
+import { allFaults, fewFaults } from '../proof/faults/faults.ts';
+import { findScene } from '../proof/faults/find-scene.ts';
 import { eventually } from '../proof/until.ts';
 import { dashboard, Prometheus, type Target } from './prometheus.ts';
 
-const place = { dir: '/var/tmp/krillmanager-lab-monitoring', net: '10.82.0', net6: 'fd82::' };
+const place = { dir: '/var/tmp/krillmanager-lab-monitoring', net: '10.85.0', net6: 'fd85::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const prometheus = new Prometheus(19_090);
 const minute = 60_000;
-/** The longest time that an alert about a fault here waits. */
-const patience = 6 * minute;
+const hour = 60 * minute;
 
 jest.setTimeout(30 * minute);
 
@@ -65,7 +66,43 @@ test('every panel of the dashboard has data', async () => {
   expect(empty).toEqual([]);
 });
 
-test('each fault raises its alert, and none stays after its end', async () => {
+const secondsSince = (beganMs: number): number => Math.ceil((Date.now() - beganMs) / 1000);
+
+async function alertsEnd(): Promise<void> {
+  await cluster.wellAgain('h1', 4 * minute);
+  await eventually(
+    () => prometheus.fired(15),
+    (found) => found.length === 0,
+    3 * minute,
+  );
+}
+
+test.each(fewFaults)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
+  const scene = await findScene(cluster, hosts);
+  await fault.strike(scene);
+  const firing = await eventually(
+    () => prometheus.fired(15),
+    (found) => found.length > 0,
+    4 * minute,
+  ).finally(() => fault.mend(scene));
+  expect(firing).toEqual(['KrillManagerNodeDown']);
+  await alertsEnd();
+});
+
+const shortFaults = allFaults.filter((fault) => !fewFaults.includes(fault));
+
+test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', async (fault) => {
+  const scene = await findScene(cluster, hosts);
+  const began = Date.now();
+  await fault.strike(scene);
+  // Prometheus looks every 10 s.
+  await pause(20_000);
+  await fault.mend(scene);
+  await alertsEnd();
+  expect(await prometheus.fired(secondsSince(began), 'critical')).toEqual([]);
+});
+
+test('three faults at once raise their alerts, and none stays after their end', async () => {
   const scale = (count: number) =>
     lab.sh('h1', `docker service scale -d krillmanager-krill=${count} >/dev/null`);
   // The agent restarts it, so it has to be stopped again.
@@ -82,7 +119,7 @@ test('each fault raises its alert, and none stays after its end', async () => {
   const held = holdKrillsync();
   const expected = ['CopyAway', 'KrillAway', 'NodeDown', 'NothingNew'];
   const names = expected.map((name) => `KrillManager${name}`);
-  const fired = () => prometheus.fired(Math.ceil((Date.now() - began) / 1000));
+  const fired = () => prometheus.fired(secondsSince(began));
   await eventually(fired, (found) => names.every((name) => found.includes(name)), 12 * minute);
   expect(await fired()).toEqual(names);
   stopped.abort();
@@ -90,15 +127,14 @@ test('each fault raises its alert, and none stays after its end', async () => {
   await lab.sh('h2', 'docker unpause krillmanager-krillsync || true');
   await scale(1);
   await lab.boot('h3');
-  await cluster.wellAgain('h1');
-  await eventually(
-    () => prometheus.fired(15),
-    (found) => found.length === 0,
-    3 * minute,
-  );
+  await alertsEnd();
 });
 
-test('a quiet time raises no alert', async () => {
-  await pause(patience);
-  expect(await prometheus.fired(patience / 1000)).toEqual([]);
-});
+test(
+  'a quiet hour raises no alert',
+  async () => {
+    await pause(hour);
+    expect(await prometheus.fired(hour / 1000)).toEqual([]);
+  },
+  hour + minute,
+);

@@ -43,7 +43,8 @@ export class Prometheus {
     const program = join(prometheusPrograms, 'prometheus');
     if (!existsSync(program)) throw new Error(`no ${program}: run scripts/bootstrap`);
     const discovery = nodes.map((ip) => ({
-      ...{ url: `http://${ip}:9655/targets`, refresh_interval: '10s' },
+      url: `http://${ip}:9655/targets`,
+      refresh_interval: '10s',
     }));
     const configuration = {
       global: { scrape_interval: '10s', evaluation_interval: '10s' },
@@ -85,8 +86,8 @@ export class Prometheus {
   }
 
   /** The names of the alerts that fired at any moment of the last seconds. */
-  async fired(seconds: number): Promise<readonly string[]> {
-    const alerts = `count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[${seconds}s]))`;
+  async fired(seconds: number, severity = '.*'): Promise<readonly string[]> {
+    const alerts = `count by (alertname) (count_over_time(ALERTS{alertstate="firing",severity=~"${severity}"}[${seconds}s]))`;
     return (await this.query(alerts)).map(({ metric }) => metric['alertname'] ?? '').toSorted();
   }
 
