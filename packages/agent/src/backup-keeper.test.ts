@@ -58,7 +58,7 @@ test('a failure is repeated each hour, and becomes a problem after two days', as
   await after(1);
   state.fails = true;
   expect(await after(24)).toMatchObject({ problem: null });
-  const problem = 'the last backup is of 2026-12-23T01:00:00Z: the disk is full';
+  const problem = 'the last backup was made at 2026-12-23T01:00:00Z: the disk is full';
   expect(await after(24)).toMatchObject({ made: 1, problem });
   state.fails = false;
   expect(await after(1)).toMatchObject({ made: 2, problem: null });

@@ -9,7 +9,7 @@ const lookEveryMs = 60_000;
 const hourMs = 3_600_000;
 /** A new cluster is left alone at first. After a failure the next attempt waits as long. */
 const restMs = hourMs;
-/** So many nodes make backups. */
+/** The number of nodes that make backups. */
 const keepers = 2;
 /** If a node does not answer for this long, the next one in the list makes backups in its place. */
 const awayMs = hourMs;
@@ -83,7 +83,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     found.copied = copied?.at;
     const problems: string[] = [];
     if (failure !== '' && isOlder(last, 2 * everyHours)) {
-      const which = last === null ? 'there is no backup' : `the last backup is of ${last}`;
+      const which = last === null ? 'there is no backup' : `the last backup was made at ${last}`;
       problems.push(`${which}${failure}`);
     }
     found.note = null;

@@ -34,7 +34,7 @@ const dockerSocket = { socketPath: '/run/docker.sock' } as const;
 
 /** For a large registry on a slow volume. */
 const backupMs = 3_600_000;
-/** For all that gathered while the store was away. */
+/** Long enough to upload the backlog after an outage of the remote. */
 const uploadMs = 12 * 3_600_000;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */

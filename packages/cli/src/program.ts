@@ -153,7 +153,7 @@ function addCommands(program: Command, add: Add): void {
     .argument('[service]', serviceNames.join(', '));
   add(program, 'drain', [dryRun, yes, noInput, json], drainCommand)
     .description(
-      'prepare a server to be switched off, and say when it may be; it stays drained until "undrain", also after a reboot',
+      'prepare a server to be switched off, and wait until that is safe; it stays drained until "undrain", also after a reboot',
     )
     .argument('[node]', 'its address (default: this server)');
   add(program, 'undrain', [dryRun, yes, noInput, json], undrainCommand)
@@ -177,7 +177,7 @@ function addCommands(program: Command, add: Add): void {
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',
-      'archive of the release; without it, the services follow the installed release',
+      'archive of the release; without it, the services change to the installed release',
     );
   add(program, 'report', [yes, noInput, json], reportCommand)
     .description('collect status, versions and logs in one archive for support, without secrets')

@@ -16,13 +16,13 @@ import {
 } from './log-file.ts';
 
 const hourMs = 3_600_000;
-/** So much of the first line tells a log file from all others, also after its rotation. */
+/** This much of the first line identifies a log file, also after its rotation. */
 const firstLineBytes = 200;
 
 export interface PackState {
   /** The number in the next name. No name is used twice, even if this state is lost. */
   readonly next: number;
-  /** By the first line of each log file, how many of its bytes are packed. */
+  /** How many bytes of each log file are packed. The key is the file's first line. */
   readonly packed: Readonly<Record<string, number>>;
 }
 

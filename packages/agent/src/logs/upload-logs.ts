@@ -7,7 +7,7 @@ import { localStore } from '../node/local-store.ts';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
 const hourMs = 3_600_000;
-/** So much is packed before it is uploaded. The rest waits in the logs, and needs no more disk. */
+/** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
 const batchBytes = 64 * mebibyte;
 
 interface State extends PackState {

@@ -58,12 +58,12 @@ function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly
     single('published_timestamp_seconds', 'Last-Modified of the notification.', publishedAt),
     single(
       'source_seen_timestamp_seconds',
-      "When krillsync last read Krill's files. 0 if it has not, since it started.",
+      "When krillsync last read Krill's files. 0 if it has not read them since its start.",
       health['sourceSeenAt'] === null ? 0 : secondsOf(health['sourceSeenAt']),
     ),
     single(
       'valid_until_timestamp_seconds',
-      'When the first manifest ends that is valid now.',
+      'When the first of the valid manifests expires.',
       secondsOf(health['validUntil']),
     ),
     single(

@@ -11,7 +11,7 @@ export interface ServiceUsage {
   readonly open_files_limit: number;
 }
 
-/** What each running service uses of what it may use. */
+/** The usage and the limits of each running service. */
 export const serviceUsage =
   (memoryOf: ContainerMemory, filesOf: typeof mostOpenFiles = mostOpenFiles) =>
   async (parts: NodeStatus['parts']): Promise<readonly ServiceUsage[]> => {

@@ -21,7 +21,7 @@ export function storageWatch(ports: NodePorts, log: Logger) {
     problem: null as string | null,
     /** Only one agent of the cluster knows them. */
     copies: null as VolumeCopies | null,
-    /** How far a copy is that is being filled. */
+    /** The progress of a copy that is being filled. */
     note: null as string | null,
   };
   let isWhole = false;

@@ -6,8 +6,8 @@ const waitMs = 1500;
 const keptMs = 15_000;
 
 /**
- * Asks nodes for a page that cannot wait. A node that has not answered in time is asked on. Until
- * then its last answer counts, if it is recent.
+ * Asks nodes for a page that cannot wait. If a node is late, the request stays open. Meanwhile
+ * the node's last answer counts, if it is recent.
  */
 export function latestAnswers<T>(ask: (ip: Ip) => Promise<T | null>, clock: Clock) {
   const last = new Map<Ip, { readonly answer: T | null; readonly atMs: number }>();

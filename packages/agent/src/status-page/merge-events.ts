@@ -16,7 +16,7 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
   return endOldKrills(merged).toReversed();
 }
 
-/** All but the absence of a node is seen by that node alone. */
+/** Only a node's absence is seen by other nodes. It reports all other events itself. */
 const isSame = (a: HistoryEvent, b: HistoryEvent): boolean =>
   a.kind === 'away' &&
   b.kind === 'away' &&

@@ -32,7 +32,7 @@ const eventsShown = 15;
 
 /** All that the page shows, as text. */
 export function pageView({ self, doing, answers, histories, nowMs }: PageSources) {
-  // If this node's look at itself hangs, that of another one has the same list of nodes.
+  // If this node's status hangs, the status of another node has the same list of nodes.
   const own = (self && answers.get(self)) ?? [...answers.values()][0];
   const made = { at: new Date(nowMs).toISOString().slice(11, 19), self };
   if (own === undefined || own.cluster === null)

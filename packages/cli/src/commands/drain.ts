@@ -94,7 +94,7 @@ export async function undrainCommand(options: Options, name?: string): Promise<n
 /** After a boot, a server needs some seconds to get back into its cluster. */
 const backMs = 60_000;
 
-/** The next question to the volume says if it is still away. */
+/** Does not fail: if the volume is still away, the next access reports that. */
 async function awaitVolume({ mount, clock }: Pick<Machine, 'mount' | 'clock'>): Promise<void> {
   const answers = async (): Promise<boolean> => (await mount.state()).answering;
   if (await answers()) return;

@@ -69,7 +69,7 @@ export async function upgradeCommand(options: Options, given?: string): Promise<
   });
 }
 
-/** As it is, with the release that is installed here. */
+/** The present cluster, with the release that is installed here. */
 const presentCluster = async (machine: Machine) =>
   runningDesired(machine, (present) => present, await installedRelease());
 
@@ -133,7 +133,7 @@ async function confirmKrill({ krillVersion }: Upgrade, options: Options): Promis
   if (krillVersion === present) return;
   const lost = [
     `Krill ${present} becomes ${krillVersion}`,
-    'an earlier Krill may not read the data of a later one: then it needs a backup',
+    'an earlier Krill may not read the data of a later one: to go back, you may need a backup',
   ];
   await confirm({ what: 'Another version of Krill', lost, word: 'upgrade' }, options);
 }

@@ -15,7 +15,7 @@ export function probeMetrics({ ok, uri, validUntil, addresses }: ProbeResult): P
   return metricsText([
     metric('ok', '1 if relying parties get the same from all addresses.', [[{ uri }, Number(ok)]]),
     metric('run_timestamp_seconds', 'When the probe ended.', [[{ uri }, Date.now() / 1000]]),
-    metric('valid_until_timestamp_seconds', 'When the first manifest ends that is valid now.', [
+    metric('valid_until_timestamp_seconds', 'When the first of the valid manifests expires.', [
       [{ uri }, secondsOf(validUntil)],
     ]),
     metric(

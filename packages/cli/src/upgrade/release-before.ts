@@ -12,7 +12,8 @@ export function releaseBefore(
   const isApplied = present.every((release) => release === applied);
   if (!isApplied) return applied;
   const { previous = null, change } = own.installation ?? {};
-  // In both cases the kept release is the one that was given up. A second rollback ends the first.
+  // After a failed upgrade or a rollback, the kept release is the one that was given up.
+  // A second rollback only finishes the first.
   if (change?.state === 'returned' && change.to === previous) return null;
   const isRolledBack = change?.sha256 === null && change.to === applied && change.from === previous;
   return isRolledBack ? applied : previous;

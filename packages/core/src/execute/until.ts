@@ -34,7 +34,7 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
   }
 }
 
-/** Gives a daemon time to get ready. The next question to it says if that was not enough. */
+/** Gives a daemon time to get ready. If the time is too short, the next request reports it. */
 export const giveTime = (
   ask: () => Promise<boolean>,
   { clock, withinMs }: Pick<Patience, 'clock' | 'withinMs'>,

@@ -56,7 +56,7 @@ export interface NodeStatus {
   readonly certificate?: ServedCertificate;
   /** When the newest backup in `backup.directory` here was made, ISO 8601; null: there is none. */
   readonly lastBackup?: string | null;
-  /** The same of the newest one that this node copied to `backup.remote`; null: none is known. */
+  /** Time of the newest backup that this node copied to `backup.remote`; null: none is known. */
   readonly lastCopiedBackup?: string | null;
   readonly problems: readonly string[];
   /** Worth knowing, but not a problem of this node; absent if there is nothing. */

@@ -1,6 +1,6 @@
 /** Written to the volume for a server that has to get another release. Its agent reads it. */
 export interface ReleaseOrder {
-  /** Each order has another one, so a change that failed can be ordered again. */
+  /** Unique for each order, so a change that failed can be ordered again. */
   readonly id: string;
   /** The order is void on a server with another release, e.g. after an installation by hand. */
   readonly from: string;

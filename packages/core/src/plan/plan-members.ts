@@ -103,7 +103,7 @@ function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
   return observed.swarmNodes.find(({ id }) => id === record?.swarmNodeId) ?? null;
 }
 
-/** Moves Krill off leaving and drained nodes, and demotes the first, while the Swarm has its quorum. */
+/** Moves Krill off leaving and drained nodes. Demotes leaving ones while the Swarm has a quorum. */
 export const planDrain = (observed: Observed, desired: Desired): readonly Step[] => [
   ...planVacating(observed, desired),
   ...planDemotions(observed, desired),

@@ -62,7 +62,7 @@ function checkServer(
   }
   const { installation, release, problems } = status;
   if (installation === undefined) {
-    const hint = `this once, install the new release on each server by hand: see ${byHand}`;
+    const hint = `for this upgrade only, install the new release on each server by hand: see ${byHand}`;
     return finding(`release ${release} on ${ip} cannot install another one`, { hint });
   }
   if (installation.by === 'package') {

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 
-/** By the id of a container: the open files of that process in it which has most of them. */
+/** For each container id, the highest number of open files among its processes. */
 export async function mostOpenFiles(
   containers: readonly string[],
   proc = '/proc',

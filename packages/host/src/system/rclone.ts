@@ -17,7 +17,7 @@ const usual = [
 /**
  * Runs rclone with root's configuration, which has the secrets. Returns its output.
  * @param names files, one a line, for `--files-from-raw=-`
- * @throws UserError with rclone's last words
+ * @throws UserError with rclone's last message
  */
 export async function rclone(
   argv: readonly string[],
