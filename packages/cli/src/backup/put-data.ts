@@ -1,5 +1,5 @@
 import { chmod, chown, copyFile, mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { krillUid } from '@krillmanager/core';
 import { filesBelow } from './backup-list.ts';
 
@@ -19,11 +19,7 @@ export async function putData(
   // krillsync runs as another user. It must reach the repository and nothing else.
   await makeDirectory(to, 0o711);
   const files = (await filesBelow(data)).filter((file) => !isLeftOut(file));
-  const directories = new Set(files.flatMap((file) => directoriesOf(file)));
-  // A directory comes before those in it.
-  for (const directory of [...directories].toSorted()) {
-    await makeDirectory(join(to, directory), 0o700);
-  }
+  const haveDirectory = directoryMaker(to);
   let done = 0;
   // If one loop fails, it ends the generator for all.
   const left = (function* () {
@@ -32,6 +28,7 @@ export async function putData(
   const work = async (): Promise<void> => {
     for (const file of left) {
       const target = join(to, file);
+      await haveDirectory(dirname(file));
       // On this server's disk, because it costs more on the volume. The copy gets the same mode.
       await chmod(join(data, file), 0o600);
       await copyFile(join(data, file), target);
@@ -52,11 +49,18 @@ export async function putData(
 const isLeftOut = (file: string): boolean =>
   /^(?:\.locks|\.tmp|repo|ssl|status|archive_\w+)\//.test(file) || !file.includes('/');
 
-/** All directories above a file, e.g. "cas" and "cas/ca". */
-const directoriesOf = (file: string): readonly string[] => {
-  const parts = file.split('/').slice(0, -1);
-  return parts.map((_, at) => parts.slice(0, at + 1).join('/'));
-};
+/** Makes each directory below `root` once, when its first file needs it. So progress shows at once. */
+function directoryMaker(root: string): (directory: string) => Promise<void> {
+  const made = new Map([['.', Promise.resolve()]]);
+  const have = (directory: string): Promise<void> => {
+    const making =
+      made.get(directory) ??
+      have(dirname(directory)).then(() => makeDirectory(join(root, directory), 0o700));
+    made.set(directory, making);
+    return making;
+  };
+  return have;
+}
 
 async function makeDirectory(path: string, mode: number): Promise<void> {
   await mkdir(path);
