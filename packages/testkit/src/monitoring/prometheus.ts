@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
 /** Debian's Prometheus, unpacked by scripts/bootstrap and never installed. */
@@ -53,7 +54,7 @@ export class Prometheus {
     };
     const file = join(this.#at, 'prometheus.yml');
     writeFileSync(file, JSON.stringify(configuration));
-    this.#process = spawn(
+    const started = spawn(
       program,
       [
         `--config.file=${file}`,
@@ -61,8 +62,13 @@ export class Prometheus {
         `--web.listen-address=127.0.0.1:${this.#port}`,
         '--log.level=error',
       ],
-      { stdio: ['ignore', 'ignore', 'inherit'] },
+      { stdio: ['ignore', 'ignore', 'pipe'] },
     );
+    // It logs each try to ask a node that is off.
+    createInterface(started.stderr).on('line', (line) => {
+      if (!line.includes('Unable to refresh target groups')) process.stderr.write(`${line}\n`);
+    });
+    this.#process = started;
   }
 
   async stop(): Promise<void> {

@@ -20,6 +20,8 @@ beforeAll(async () => {
   await cluster.prepare(hosts, smallTestbed.configuration);
   await cluster.init();
   await cluster.trust('h1');
+  // A test bed publishes its first ROAs some time after init.
+  await published('h1');
 });
 afterAll(() => lab.down());
 
