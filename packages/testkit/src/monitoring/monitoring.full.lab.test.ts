@@ -114,8 +114,9 @@ test('three faults at once raise their alerts, and none stays after their end', 
     }
   };
   const began = Date.now();
-  await lab.kill('h3');
+  // In this order, because the Swarm takes no command while it replaces a lost leader.
   await scale(0);
+  await lab.kill('h3');
   const held = holdKrillsync();
   const expected = ['CopyAway', 'KrillAway', 'NodeDown', 'NothingNew'];
   const names = expected.map((name) => `KrillManager${name}`);
