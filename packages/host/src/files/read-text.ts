@@ -14,10 +14,14 @@ const againMs = 100;
  * was read, and the caller must not take the error for a missing file. If another host replaces the
  * file during the read, it is opened again.
  */
-export async function readText(path: string, flags = constants.O_RDONLY): Promise<string> {
+export const readText = (path: string): Promise<string> =>
+  repeatWhileStale(() => readOnce(path, constants.O_RDONLY));
+
+/** Repeats an access to the volume until GlusterFS has looked its names up again. */
+export async function repeatWhileStale<T>(access: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await readOnce(path, flags);
+      return await access();
     } catch (error) {
       if (attempt === attempts || !isStale(error)) throw error;
       await pause(againMs);
@@ -25,7 +29,8 @@ export async function readText(path: string, flags = constants.O_RDONLY): Promis
   }
 }
 
-async function readOnce(path: string, flags: number): Promise<string> {
+/** One attempt of {@link readText}. */
+export async function readOnce(path: string, flags: number): Promise<string> {
   const file = await open(path, flags);
   try {
     return await file.readFile('utf8');

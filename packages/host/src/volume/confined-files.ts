@@ -12,19 +12,26 @@ import {
 } from 'node:fs/promises';
 import type { FileAccess, VolumeFiles } from '@krillmanager/core';
 import { syncDirectory, writeAtomically } from '../files/host-files.ts';
-import { errorCode, orWhenMissing, readText } from '../files/read-text.ts';
+import { errorCode, orWhenMissing, readOnce, repeatWhileStale } from '../files/read-text.ts';
 
 /**
  * Files below a root, by relative path. Symbolic links are never followed. No descriptor stays
  * open, so that the root can be unmounted between two calls.
+ *
+ * A directory can be stale while a new copy is filled. Linux would look up a whole path again, but
+ * not a descriptor. So each call begins again at the root.
  */
 export const confinedFiles = (root: string): VolumeFiles => ({
-  read: (path) => orWhenMissing(null, read(root, path)),
-  write: (path, content, access) => write(root, path, content, access),
-  directory: (path, access) => directory(root, path, access),
-  list: async (path) => (await orWhenMissing([], list(root, path))).toSorted(),
-  remove: (path) => orWhenMissing(undefined, remove(root, path)),
-  rename: (path, name) => give(root, path, name),
+  read: (path) =>
+    orWhenMissing(
+      null,
+      repeatWhileStale(() => read(root, path)),
+    ),
+  write: (path, content, access) => repeatWhileStale(() => write(root, path, content, access)),
+  directory: (path, access) => repeatWhileStale(() => directory(root, path, access)),
+  list: (path) => repeatWhileStale(() => orWhenMissing([], list(root, path))),
+  remove: (path) => repeatWhileStale(() => orWhenMissing(undefined, remove(root, path))),
+  rename: (path, name) => repeatWhileStale(() => give(root, path, name)),
 });
 
 function split(path: string): { parents: readonly string[]; name: string } {
@@ -37,7 +44,7 @@ function split(path: string): { parents: readonly string[]; name: string } {
 async function read(root: string, path: string): Promise<string> {
   const { parents, name } = split(path);
   await using parent = await enter(root, parents, 'fail');
-  return await readText(below(parent, name), constants.O_RDONLY | constants.O_NOFOLLOW);
+  return await readOnce(below(parent, name), constants.O_RDONLY | constants.O_NOFOLLOW);
 }
 
 async function write(root: string, path: string, content: string, access: FileAccess) {
@@ -56,7 +63,7 @@ async function directory(root: string, path: string, { mode, uid, gid }: FileAcc
 
 async function list(root: string, path: string): Promise<string[]> {
   await using opened = await enter(root, partsOf(path), 'fail');
-  return await readdir(below(opened, '.'));
+  return (await readdir(below(opened, '.'))).toSorted();
 }
 
 async function give(root: string, path: string, wanted: string): Promise<void> {
