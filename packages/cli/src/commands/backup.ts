@@ -8,8 +8,9 @@ import {
   localStore,
   openMachine,
 } from '@krillmanager/agent';
-import { hasPart, messageOf, paths, statusOfAll, UserError, usageError } from '@krillmanager/core';
+import { messageOf, paths, UserError, usageError } from '@krillmanager/core';
 import { orWhenMissing, requireRoot } from '@krillmanager/host';
+import { findKrill } from '../backup/find-krill.ts';
 import { backupName, makeBackup } from '../backup/make-backup.ts';
 import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
@@ -28,8 +29,7 @@ export async function backupCommand(options: Options, given?: string): Promise<n
       hint: 'there is nothing to save; run "krillmanager init" first',
     });
   }
-  const answers = await statusOfAll(settings.nodes, httpAgents());
-  const krill = settings.nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null;
+  const krill = await findKrill(settings, httpAgents(), machine.clock);
   const from = krill === null ? 'Krill does not run' : `from Krill on ${krill}`;
   const { remote, keepRemote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;

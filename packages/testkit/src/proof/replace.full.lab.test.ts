@@ -73,7 +73,7 @@ test.each(replacements)(
       const startedMs = Date.now();
       await lab.exec(on, argv, { deadlineMs: 10 * minuteMs });
       tookMs = Date.now() - startedMs;
-    });
+    }).finally(adding.stop);
     const added = await adding.stop();
     console.log(`init took ${tookMs} ms; ${requests} requests, ${added.length} ROAs`);
     expect(failures).toEqual([]);

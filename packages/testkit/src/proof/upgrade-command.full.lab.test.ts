@@ -48,7 +48,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
   const session = await sessionAt(cluster, 'h1');
   const adding = addRoas(cluster, hosts, origin);
   origin += 1;
-  await expectUndisturbed('upgrade', cluster, hosts, work);
+  await expectUndisturbed('upgrade', cluster, hosts, work).finally(adding.stop);
   const added = await adding.stop();
   expect(added).not.toEqual([]);
   await cluster.wellAgain();

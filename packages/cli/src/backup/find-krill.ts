@@ -1,0 +1,33 @@
+import {
+  type Agents,
+  type Clock,
+  type ClusterSettings,
+  giveTime,
+  hasPart,
+  type Ip,
+  onChange,
+  statusOfAll,
+} from '@krillmanager/core';
+import { say } from '../render/write-text.ts';
+
+/** Krill may be moving, or its server may be too busy for one answer. */
+const withinMs = 20_000;
+
+/** The node on which Krill answers; null if there is none. */
+export async function findKrill(
+  { nodes, stopped }: Pick<ClusterSettings, 'nodes' | 'stopped'>,
+  agents: Pick<Agents, 'status'>,
+  clock: Clock,
+): Promise<Ip | null> {
+  let found: Ip | null = null;
+  const tell = onChange(say);
+  const isKnown = async (): Promise<boolean> => {
+    const answers = await statusOfAll(nodes, agents);
+    found = nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null;
+    if (found !== null || stopped === true) return true;
+    tell('Looking for Krill …');
+    return false;
+  };
+  await giveTime(isKnown, { clock, withinMs });
+  return found;
+}
