@@ -76,7 +76,12 @@ export const volumeHandlers: Handlers<VolumeStep> = {
       `fill the copy of volume ${volume} on ${formatBrick(brick)} again, because it is empty. If the old disk is intact but not mounted, mount it instead`,
     ask: () => ({ title: 'Filling empty copies of the volume', word: 'fill copies' }),
     apply: async ({ volume, brick }, context) => {
-      await context.ports.pool.resetBrick(volume, brick);
+      const { pool } = context.ports;
+      await pool.resetBrick(volume, brick).catch(async (error: unknown) => {
+        // glusterd finishes the command of a killed run. So the copy may have started meanwhile.
+        const online = await pool.onlineBricks(volume).catch(() => []);
+        if (!online.map(formatBrick).includes(formatBrick(brick))) throw error;
+      });
       await allRun(volume, [brick], context);
     },
   },

@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import type { Ports } from '../../ports/ports.ts';
+import type { Brick } from '../../ports/storage-pool.ts';
+import { desired } from '../../testing/three-nodes.ts';
+import { handlerOf } from './handlers.ts';
+
+const brick = { host: 'km-10-55-0-2', path: '/brick' };
+const step = { kind: 'volume.resetBrick', volume: 'v', brick } as const;
+
+function refusedReset(online: readonly Brick[]): Promise<unknown> {
+  const pool = {
+    resetBrick: () => Promise.reject(new Error('refused')),
+    onlineBricks: async () => online,
+  };
+  const ports = { pool, clock: { now: () => 0 } } as unknown as Ports;
+  return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
+}
+
+test('an empty copy that has started since the plan needs no reset', async () => {
+  await expect(refusedReset([brick])).resolves.toBeUndefined();
+});
+
+test('a refused reset fails if the copy does not run', async () => {
+  await expect(refusedReset([])).rejects.toThrow('refused');
+});
