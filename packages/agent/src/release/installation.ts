@@ -19,7 +19,8 @@ export async function installationOf(
   for (const name of others) {
     // A release of krillsync alone has no images.
     const images = await orWhenMissing(null, stat(join(releases, name, 'images.json')));
-    if (images !== null) times.set(name, (await stat(join(releases, name))).mtimeMs);
+    const directory = images && (await orWhenMissing(null, stat(join(releases, name))));
+    if (directory !== null) times.set(name, directory.mtimeMs);
   }
   const [previous = null] = [...times].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
   const found = await recallJson<{ readonly release: string }>(

@@ -90,3 +90,15 @@ test('the previous release is the one that was installed last before the present
   expect(await installationOf('3', releases, packaged)).toMatchObject({ by: 'package' });
   await rm(dir, { recursive: true });
 });
+
+test('a release that install removes after the start of the agent is no way back', async () => {
+  const files = { read: async () => null, write: async () => undefined };
+  const units = { isActive: async () => false, enable: async () => undefined };
+  let previous = 'given-up';
+  const installed = async () => ({ by: 'archive', previous }) as const;
+  const found = releaseKeeper({ local: files, files, units }, { release: 'new' }, installed);
+  await found.learn();
+  previous = 'good';
+  await found.learn();
+  expect(found.installation?.previous).toBe('good');
+});

@@ -48,8 +48,6 @@ export function releaseKeeper(
   { release }: Pick<InstalledRelease, 'release'>,
   installedHere: () => Promise<Installation> = () => installationOf(release),
 ) {
-  let installed: Installation | null = null;
-
   const begin = async (change: ReleaseChange): Promise<void> => {
     await local.write(changeFile, JSON.stringify(change), rootOnly);
     await local.write(changeUnitFile, unitText(change), readableToAll);
@@ -64,7 +62,8 @@ export function releaseKeeper(
 
   const learn = async (): Promise<ReleaseChange | null> => {
     const change = await recallJson<ReleaseChange>(local, changeFile);
-    installed ??= await installedHere();
+    // Each time, because `install` removes older releases only after it has started this agent.
+    const installed = await installedHere();
     found.installation = { ...installed, ...(change && { change }) };
     return change;
   };

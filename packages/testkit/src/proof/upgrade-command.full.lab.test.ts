@@ -8,7 +8,7 @@ import { killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { expectUndisturbed } from './undisturbed.ts';
 
-const place = { dir: '/var/tmp/krillmanager-lab-release', net: '10.87.0', net6: 'fd87::' };
+const place = { dir: '/var/tmp/krillmanager-lab-releases', net: '10.87.0', net6: 'fd87::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
