@@ -13,20 +13,36 @@ beforeAll(async () => {
 });
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-test('every call succeeds although a directory is stale at its first attempt', async () => {
+/** Runs statements with `files` in a process in which strace lets system calls fail. */
+function runInjured(injury: readonly string[], statements: string) {
   const program = `import { confinedFiles } from '${new URL('confined-files.ts', import.meta.url)}';
     const files = confinedFiles('${root}');
     const access = { mode: 0o700, uid: process.getuid(), gid: process.getgid() };
-    await files.directory('a', access);
+    ${statements}`;
+  // strace counts the calls of each thread, so Node gets only one for files.
+  const argv = ['-f', '-qq', '-E', 'UV_THREADPOOL_SIZE=1', ...injury, process.execPath];
+  return promisify(execFile)('strace', [...argv, '--input-type=module', '-e', program]);
+}
+
+test('every call succeeds although a directory is stale at its first attempt', async () => {
+  const { stdout, stderr } = await runInjured(
+    ['-P', root, '-e', 'trace=openat', '-e', 'inject=openat:error=ESTALE:when=1+2'],
+    `await files.directory('a', access);
     await files.write('a/b', await files.read('old'), access);
     await files.rename('a/b', 'c');
     await files.remove('old');
-    console.log(...await files.list(''), await files.read('a/c'));`;
-  // strace counts the calls of each thread, so Node gets only one for files.
-  const stale = ['-E', 'UV_THREADPOOL_SIZE=1', '-e', 'inject=openat:error=ESTALE:when=1+2'];
-  const node = [process.execPath, '--input-type=module', '-e', program];
-  const argv = ['-f', '-qq', '-P', root, '-e', 'trace=openat', ...stale, ...node];
-  const { stdout, stderr } = await promisify(execFile)('strace', argv);
+    console.log(...await files.list(''), await files.read('a/c'));`,
+  );
   expect(stdout).toBe('a text\n');
   expect(stderr.match(/INJECTED/g)).toHaveLength(7);
+}, 60_000);
+
+test('files are removed although one copy says that their directory is missing', async () => {
+  const { stdout } = await runInjured(
+    ['-e', 'trace=rmdir', '-e', 'inject=rmdir:error=ENOENT'],
+    `await files.write('node/record', 'text', access);
+    await files.remove('node');
+    console.log(String(await files.read('node/record')));`,
+  );
+  expect(stdout).toBe('null\n');
 }, 60_000);

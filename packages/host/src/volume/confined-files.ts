@@ -79,8 +79,23 @@ async function give(root: string, path: string, wanted: string): Promise<void> {
 async function remove(root: string, path: string): Promise<void> {
   const { parents, name } = split(path);
   await using parent = await enter(root, parents, 'fail');
-  await rm(below(parent, name), { recursive: true, force: true });
+  await removeBelow(parent, name);
   await syncDirectory(below(parent, '.'));
+}
+
+/**
+ * Empties a directory first. Node's `rm` begins with rmdir(2), and takes ENOENT for success. A new
+ * copy of the volume gives that answer for a directory that it does not have yet.
+ */
+async function removeBelow(parent: FileHandle, name: string): Promise<void> {
+  if ((await orWhenMissing(null, lstat(below(parent, name))))?.isDirectory()) {
+    await using opened = await openBelow(parent, name, 'fail');
+    const names = await readdir(below(opened, '.'));
+    // The descriptor must stay open until all have ended.
+    const ended = await Promise.allSettled(names.map((each) => removeBelow(opened, each)));
+    for (const each of ended) if (each.status === 'rejected') throw each.reason;
+  }
+  await rm(below(parent, name), { recursive: true, force: true });
 }
 
 /** Linux's flag for finding a directory without opening it, which would ask every copy. */
