@@ -91,10 +91,14 @@ async function backUp(file: string): Promise<void> {
 test('a hundred backups of a busy Krill have each CA with all its ROAs', async () => {
   const busy = ['benchmark-0', 'benchmark-1', 'benchmark-2'];
   const load = busy.map(addRoas);
-  const file = join(work, 'one.tgz');
+  const backups: { file: string; before: readonly number[] }[] = [];
   for (let at = 0; at < 100; at += 1) {
-    const before = load.map(({ taken }) => taken());
+    const file = join(work, `${at}.tgz`);
+    backups.push({ file, before: load.map(({ taken }) => taken()) });
     await backUp(file);
+  }
+  await Promise.all(load.map(({ stop }) => stop()));
+  for (const { file, before } of backups) {
     const { stdout } = await run(here('./list-backup'), [file]);
     const roas = new Map(
       stdout
@@ -108,7 +112,6 @@ test('a hundred backups of a busy Krill have each CA with all its ROAs', async (
       expect(roas.get(ca)).toBeGreaterThanOrEqual(registry.roas + (before[index] ?? 0));
     }
   }
-  await Promise.all(load.map(({ stop }) => stop()));
   const added = load.reduce((sum, { taken }) => sum + taken(), 0);
   process.stdout.write(`${added} ROAs were added meanwhile\n`);
   expect(added).toBeGreaterThan(100);
