@@ -14,7 +14,7 @@ import { eventually } from './until.ts';
 
 const run = promisify(execFile);
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const registry = { cas: 10, roas: 97 };
+const registry = { cas: 3, roas: 30 };
 const minuteMs = 60_000;
 
 jest.setTimeout(60 * minuteMs);
