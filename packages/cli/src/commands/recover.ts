@@ -48,14 +48,15 @@ export async function recoverCommand(options: Options): Promise<number> {
     isBegun = true;
     isConfirmed = true;
   };
+  const outcome = { nodes: living, lost, epoch };
   return changeCluster(
     {
-      ...{ name: 'recover', scope: { ...scope, check }, accept },
+      ...{ name: 'recover', scope: { ...scope, check }, accept, foreseen: outcome },
       desired: () => survivingCluster(survivors),
       isAgreed: (step) => 'node' in step && lost.includes(step.node),
       finish: async (_desired, steps) => {
         await forgetBegun(local);
-        const result = { event: 'finished', ok: true, steps, nodes: living, lost, epoch };
+        const result = { event: 'finished', ok: true, steps, ...outcome };
         print(options.json, result, summaryText(survivors));
       },
     },

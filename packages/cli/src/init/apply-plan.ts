@@ -36,6 +36,8 @@ export interface ClusterCommand {
   readonly desired: (machine: Machine) => Promise<Desired>;
   /** Waits for what the plan needs. */
   readonly before?: (desired: Desired, ports: Ports, look: Look) => Promise<void>;
+  /** Fields that --dry-run --json prints beside the plan. */
+  readonly foreseen?: object;
   /** Asks whether to go on with the plan that was printed. */
   readonly accept?: () => Promise<void>;
   /** Destructive steps to which the operator has agreed before. */
@@ -62,7 +64,7 @@ export async function changeCluster(command: ClusterCommand, options: Options): 
   if (options.dryRun) {
     const observed = await lookAt(foreseen, machine, ports, scope);
     refuse(scope.check(observed, foreseen));
-    printPlan(scope.plan(observed, foreseen), json);
+    printPlan({ ...scope.plan(observed, foreseen), ...command.foreseen }, json);
     return 0;
   }
   const lock = await takeLock(`krillmanager ${command.name}`, machine);

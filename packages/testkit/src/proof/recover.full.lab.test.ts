@@ -58,6 +58,8 @@ test('two of four servers go on with every ROA, and their clients notice nothing
     code: 3,
     stderr: expect.stringContaining('10.82.0.2, 10.82.0.3 must stay off'),
   });
+  const foreseen = JSON.parse((await recover('--dry-run', '--json')).stdout);
+  expect(foreseen).toMatchObject({ version: 1, epoch: 2, lost: ['10.82.0.2', '10.82.0.3'] });
   await expectUndisturbed('recover', cluster, left, recovered);
   // h4 had no copy before, and was a worker. It has followed by itself.
   const status = await cluster.wellAgain('h4');
