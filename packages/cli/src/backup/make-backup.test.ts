@@ -44,10 +44,10 @@ const volume = {
   'tls/acme/account.json': {},
 };
 
-async function make(krill: Readable) {
+async function make(krill: Readable, progress: (line: string) => void = () => undefined) {
   await put('volume', volume);
   return makeBackup(join(root, 'b.tgz'), {
-    ...{ krill, volume: join(root, 'volume'), configuration: 'domains: a.test' },
+    ...{ krill, progress, volume: join(root, 'volume'), configuration: 'domains: a.test' },
     ...{ release: '1', cluster: 'c', now: new Date('2026-12-23T03:04:05.678Z') },
   });
 }
@@ -127,4 +127,10 @@ test('lost data gives no backup, but a cluster that waits for its data does', as
 test('an archive does not replace a pipe or a device', async () => {
   execFileSync('mkfifo', [join(root, 'pipe')]);
   await expect(archiveFile(join(root, 'pipe'), 'b.tgz')).rejects.toThrow('not a regular file');
+});
+
+test('a backup says how far it is', async () => {
+  const said: string[] = [];
+  await make(await copyOf({ 'keys/a': {} }, ['keys/a']), (line) => said.push(line));
+  expect(said).toEqual(['11 kB are copied', 'packing 0 objects']);
 });

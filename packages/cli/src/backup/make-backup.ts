@@ -1,6 +1,6 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { type CopyList, copyList } from '@krillmanager/agent';
 import { onVolume, UserError } from '@krillmanager/core';
 import { orWhenMissing, readText, runCommand } from '@krillmanager/host';
@@ -31,6 +31,7 @@ export interface BackupSource {
   readonly release: string;
   readonly cluster: string;
   readonly now: Date;
+  readonly progress: (line: string) => void;
 }
 
 /** What a backup contains of the volume beside Krill's data: settings, certificates and accounts. */
@@ -41,14 +42,27 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     const content = join(work, 'content');
     const data = join(content, volumePart, onVolume.krillData);
     await mkdir(data, { recursive: true });
-    await unpackCopy(source.krill, data);
+    await unpackCopy(Readable.from(withProgress(source)), data);
     await copySmall(source, work);
     await refuseLostData(join(content, volumePart));
     const objects = (await readRepository(data))?.objects.size ?? 0;
+    source.progress(`packing ${objects} objects`);
     await writeList(content, { ...source, objects });
     const others = (await readdir(content)).filter((name) => name !== backupList);
     return { directory: content, names: [backupList, ...others], about: { objects } };
   });
+
+async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {
+  let bytes = 0;
+  for await (const chunk of krill as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    progress(`${kilobytes(bytes)} are copied`);
+    yield chunk;
+  }
+}
+
+export const kilobytes = (bytes: number): string =>
+  `${Math.ceil(bytes / 1000).toLocaleString('en')} kB`;
 
 /** Later files of a copy replace earlier ones, and its list names those that are left. */
 async function unpackCopy(copy: Readable, data: string): Promise<void> {

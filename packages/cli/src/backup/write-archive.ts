@@ -1,4 +1,4 @@
-import { chmod, open, rename, stat } from 'node:fs/promises';
+import { chmod, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { withWorkDirectory } from '../work-directory.ts';
 import { sha256 } from './backup-list.ts';
@@ -23,11 +23,12 @@ interface Collected<About> {
  * read it.
  * @param collect gets an empty directory
  */
-export const writeArchive = <About extends object>(
+export async function writeArchive<About extends object>(
   file: string,
   collect: (work: string) => Promise<Collected<About>>,
-): Promise<Archive & About> =>
-  withWorkDirectory(dirname(file), async (work) => {
+): Promise<Archive & About> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  return withWorkDirectory(dirname(file), async (work) => {
     const { directory, names, about } = await collect(work);
     const archive = join(work, 'archive');
     await runTar(['--create', '--gzip', `--file=${archive}`, `--directory=${directory}`, ...names]);
@@ -40,6 +41,7 @@ export const writeArchive = <About extends object>(
     await writeToDisk(dirname(file)).catch(() => undefined);
     return { file, ...made, ...about };
   });
+}
 
 async function writeToDisk(path: string): Promise<void> {
   const handle = await open(path);

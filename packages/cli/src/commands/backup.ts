@@ -1,4 +1,4 @@
-import { mkdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   copyBackup,
@@ -11,10 +11,10 @@ import {
 import { messageOf, paths, UserError, usageError } from '@krillmanager/core';
 import { orWhenMissing, requireRoot } from '@krillmanager/host';
 import { findKrill } from '../backup/find-krill.ts';
-import { backupName, makeBackup } from '../backup/make-backup.ts';
+import { backupName, kilobytes, makeBackup } from '../backup/make-backup.ts';
 import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
-import { print, say } from '../render/write-text.ts';
+import { print, say, sayRarely } from '../render/write-text.ts';
 
 /** Saves Krill's data and all that this cluster cannot make again in one archive. */
 export async function backupCommand(options: Options, given?: string): Promise<number> {
@@ -42,6 +42,7 @@ export async function backupCommand(options: Options, given?: string): Promise<n
     await confirm({ what: 'Replacing a file', lost: [file], word: 'replace' }, options);
   }
   say(`Copying Krill's data (${from}) …`);
+  const tell = sayRarely();
   const backup = await makeBackup(file, {
     krill: await krillCopy(machine, krill),
     volume: paths.volume,
@@ -49,9 +50,10 @@ export async function backupCommand(options: Options, given?: string): Promise<n
     release: (await installedRelease()).release,
     cluster: cluster.id,
     now,
+    progress: (line) => tell(`  ${line}`),
   });
   const { bytes, objects } = backup;
-  const size = `${Math.ceil(bytes / 1000).toLocaleString('en')} kB, ${objects} objects`;
+  const size = `${kilobytes(bytes)}, ${objects} objects`;
   const copy = copies ? await copyTo({ remote, keepRemote }, file, name) : null;
   const where = copy === null ? '' : `Copied to ${copy}.\n`;
   print(
@@ -74,12 +76,9 @@ async function copyTo(settings: Parameters<typeof copyBackup>[0], file: string, 
   }
 }
 
-/** Creates the usual directory, but no other. @throws UserError (usage) if it is unsuitable */
+/** Only the usual directory may be missing. @throws UserError (usage) if the place is unsuitable */
 export async function archiveFile(given: string | undefined, name: string): Promise<string> {
-  if (given === undefined) {
-    await mkdir(paths.backups, { recursive: true, mode: 0o700 });
-    return join(paths.backups, name);
-  }
+  if (given === undefined) return join(paths.backups, name);
   const path = resolve(given);
   const found = await orWhenMissing(null, stat(path));
   const isDirectory = found?.isDirectory() === true;

@@ -9,6 +9,18 @@ export interface Output {
 /** A line for people. Data goes to standard output. */
 export const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
+const rarelyMs = 2000;
+
+/** For progress: says a line unless it said another one a moment ago. */
+export function sayRarely(): typeof say {
+  let saidAt = performance.now();
+  return (line) => {
+    if (performance.now() - saidAt < rarelyMs) return;
+    saidAt = performance.now();
+    say(line);
+  };
+}
+
 /** Prints a result: one JSON object for programs, text for people. */
 export const print = (json: boolean | undefined, result: unknown, text: string): void =>
   void process.stdout.write(json ? `${JSON.stringify(result)}\n` : text);

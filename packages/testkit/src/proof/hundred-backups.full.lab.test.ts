@@ -81,7 +81,7 @@ async function backUp(file: string): Promise<void> {
   const [made] = await Promise.all([
     makeBackup(file, {
       ...{ krill: copy, volume: join(work, 'volume'), configuration: null },
-      ...{ release: '1', cluster: 'c', now: new Date() },
+      ...{ release: '1', cluster: 'c', now: new Date(), progress: () => undefined },
     }),
     writeCopy(join(work, 'data'), standStillOf({ pid, freeze, thaw }), copy).then(() => copy.end()),
   ]);
