@@ -43,6 +43,7 @@ export { hasIpv6, migrateConnections, resolveName } from './system/network.ts';
 export { mostOpenFiles } from './system/open-files.ts';
 export { below, lastWords, rclone } from './system/rclone.ts';
 export { notifySystemd, systemdUnits } from './system/systemd-units.ts';
+export { confinedFiles } from './volume/confined-files.ts';
 export { runVolumeChild } from './volume/run-volume-child.ts';
 export { type VolumeFilesOptions, volumeFiles } from './volume/volume-files.ts';
 export { type HeldVolumeLock, volumeLock } from './volume/volume-lock.ts';

@@ -23,6 +23,31 @@ test('the change lists the objects that come back and those that disappear', asy
   await put('volume/krill/data', present);
   const compared = await compareData(opened(), settings, join(root, 'volume'));
   expect(compared).toMatchObject({ objects: 2, added: 1, removed: 2 });
+  expect(compared).toMatchObject({ addedObjects: ['a'], removedObjects: ['c', 'd'] });
+  expect(describeChange(compared).slice(2)).toEqual(['  + a', '  - c', '  - d']);
+});
+
+async function linesFor(uris: readonly string[]): Promise<readonly string[]> {
+  const objects = Object.fromEntries(uris.map((uri) => [uri, '']));
+  await put('old', { 'pubd_objects/0/snapshot.json': repository(objects) });
+  return describeChange(await compareData(opened(), settings, root)).slice(2);
+}
+
+test.each([
+  [
+    'ca/0/31302e302e302e302f32342d3234203d3e203634393939.roa',
+    'ROA 10.0.0.0/24-24 => 64999 in ca/0/',
+  ],
+  ['ca/0/AS64999.roa', 'ca/0/AS64999.roa'],
+  ['ca/0/1b5b324a.roa', 'ca/0/1b5b324a.roa'],
+  ['ca/0/\u001b[2J.cer', 'ca/0/ [2J.cer'],
+])('%j is shown as %s', async (uri, words) => {
+  expect(await linesFor([uri])).toEqual([`  + ${words}`]);
+});
+
+test('a long list of objects is cut', async () => {
+  const lines = await linesFor(Array.from({ length: 10_000 }, (_, at) => `${at}.cer`));
+  expect(lines.slice(8)).toEqual(['  + and 9992 more; --dry-run --json lists all']);
 });
 
 test('data that does not fit this cluster is refused', async () => {

@@ -1,3 +1,4 @@
+import { printable } from '@krillmanager/agent';
 import { type ClusterSettings, messageOf, onVolume, paths, UserError } from '@krillmanager/core';
 import type { OpenedBackup } from './open-backup.ts';
 import { readRepository } from './read-repository.ts';
@@ -12,6 +13,9 @@ export interface DataChange {
   readonly added: number;
   /** How many published objects disappear. */
   readonly removed: number;
+  /** The URIs of these objects, sorted. */
+  readonly addedObjects: readonly string[];
+  readonly removedObjects: readonly string[];
   /** Why the present data cannot be read. Then it counts as empty. */
   readonly unreadable?: string;
 }
@@ -34,30 +38,54 @@ export async function compareData(
   const isUnreadable = typeof found === 'string';
   const present = (isUnreadable ? null : found)?.objects ?? new Set<string>();
   const objects = restored?.objects ?? new Set<string>();
+  const [addedObjects, removedObjects] = [missing(objects, present), missing(present, objects)];
   return {
     madeAt: new Date(madeAtMs).toISOString(),
     objects: objects.size,
-    added: countMissing(objects, present),
-    removed: countMissing(present, objects),
+    added: addedObjects.length,
+    removed: removedObjects.length,
+    addedObjects,
+    removedObjects,
     ...(isUnreadable && { unreadable: found }),
   };
 }
 
-const countMissing = (from: ReadonlySet<string>, others: ReadonlySet<string>): number =>
-  [...from].filter((uri) => !others.has(uri)).length;
+const missing = (from: ReadonlySet<string>, others: ReadonlySet<string>): string[] =>
+  [...from].filter((uri) => !others.has(uri)).sort();
 
-export const describeChange = ({
-  madeAt,
-  objects,
-  added,
-  removed,
-  unreadable,
-}: DataChange): string[] => [
-  `Krill gets the state of ${madeAt.slice(0, 16).replace('T', ' ')} UTC; all later changes are lost`,
-  unreadable !== undefined
-    ? `it publishes ${objects} objects; others may disappear, but the present data cannot be read: ${unreadable}`
-    : `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
-];
+export function describeChange(change: DataChange): string[] {
+  const { madeAt, objects, added, removed, unreadable } = change;
+  const state = `Krill gets the state of ${madeAt.slice(0, 16).replace('T', ' ')} UTC; all later changes are lost`;
+  if (unreadable !== undefined) {
+    return [
+      state,
+      `it publishes ${objects} objects; others may disappear, but the present data cannot be read: ${unreadable}`,
+    ];
+  }
+  return [
+    state,
+    `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
+    ...listObjects('+', change.addedObjects),
+    ...listObjects('-', change.removedObjects),
+  ];
+}
+
+/** More would push the question off the screen. */
+const shownObjects = 8;
+
+function listObjects(sign: '+' | '-', uris: readonly string[]): string[] {
+  const lines = uris.slice(0, shownObjects).map((uri) => printable(objectInWords(uri)));
+  const more = uris.length - lines.length;
+  if (more > 0) lines.push(`and ${more} more; --dry-run --json lists all`);
+  return lines.map((line) => `  ${sign} ${line}`);
+}
+
+/** Krill names the file of a single ROA by its prefix and AS, in hexadecimal. */
+function objectInWords(uri: string): string {
+  const [, directory, name = ''] = /^(.+\/)([\da-f]+)\.roa$/.exec(uri) ?? [];
+  const roa = Buffer.from(name, 'hex').toString('latin1');
+  return /^[\da-f.:/-]+ => \d+$/.test(roa) ? `ROA ${roa} in ${directory}` : uri;
+}
 
 /** Certificates contain the names of their repository, so it cannot move to others. */
 function refuseOtherNames(

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdir } from 'node:fs/promises';
+import { readdir, statfs, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { data, put, root } from '../testing/krill-data.ts';
@@ -32,7 +32,7 @@ asRoot(
   },
 );
 
-asRoot('no file is copied to the volume after a failure', async () => {
+asRoot('a failure ends the copying, and leaves nothing on the volume', async () => {
   await put('old', Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`keys/${at}`, {}])));
   let copied = 0;
   const failing = putData(join(root, 'old'), join(root, 'volume'), (done) => {
@@ -41,5 +41,16 @@ asRoot('no file is copied to the volume after a failure', async () => {
   });
   await expect(failing).rejects.toThrow('no space');
   expect(copied).toBeLessThan(100);
-  expect(await readdir(join(root, 'volume/keys'))).toHaveLength(copied);
+  expect(await readdir(root)).not.toContain('volume');
+});
+
+test('data that would fill the volume is refused before a file is copied', async () => {
+  await put('old', { 'keys/large': {} });
+  const { bavail, bsize } = await statfs(root);
+  // A sparse file, which takes no room itself.
+  await truncate(join(root, 'old/keys/large'), bavail * bsize);
+  await expect(putData(join(root, 'old'), join(root, 'volume'), () => undefined)).rejects.toThrow(
+    /^the restored data needs \d+ MiB, and the volume has \d+ MiB free$/,
+  );
+  expect(await readdir(root)).not.toContain('volume');
 });

@@ -1,24 +1,53 @@
-import { chmod, chown, copyFile, mkdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { krillUid } from '@krillmanager/core';
+import { chmod, chown, copyFile, mkdir, stat, statfs } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { allEnded, krillUid, mebibyte, UserError } from '@krillmanager/core';
+import { confinedFiles } from '@krillmanager/host';
 import { filesBelow } from './backup-list.ts';
 
 /** Many files at a time, because the volume needs some milliseconds for each. */
 const atATime = 16;
 
+type Progress = (done: number, of: number) => void;
+
 /**
- * Copies data of a Krill to a directory on the volume, for Krill's user.
+ * Copies data of a Krill to a directory on the volume, for Krill's user. A failure leaves nothing.
  * @param progress gets the number of copied files
+ * @throws UserError if the volume has too little room
  */
-export async function putData(
-  data: string,
-  to: string,
-  progress: (done: number, of: number) => void,
-): Promise<void> {
-  await rm(to, { recursive: true, force: true });
+export async function putData(data: string, to: string, progress: Progress): Promise<void> {
+  const remove = () => confinedFiles(dirname(to)).remove(basename(to));
+  await remove();
+  const files = (await filesBelow(data)).filter((file) => !isLeftOut(file));
+  await requireRoom(data, files, dirname(to));
+  await copyFiles(data, files, to, progress).catch(async (error: unknown) => {
+    await remove();
+    throw error;
+  });
+}
+
+/** Even the smallest file takes a block of the disk. */
+const blockBytes = 4096;
+
+/** A full volume would also stop the Krill that still runs. */
+async function requireRoom(data: string, files: readonly string[], volume: string): Promise<void> {
+  let bytes = 0;
+  for (const file of files) bytes += Math.max(blockBytes, (await stat(join(data, file))).size);
+  // Krill writes its objects again when it publishes them.
+  const neededMiB = Math.ceil((2 * bytes) / mebibyte);
+  const { bavail, bsize } = await statfs(volume);
+  const freeMiB = Math.floor((bavail * bsize) / mebibyte);
+  if (freeMiB >= neededMiB) return;
+  throw new UserError(
+    `the restored data needs ${neededMiB} MiB, and the volume has ${freeMiB} MiB free`,
+    {
+      hint: `Krill's data was not changed; make room on each server with a copy, or remove former data (${volume}/data-TIME)`,
+    },
+  );
+}
+
+async function copyFiles(data: string, files: readonly string[], to: string, progress: Progress) {
   // krillsync runs as another user. It must reach the repository and nothing else.
   await makeDirectory(to, 0o711);
-  const files = (await filesBelow(data)).filter((file) => !isLeftOut(file));
   const haveDirectory = directoryMaker(to);
   let done = 0;
   // If one loop fails, it ends the generator for all.
@@ -38,8 +67,7 @@ export async function putData(
     }
   };
   // After a failure the caller removes the directory, so no copy may still be under way.
-  const ended = await Promise.allSettled(Array.from({ length: atATime }, work));
-  for (const each of ended) if (each.status === 'rejected') throw each.reason;
+  await allEnded(Array.from({ length: atATime }, work));
 }
 
 /**

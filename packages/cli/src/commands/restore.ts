@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { httpAgents, installedRelease, type Machine, openMachine } from '@krillmanager/agent';
 import {
@@ -26,7 +25,7 @@ import { upgradeData } from '../backup/upgrade-data.ts';
 import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
 import { changeCluster, refuse } from '../init/apply-plan.ts';
-import { print, say } from '../render/write-text.ts';
+import { print, say, sayRarely } from '../render/write-text.ts';
 import { checkNames } from '../status/check-names.ts';
 import { withWorkDirectory } from '../work-directory.ts';
 import { heldTogether } from './accept.ts';
@@ -82,14 +81,10 @@ async function restore({ machine, backup, change }: Restoration, options: Option
         const present = `${paths.volume}/${onVolume.krillData}`;
         const renewedAtMs = Date.now();
         publishes = await renewData(backup.data, present, backup.madeAtMs, renewedAtMs);
-        const tell = sayRarely(5000);
-        const put = putData(backup.data, restored, (done, of) =>
+        const tell = sayRarely();
+        await putData(backup.data, restored, (done, of) =>
           tell(`  ${done} of ${of} files are on the volume`),
         );
-        await put.catch(async (error: unknown) => {
-          await rm(restored, { recursive: true, force: true });
-          throw error;
-        });
         say('Replacing the data: Krill is away until it has started again …');
         const stopped = () => renewChanged(restored, present, renewedAtMs);
         before = await replaceData(
@@ -111,16 +106,6 @@ async function restore({ machine, backup, change }: Restoration, options: Option
     },
     options,
   );
-}
-
-/** Says a line unless it said another one a moment ago. */
-function sayRarely(everyMs: number) {
-  let saidAt = performance.now();
-  return (line: string): void => {
-    if (performance.now() - saidAt < everyMs) return;
-    saidAt = performance.now();
-    say(line);
-  };
 }
 
 const servedWithinMs = 300_000;

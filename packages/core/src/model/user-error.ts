@@ -65,3 +65,9 @@ export async function allOrFaults<T>(asked: readonly Promise<T>[]): Promise<read
   );
   throw new NodeErrors(`${findings.length} things are wrong`, findings);
 }
+
+/** Like `Promise.all`, but nothing is still under way when it throws the first failure. */
+export async function allEnded(running: readonly Promise<unknown>[]): Promise<void> {
+  await Promise.allSettled(running);
+  await Promise.all(running);
+}

@@ -10,7 +10,7 @@ import {
   rename,
   rm,
 } from 'node:fs/promises';
-import type { FileAccess, VolumeFiles } from '@krillmanager/core';
+import { allEnded, type FileAccess, type VolumeFiles } from '@krillmanager/core';
 import { syncDirectory, writeAtomically } from '../files/host-files.ts';
 import { errorCode, orWhenMissing, readOnce, repeatWhileStale } from '../files/read-text.ts';
 
@@ -92,8 +92,7 @@ async function removeBelow(parent: FileHandle, name: string): Promise<void> {
     await using opened = await openBelow(parent, name, 'fail');
     const names = await readdir(below(opened, '.'));
     // The descriptor must stay open until all have ended.
-    const ended = await Promise.allSettled(names.map((each) => removeBelow(opened, each)));
-    for (const each of ended) if (each.status === 'rejected') throw each.reason;
+    await allEnded(names.map((each) => removeBelow(opened, each)));
   }
   await rm(below(parent, name), { recursive: true, force: true });
 }
