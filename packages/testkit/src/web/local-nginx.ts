@@ -104,19 +104,15 @@ export class LocalNginx {
   /** The configuration for a process that shares the machine with others. */
   #relocated(text: string): string {
     const isRoot = process.getuid?.() === 0;
-    return (
-      text
-        .replaceAll(/listen \[::\]:.*\n/g, '\n')
-        .replaceAll(/listen (\d+)\b(?!\.)/g, `listen ${this.ip}:$1`)
-        .replaceAll(new RegExp(`127\\.0\\.0\\.1:${nginxHealthPort}`, 'g'), `${this.ip}:19656`)
-        .replaceAll(new RegExp(`127\\.0\\.0\\.2:${nginxHealthPort}`, 'g'), `${this.ip}:19657`)
-        .replace('load_module modules', `load_module ${unpacked}/lib/nginx/modules`)
-        .replace('include /etc/nginx/mime.types;', '')
-        .replace('user www-data;', isRoot ? 'user root;' : '')
-        .replaceAll(/(?<=[ "])\/(serving|publish|logs|run|tmp)\//g, `${this.#dir}/$1/`)
-        .replace(`${this.#dir}/run/nginx.pid`, `${this.#dir}/nginx.pid`)
-        // Node gives its children a socket, which they cannot open by that name.
-        .replace('/dev/stderr', `${this.#dir}/error.log`)
-    );
+    return text
+      .replaceAll(/listen \[::\]:.*\n/g, '\n')
+      .replaceAll(/listen (\d+)\b(?!\.)/g, `listen ${this.ip}:$1`)
+      .replaceAll(new RegExp(`127\\.0\\.0\\.1:${nginxHealthPort}`, 'g'), `${this.ip}:19656`)
+      .replaceAll(new RegExp(`127\\.0\\.0\\.2:${nginxHealthPort}`, 'g'), `${this.ip}:19657`)
+      .replace('load_module modules', `load_module ${unpacked}/lib/nginx/modules`)
+      .replace('include /etc/nginx/mime.types;', '')
+      .replace('user www-data;', isRoot ? 'user root;' : '')
+      .replaceAll(/(?<=[ "])\/(serving|publish|logs|run|tmp)\//g, `${this.#dir}/$1/`)
+      .replace(`${this.#dir}/run/nginx.pid`, `${this.#dir}/nginx.pid`);
   }
 }
