@@ -10,8 +10,8 @@ import { runAttached } from './container-output.ts';
 import { containerState, listedState } from './container-state.ts';
 import { containerName, onceOptions } from './create-options.ts';
 import { type DockerSocket, Engine } from './engine.ts';
-import { namedContainers, replaceContainer } from './named-containers.ts';
-import { loadDeadlineMs } from './policy.ts';
+import { namedContainers, replaceContainer, succeedsIn } from './named-containers.ts';
+import { loadDeadlineMs, settleDeadlineMs } from './policy.ts';
 
 /** The label that Docker sets on the container of a task. */
 const swarmServiceLabel = 'com.docker.swarm.service.name';
@@ -73,10 +73,15 @@ export function dockerContainers(socket: DockerSocket): Containers {
       await containers.stop(name, current);
       await containers.start(name);
     },
+    // From inside: after "docker kill" with any signal, dockerd takes the container for one that an
+    // operator has stopped, and does not start it after a crash or a boot.
     signal: async (name, signal) => {
-      await engine.ask(`sending ${signal} to ${name}`, (docker) =>
-        docker.getContainer(containerName(name)).kill({ signal }),
+      const what = `sending ${signal} to ${name}`;
+      const argv = ['sh', '-c', `kill -s ${signal.replace('SIG', '')} 1`];
+      const isSent = await engine.ask(what, (docker) =>
+        succeedsIn(docker.getContainer(containerName(name)), argv, settleDeadlineMs),
       );
+      if (!isSent) throw new UserError(`${what} failed`);
     },
     /** One request for all images, because the agent asks at every look. */
     missingImages: async (refs) => {

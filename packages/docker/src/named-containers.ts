@@ -79,13 +79,17 @@ async function takeOver(engine: Engine, next: Container, spec: ContainerSpec) {
 /** dockerd runs the check only one interval after the start, so this runs it at once. */
 async function passes(engine: Engine, container: Container, { name, health }: ContainerSpec) {
   if (health === null) return true;
-  return engine.ask(`asking ${name} for its health`, async () => {
-    const check = await container.exec({ Cmd: [...health.argv] });
-    await check.start({ Detach: true });
-    const ended = async (): Promise<boolean> => !(await check.inspect()).Running;
-    if (!(await until(health.timeoutSeconds * 1000, ended))) return false;
-    return (await check.inspect()).ExitCode === 0;
-  });
+  return engine.ask(`asking ${name} for its health`, () =>
+    succeedsIn(container, health.argv, health.timeoutSeconds * 1000),
+  );
+}
+
+/** Runs a command in a running container. */
+export async function succeedsIn(container: Container, argv: readonly string[], withinMs: number) {
+  const command = await container.exec({ Cmd: [...argv] });
+  await command.start({ Detach: true });
+  const ended = async (): Promise<boolean> => !(await command.inspect()).Running;
+  return (await until(withinMs, ended)) && (await command.inspect()).ExitCode === 0;
 }
 
 /**

@@ -7,6 +7,7 @@ import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
 import { describeHeldUpdate } from './held-update.ts';
 import { describeMixing } from './mixing-proof.ts';
+import { describeRotatedLogs } from './rotated-logs.ts';
 import { describeServing } from './serving-proof.ts';
 import { eventually } from './until.ts';
 
@@ -137,6 +138,8 @@ test('access logs outlive the containers, and leave out the agent', async () => 
   expect(transfers).toContain(' rsync on repo/ ');
   expect(transfers).not.toContain('(127.0.0.2)');
 });
+
+describeRotatedLogs(cluster, hosts);
 
 describe('a second init', () => {
   const containers = async (): Promise<readonly string[]> =>
