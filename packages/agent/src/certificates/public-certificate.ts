@@ -80,7 +80,9 @@ function verdict(
   if (now === null) return 'valid';
   const nowMs = clock.now();
   const renewal = ownRenewal(now);
-  const isDue = force === true || renewal === null || renewal.renewAtMs <= nowMs;
+  // A failure has announced the next try, also if it was that of a forced renewal.
+  const isWanted = force === true || now.state.failure !== undefined;
+  const isDue = isWanted || renewal === null || renewal.renewAtMs <= nowMs;
   if (!isDue) return renewal.askAgainMs <= nowMs ? null : 'valid';
   return atOnce !== true && (now.state.failure?.againMs ?? 0) > nowMs ? 'later' : null;
 }

@@ -176,6 +176,17 @@ describe('a certificate of a public authority', () => {
     expect((await readAcmeState(files)).failure).toBeUndefined();
   });
 
+  test('is tried again at the announced time, also if the renewal was forced', async () => {
+    await obtain();
+    const full = jest.spyOn(files, 'write').mockRejectedValueOnce(new Error('no space left'));
+    await expect(obtain({ force: true })).rejects.toThrow('The next try is at');
+    full.mockRestore();
+    expect(await obtain()).toBe('later');
+    laterMs = hourMs;
+    expect(await obtain()).toBe('issued');
+    expect(await obtain()).toBe('valid');
+  });
+
   test('needs no port 80 if a program of the operator sets DNS records', async () => {
     const [hook, zone] = [join(dir, 'hook'), join(dir, 'zone')];
     const script = `#!/bin/sh
