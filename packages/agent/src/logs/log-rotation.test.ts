@@ -114,3 +114,19 @@ test('a rotation that fails is a problem until one succeeds', async () => {
   await look();
   expect(rotation.problem).toBeNull();
 });
+
+test('old logs are removed also if the disk has no room for a new one', async () => {
+  const local = { ...hostFiles(), write: () => Promise.reject(new Error('no space left')) };
+  const ports = {
+    containers: { signal: async () => undefined },
+    local,
+    clock: { now: () => noon },
+  };
+  rotation = logRotation(ports, directory);
+  rmSync(path('nginx.log'));
+  writeFileSync(path('nginx.log-old'), line);
+  utimesSync(path('nginx.log-old'), 1, 1);
+  await look();
+  expect(rotation.problem).toContain('no space left');
+  expect(names()).toEqual([]);
+});

@@ -2,6 +2,7 @@ import { open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   accessLogOf,
+  allEnded,
   type Clock,
   type ClusterSettings,
   type ContainerState,
@@ -87,8 +88,10 @@ export function logRotation(
   return watch(0, clock.now, async ({ memory: { settings }, containers }: Seen) => {
     if (settings === null || containers === null) return null;
     try {
-      for (const { name } of containers) await rotate(name, settings.log);
-      await removeOldest(settings.log);
+      // Also after a failure, because a full disk may be its cause.
+      await allEnded(containers.map(({ name }) => rotate(name, settings.log))).finally(() =>
+        removeOldest(settings.log),
+      );
       if (mustReopen) await reopen(containers);
       return null;
     } catch (error) {
