@@ -15,14 +15,26 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 function keeper(own = nodes[1], change: object = {}) {
-  const state = { now: Date.parse('2026-12-23T00:00:00Z'), fails: false, isAway: false };
+  const state = {
+    now: Date.parse('2026-12-23T00:00:00Z'),
+    fails: false,
+    isAway: false,
+    busyUntil: 0,
+  };
   const others: Record<string, { seenMs: number } | null> = {};
   const copies: string[] = [];
-  const clock = { now: () => state.now };
+  const clock = {
+    now: () => state.now,
+    sleep: async (ms: number) => {
+      state.now += ms;
+    },
+  };
   const backUp = async () => {
     if (state.fails) throw new Error('the disk is full');
+    if (state.now < state.busyUntil) return 'busy' as const;
     const stamp = new Date(state.now).toISOString().replaceAll(/[-:]/g, '').replace('T', '-');
     await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
+    return 'made' as const;
   };
   const local = { ...hostFiles(), directory: async () => undefined };
   const copyBackups = async (_to: object, _from: string, names: readonly string[]) => {
@@ -113,4 +125,17 @@ test('a remote that never worked is a problem at once', async () => {
   state.isAway = true;
   const problem = 'backups are not copied to s3:b: rclone: no route to host';
   expect(await after(1)).toMatchObject({ problem });
+});
+
+test('a backup waits for that of another node, but not for ever', async () => {
+  const { state, after } = keeper();
+  state.busyUntil = Date.parse('2026-12-23T01:03:00Z');
+  expect(await after(1)).toEqual({ made: 1, last: '2026-12-23T01:03:00Z', problem: null });
+  state.busyUntil = Number.POSITIVE_INFINITY;
+  expect((await after(48)).problem).toContain('for another backup to end');
+});
+
+test('a backup from a clock that was ahead does not prevent the next ones', async () => {
+  await writeFile(join(directory, 'backup-20300101-000000.tgz'), '');
+  expect(await keeper().after(1)).toEqual({ made: 2, last: '2026-12-23T01:00:00Z', problem: null });
 });

@@ -1,6 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterSettings, type HostFiles, type Ip, messageOf } from '@krillmanager/core';
+import {
+  type Clock,
+  type ClusterSettings,
+  type HostFiles,
+  type Ip,
+  messageOf,
+  until,
+} from '@krillmanager/core';
 import { type CopyPorts, copyKeeper, type MadeBackup } from './copy-keeper.ts';
 import { watch } from './node/periodic.ts';
 import { ownAddress } from './node/view.ts';
@@ -15,8 +22,10 @@ const keepers = 2;
 const awayMs = hourMs;
 
 interface BackupPorts extends CopyPorts {
+  readonly clock: Clock;
   readonly local: Pick<HostFiles, 'directory' | 'list'>;
-  readonly backUp: (directory: string) => Promise<void>;
+  /** Busy: Krill gives one copy at a time, and another backup has it. */
+  readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
   /** The other nodes, as their heartbeats show them. */
   readonly others: () => Readonly<Record<string, { readonly seenMs: number } | null>>;
 }
@@ -35,7 +44,7 @@ interface Seen {
  * should be, here or there.
  */
 export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
-  const { local, clock, backUp, others } = ports;
+  const { local, clock, others } = ports;
   const startedAtMs = clock.now();
   const copy = copyKeeper(ports, say);
   let triedAtMs = startedAtMs;
@@ -45,9 +54,9 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     triedAtMs = clock.now();
     try {
       await local.directory(directory, { mode: 0o700, uid: 0, gid: 0 });
-      await backUp(directory);
+      await backUpInTurn(ports, directory);
       failure = '';
-      const made = await backupsIn(local, directory);
+      const made = await backupsIn(ports, directory);
       for (const { name } of made.slice(0, -keep)) await rm(join(directory, name));
       say(`backup made in ${directory}`);
     } catch (error) {
@@ -73,10 +82,10 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const { everyHours, keep, directory, remote } = settings.backup;
     const isOlder = (at: string | null, hours: number): boolean =>
       at === null || clock.now() - Date.parse(at) >= hours * hourMs;
-    const newest = async () => (await backupsIn(local, directory)).at(-1)?.at ?? null;
+    const newest = async () => (await backupsIn(ports, directory)).at(-1)?.at ?? null;
     const isDue = isOlder(await newest(), everyHours);
     if (isDue && clock.now() - triedAtMs >= restMs) await backUpNow(directory, keep);
-    const made = await backupsIn(local, directory);
+    const made = await backupsIn(ports, directory);
     const last = made.at(-1)?.at ?? null;
     found.last = last;
     const copied = await copy(settings.backup, made);
@@ -106,6 +115,13 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
   return found;
 }
 
+/** Agents that started together want their backups at the same time. */
+const backUpInTurn = ({ backUp, clock }: BackupPorts, directory: string): Promise<void> =>
+  until(async () => (await backUp(directory)) === 'made', {
+    ...{ clock, withinMs: restMs, everyMs: lookEveryMs },
+    what: 'another backup to end',
+  });
+
 const nothing: {
   /** The times of the newest backup here and on the remote; undefined if there should be none. */
   last?: string | null | undefined;
@@ -115,14 +131,18 @@ const nothing: {
 
 const named = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
 
-/** The archives in a directory, the oldest first, with the times in their names. */
+/**
+ * The archives in a directory, the oldest first, with the times in their names. One from a clock that
+ * was ahead is left out, because it would count as the newest until its day comes.
+ */
 async function backupsIn(
-  local: BackupPorts['local'],
+  { local, clock }: BackupPorts,
   directory: string,
 ): Promise<readonly MadeBackup[]> {
   return (await local.list(directory)).flatMap((name) => {
     const [, year, month, day, hour, minute, second] = named.exec(name) ?? [];
     if (year === undefined) return [];
-    return [{ name, at: `${year}-${month}-${day}T${hour}:${minute}:${second}Z` }];
+    const at = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
+    return Date.parse(at) > clock.now() + hourMs ? [] : [{ name, at }];
   });
 }

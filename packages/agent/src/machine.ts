@@ -60,10 +60,11 @@ export const openMachine = () => ({
     sleep: async (ms: number): Promise<void> => void (await sleep(ms)),
   },
   /** Runs `krillmanager backup`, which chooses the name of the archive in this directory. */
-  backUp: async (directory: string): Promise<void> =>
-    void (await runCommand(ourselves('backup', '--yes', '--local', directory), {
-      deadlineMs: backupMs,
-    })),
+  backUp: async (directory: string): Promise<'made' | 'busy'> => {
+    const argv = ourselves('backup', '--yes', '--local', directory);
+    const { exitCode } = await runCommand(argv, { deadlineMs: backupMs, accept: [4] });
+    return exitCode === 0 ? 'made' : 'busy';
+  },
   /** In a process of its own, so that the agent stays small. Returns what went wrong, or null. */
   uploadLogs: async (): Promise<string | null> => {
     const argv = ['nice', ...ourselves('upload-logs')] as const;
