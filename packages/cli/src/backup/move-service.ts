@@ -15,14 +15,16 @@ const recorders = ['cas', 'ta_proxy'];
 export async function moveService(data: string, domains: Domains): Promise<string | null> {
   const address = `https://${domains.krill}/`;
   const cas = await directoriesOf(data);
-  const publishing = cas.map((ca) => serviceOf(ca, `rsync://${domains.rsync}/repo/`));
+  // Krill publishes to the address that it keeps beside a CA's objects.
+  const records = [...cas, join(data, 'ca_objects')];
+  const publishing = records.map((each) => serviceOf(each, `rsync://${domains.rsync}/repo/`));
   const found = (await Promise.all(publishing)).filter((each) => each !== null);
   // With a third party's repository, only the parents tell.
   const known = found.length > 0 ? found : await parentServices(cas);
   const former = new Set(known.filter((each) => each !== address));
   if (former.size === 0) return null;
-  for (const ca of cas) {
-    await changeFiles(ca, (text) =>
+  for (const directory of records) {
+    await changeFiles(directory, (text) =>
       text.replaceAll(service, (whole, before: string, at: string) =>
         former.has(at) ? `${before}${address}` : whole,
       ),
@@ -53,7 +55,7 @@ async function directoriesOf(data: string): Promise<readonly string[]> {
 
 /** The address of the Krill in whose repository a CA publishes, if that is this repository. */
 async function serviceOf(ca: string, rsync: string): Promise<string | null> {
-  for (const name of await readdir(ca)) {
+  for (const name of await orWhenMissing([], readdir(ca))) {
     const text = await readFile(join(ca, name), 'latin1');
     for (const [, base, address] of text.matchAll(contact)) {
       if (base?.startsWith(rsync)) return address ?? null;

@@ -111,3 +111,15 @@ test("the CAs of a Krill with another address find their repository, and others'
   expect(describeMove('https://localhost:3000/', settings.domains)).toEqual([]);
   expect(describeMove('https://old.test/', settings.domains)).toHaveLength(1);
 });
+
+test("the address beside a CA's objects is changed, also if only that one is old", async () => {
+  const repo = {
+    repo_info: { sia_base: 'rsync://s.test/repo/ca/' },
+    server_info: { service_uri: 'https://localhost:3000/rfc8181/ca/' },
+  };
+  const file = join(data, 'ca_objects/ca.json');
+  await mkdir(join(data, 'ca_objects'));
+  await writeFile(file, JSON.stringify({ repo }, null, 2));
+  expect(await moveService(data, settings.domains)).toBe('https://localhost:3000/');
+  expect(await readFile(file, 'utf8')).toContain('"https://k.test/rfc8181/ca/"');
+});

@@ -24,8 +24,8 @@ beforeAll(async () => {
 });
 afterAll(() => lab.down());
 
-/** Krill has the ROAs, and NGINX serves them with a new manifest. */
-async function isPublished(since: Date): Promise<void> {
+/** Krill has the ROAs, they are served, and so is a change. */
+async function isPublished(): Promise<void> {
   await cluster.wellAgain('h1');
   const roas = await cluster.krillc('h1', 'roas', 'list', '--ca', 'example');
   expect(roas.match(/ => 64496/g)).toHaveLength(3);
@@ -44,11 +44,11 @@ async function isPublished(since: Date): Promise<void> {
   expect(shown.match(/\.roa/g)).toHaveLength(3);
   const issues = await cluster.krillc('h1', 'show', '--ca', 'example');
   expect(issues).toContain('192.0.2.0/24');
-  expect(since.getTime()).toBeLessThan(Date.now());
+  await cluster.krillc('h1', 'roas', 'update', '--ca', 'example', '--add', '192.0.2.0/24 => 64497');
+  await eventually(found, (text) => text.match(/\.roa /g)?.length === 4, 2 * minuteMs);
 }
 
 test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
-  const began = new Date();
   const shown = lab.terminal('h1', ['krillmanager', 'init'], 80);
   await shown.answer('Servers:');
   await shown.shows('Krill:');
@@ -65,14 +65,13 @@ test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async (
   shown.press('enter');
   await shown.shows('Restored.', 5 * minuteMs);
   expect(await shown.end()).toBe(0);
-  await isPublished(began);
+  await isPublished();
 });
 
 test('a Krill 0.13.1 takes its place', async () => {
-  const began = new Date();
   const restore = ['krillmanager', 'restore', '--yes', '/root/krill-0.13.1.tar.xz'];
   await lab.exec('h1', restore, { deadlineMs: 5 * minuteMs });
-  await isPublished(began);
+  await isPublished();
 });
 
 test('an older Krill is refused, and nothing changes', async () => {
