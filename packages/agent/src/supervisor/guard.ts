@@ -1,4 +1,4 @@
-import { readdir, statfs } from 'node:fs/promises';
+import { readdir, stat, statfs } from 'node:fs/promises';
 import {
   type ClusterRecord,
   type ClusterSettings,
@@ -43,6 +43,23 @@ export async function assertPlace({
     throw new Refusal(`the volume belongs to cluster ${sentinel.id}, not ${clusterId}`, {
       todo: `if ${onHost}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
     });
+  }
+}
+
+/**
+ * Another node may just have moved Krill's data aside, to `data-TIME`. GlusterFS's client knows a
+ * directory by its former name while something on this node keeps using it. Krill would load it.
+ * @throws Error in that case: this container's mounts lead there too, so another one must start
+ */
+export async function assertPresentData({ krill, data }: Places): Promise<void> {
+  const inodeOf = async (path: string) =>
+    (await orWhenMissing(null, stat(path, { bigint: true })))?.ino;
+  const present = await inodeOf(data);
+  if (present === undefined) return;
+  for (const name of await readdir(krill)) {
+    if (/^data-\d/.test(name) && (await inodeOf(`${krill}/${name}`)) === present) {
+      throw new Error(`this node still takes ${name} for Krill's data: starting again`);
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { eventually } from './testing/eventually.ts';
@@ -83,4 +83,15 @@ test('data that is restored beside its place is not touched before it takes it',
   await rename(restored, data);
   expect(await refused.ended).toBe(1);
   await stage.start().says('starting Krill');
+});
+
+test('Krill does not load data that another node has moved aside', async () => {
+  await stage.initialised();
+  const aside = `${stage.places.data}-20261225T085827Z`;
+  await rename(stage.places.data, aside);
+  // As with the cache of a volume's client, both names lead to one directory.
+  await symlink(aside, stage.places.data);
+  const supervisor = stage.start();
+  await supervisor.says('still takes data-20261225T085827Z');
+  expect(supervisor.said).not.toContain('starting Krill');
 });

@@ -5,6 +5,7 @@ import { deadline, unless } from './abortable.ts';
 import { contend } from './contend.ts';
 import {
   assertPlace,
+  assertPresentData,
   isOnFuse,
   type Permission,
   permission,
@@ -112,6 +113,7 @@ const answering = (...signals: readonly AbortSignal[]): AbortSignal =>
 /** Every check that can fail comes before the permit is used. */
 async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<Task> {
   const { places } = supervision;
+  await assertPresentData(places);
   const as = await permission(places);
   const settings = await readSettings(places);
   const seconds = await secondsBetweenSerials(places, settings.krill, as);
