@@ -63,7 +63,7 @@ function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly
     ),
     single(
       'valid_until_timestamp_seconds',
-      'When the first of the valid manifests expires.',
+      'When the first of the valid manifests expires. Looked up every 10 minutes.',
       secondsOf(health['validUntil']),
     ),
     single(
