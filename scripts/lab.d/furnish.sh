@@ -16,6 +16,7 @@ furnish() {
   configure_daemons
   sync --file-system "$1"
   touch "$done"
+  sync "$done"
 }
 
 # fresh DIR [MODE]: gives the host an empty directory instead of the machine's.

@@ -11,8 +11,29 @@ make_bridge() {
   fi
   ip address replace "$LAB_NET.254/24" dev "$bridge"
   ! has_ipv6 || ip address replace "${LAB_NET6}fe/64" dev "$bridge" nodad
+  close_bridge
   ip link set "$bridge" up
   warn_of_filtered_bridges
+}
+
+# Hosts reach each other, and this machine at its addresses in the lab. They reach nothing else,
+# whatever this machine forwards. They get no error either, as behind a firewall.
+close_bridge() {
+  nft -f - <<RULES || fail 'cannot close the lab with nftables'
+table inet $bridge
+delete table inet $bridge
+table inet $bridge {
+  chain forward {
+    type filter hook forward priority filter - 1
+    iifname $bridge oifname != $bridge drop
+  }
+  chain input {
+    type filter hook input priority filter - 1
+    iifname $bridge ip daddr != $LAB_NET.0/24 drop
+    iifname $bridge ip6 daddr != { $LAB_NET6/64, fe80::/10, ff02::/16 } drop
+  }
+}
+RULES
 }
 
 # br_netfilter sends bridged frames through the machine's FORWARD chain. Docker's policy there is
@@ -31,6 +52,7 @@ remove_links() {
   local path
   for path in /sys/class/net/km"$lab_id"h*; do [[ ! -e $path ]] || remove_link "${path##*/}"; done
   remove_link "$bridge"
+  nft delete table inet "$bridge" 2>/dev/null || true
 }
 
 # Sets the machine's end down. The host loses its carrier and keeps its addresses, as with a pulled

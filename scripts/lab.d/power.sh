@@ -13,11 +13,17 @@ lab_join() {
   plug_in "$1"
 }
 
+# Cables go first, then disks, then processes. So no host tells another one of its disk's errors,
+# and no unmount writes what was still in memory.
 lab_kill() {
-  need_host "$@"
+  local host
+  need_host "${1-}"
+  for host in "$@"; do need_host "$host"; done
   take_lock
-  end_host "$1"
-  await_detached "$1"
+  for host in "$@"; do unplug "$host"; done
+  for host in "$@"; do ! is_booted "$host" || cut_disk "$host"; done
+  for host in "$@"; do end_host "$host"; done
+  for host in "$@"; do await_detached "$host"; done
 }
 
 lab_boot() {

@@ -8,7 +8,9 @@ disk_directories=(var/lib/docker var/lib/containerd var/lib/glusterd var/lib/kri
 mount_disk() {
   disk=$1/disk
   mkdir -p "$disk" "$1/root"
-  mount -o loop,noinit_itable "$1/disk.img" "$disk"
+  local options=loop
+  [[ $(blkid --probe --match-tag TYPE --output value "$1/disk.img") != ext4 ]] || options+=,noinit_itable
+  mount -o "$options" "$1/disk.img" "$disk"
 }
 
 mount_root() {

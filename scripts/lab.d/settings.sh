@@ -32,6 +32,7 @@ check_settings() {
   choose_networks
   [[ $LAB_NET =~ ^([0-9]{1,3}\.){2}[0-9]{1,3}$ ]] || wrong_usage "LAB_NET must be like 10.55.0: $LAB_NET"
   [[ $LAB_NET6 =~ ^[0-9a-fA-F:]+::$ ]] || wrong_usage "LAB_NET6 must be like fd55::, got $LAB_NET6"
+  [[ ${LAB_FS:-ext4} =~ ^(ext4|xfs)$ ]] || wrong_usage "LAB_FS must be ext4 or xfs, got $LAB_FS"
   name_things
 }
 

@@ -13,7 +13,7 @@ lab_up() {
 
 check_machine() {
   local program missing=()
-  for program in dockerd glusterd gluster /lib/systemd/systemd mkfs.ext4 losetup unshare nsenter ip iptables setfattr flock; do
+  for program in dockerd glusterd gluster /lib/systemd/systemd mkfs.ext4 losetup unshare nsenter ip iptables nft setfattr flock xfs_io; do
     command -v "$program" >/dev/null || missing+=("$program")
   done
   [[ ${#missing[@]} -eq 0 ]] || fail "this machine lacks: ${missing[*]}" 'run scripts/bootstrap'

@@ -62,6 +62,8 @@ export class Lab {
   readonly place: LabPlace;
   /** The directory of the Debian that new and upgraded hosts run on (LAB_BASE). */
   base: string | undefined;
+  /** The file system of new disks (LAB_FS). */
+  fileSystem = process.env['LAB_FS'] ?? 'ext4';
 
   constructor(place: LabPlace) {
     this.place = place;
@@ -131,12 +133,9 @@ export class Lab {
     await this.#must(['join', host]);
   }
 
-  /**
-   * Kills all processes at once, like a power loss. The page cache survives, so this proves nothing
-   * about fsync.
-   */
-  async kill(host: LabHost): Promise<void> {
-    await this.#must(['kill', host]);
+  /** A power cut of all these hosts at once. What is not on their disks is lost. */
+  async kill(...hosts: readonly LabHost[]): Promise<void> {
+    await this.#must(['kill', ...hosts]);
   }
 
   /** Starts a host that is off, with its disk and addresses. Resolves once its daemons answer. */
@@ -181,7 +180,8 @@ export class Lab {
   #run(argv: readonly string[], deadlineMs: number, stdin?: string | Uint8Array) {
     const { dir, net, net6 } = this.place;
     const base = this.base === undefined ? {} : { LAB_BASE: this.base };
-    const env = { ...process.env, ...base, LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6 };
+    const place = { LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6, LAB_FS: this.fileSystem };
+    const env = { ...process.env, ...base, ...place };
     return runProgram(program, argv, {
       env,
       deadlineMs,
