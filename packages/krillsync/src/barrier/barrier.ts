@@ -12,6 +12,8 @@ export interface Wait {
   readonly stop: AbortSignal;
   /** Whether the source now offers another version. */
   readonly hasMoved: () => Promise<boolean>;
+  /** The lowest time for a notification that is shown at this moment, in seconds since 1970. */
+  readonly earliest: () => number;
 }
 
 /**
@@ -29,9 +31,15 @@ export interface Barrier {
   staged(proposal: Proposal, wait: Wait): Promise<number>;
   /** Called once clients get this version. */
   shown?(proposal: Proposal): void;
+  /** The latest time that any node has for this version. */
+  agreedTime?(proposal: Proposal): number;
   report?(): BarrierReport;
   /** The held version that was accepted for all nodes. */
   accepted?(): HeldVersion | undefined;
+  /** A version for which an operator waits. Its rsync tree is due at once. */
+  awaited?(): Version | undefined;
+  /** A value that changes if this node has something to do, although the source has no news. */
+  news?(): string;
 }
 
 export interface BarrierReport {
@@ -48,9 +56,13 @@ export interface BarrierReport {
 /** Waits a fixed time, so that other nodes can catch up. Zero for a single node. */
 export function fixedDelay(seconds: number): Barrier {
   return {
-    async staged({ time }, { stop }) {
+    async staged({ serial, time }, { stop, earliest }) {
       if (seconds > 0) await sleep(seconds * 1000, undefined, { signal: stop });
-      return time;
+      if (earliest() === 0) return time;
+      // cron starts all servers in the same second, and the source may change between their looks.
+      // Two serials in a row must not get the same time, so even serials get even seconds.
+      const shownAt = Math.max(time, earliest());
+      return shownAt + ((shownAt + serial) % 2);
     },
   };
 }

@@ -28,7 +28,11 @@ test('two servers with one state directory, copied, get two names and wait for e
   expect(new Set(names).size).toBe(2);
 
   const version = { session: '6683bc19-26ec-41f4-9db4-d296686e8e08', serial: 1, time: 7 };
-  const wait = { stop: new AbortController().signal, hasMoved: async () => false };
+  const wait = {
+    stop: new AbortController().signal,
+    hasMoved: async () => false,
+    earliest: () => 0,
+  };
   let isShown = false;
   const shown = barriers[0]?.staged(version, wait).then(() => {
     isShown = true;

@@ -46,9 +46,17 @@ export function parseMarkerFile(file: string): Marker | undefined {
 const acceptedFile = 'accepted.json';
 const acceptedMaxBytes = 64 * 1024;
 
+/** An empty file `awaited~session~serial` says that an operator waits for this version. */
+function parseAwaited(file: string): Version | undefined {
+  const [name, session = '', serial = ''] = file.split('~');
+  const isAwaited = name === 'awaited' && isSession(session) && countPattern.test(serial);
+  return isAwaited ? { session, serial: Number(serial) } : undefined;
+}
+
 export interface Look {
   readonly markers: readonly Marker[];
   readonly accepted?: HeldVersion;
+  readonly awaited?: Version;
   /** Our name, if another server also uses it. */
   readonly sharedName?: string;
 }
@@ -84,6 +92,7 @@ export class MarkerDirectory {
     const files = readdirSync(this.#dir);
     this.#see(files, now);
     const accepted = files.includes(acceptedFile) ? this.#readAccepted() : undefined;
+    const [awaited] = files.flatMap((file) => parseAwaited(file) ?? []);
     const markers = new Map<string, Marker>();
     const own = parseMarkerFile(this.#own ?? '');
     const all = files.flatMap((file) => parseMarkerFile(file) ?? []);
@@ -96,6 +105,7 @@ export class MarkerDirectory {
     return {
       markers: [...markers.values()],
       ...(accepted ? { accepted } : {}),
+      ...(awaited ? { awaited } : {}),
       ...(isShared ? { sharedName: own.name } : {}),
     };
   }

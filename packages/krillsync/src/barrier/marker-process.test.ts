@@ -14,7 +14,7 @@ const clock = {
   now: () => performance.now(),
   sleep: (ms: number, signal: AbortSignal) => sleep(Math.max(0, ms), undefined, { signal }),
 };
-const wait = { stop: new AbortController().signal, hasMoved: async () => false };
+const wait = { stop: new AbortController().signal, hasMoved: async () => false, earliest: () => 0 };
 
 let dir: string;
 let barriers: PeerBarrier[] = [];

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { HeldVersion } from '../checks/hold.ts';
 import type { Log } from '../command/log.ts';
 import { markersHangMs, markersHungMaxCount, markersStartMs } from '../limits.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Order, Report } from './marker-child.ts';
 import type { MarkerExchange } from './peer-barrier.ts';
 
@@ -24,6 +25,7 @@ export interface MarkerProcessOptions {
 export class MarkerProcess implements MarkerExchange {
   heard: MarkerExchange['heard'] = () => {};
   accepted: HeldVersion | undefined;
+  awaited: Version | undefined;
   readonly #options: MarkerProcessOptions;
   readonly #hung = new Set<ChildProcess>();
   readonly #watchdog: NodeJS.Timeout;
@@ -106,6 +108,7 @@ export class MarkerProcess implements MarkerExchange {
     if (this.#failure !== undefined) this.#options.log.info('the barrier is back');
     this.#failure = undefined;
     this.accepted = report.accepted;
+    this.awaited = report.awaited;
     this.heard(report.markers, report.sharedName);
   }
 

@@ -22,7 +22,7 @@ test('no node waits longer than the deadline, or publishes earlier a version tha
         if (dead !== null) time.after(dead, () => each.exchange.close());
         time.after(readyMs[i] ?? 0, () => {
           if (dead !== null && dead <= (readyMs[i] ?? 0)) return;
-          const wait = { stop: each.stop.signal, hasMoved: async () => false };
+          const wait = { stop: each.stop.signal, hasMoved: async () => false, earliest: () => 0 };
           each.barrier.staged({ session, serial: 2, time: 1 }, wait).then(() => {
             shownAt[i] = time.now() - began;
           });

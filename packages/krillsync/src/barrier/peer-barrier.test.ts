@@ -161,7 +161,7 @@ describe('the time of the notification', () => {
     const { time, node } = barrierScene();
     const [a, b] = [node('a'), node('b')];
     await time.pass(3000);
-    b.stage(1, undefined, 999_999_999);
+    b.stage(1, undefined, 9_999_999_999);
     const outcome = a.stage(1);
     await time.pass(300);
     expect(outcome.time).toBe(1000);

@@ -2,6 +2,7 @@ import type { HeldVersion } from '../checks/hold.ts';
 import type { Log } from '../command/log.ts';
 import { Superseded } from '../krillsync-error.ts';
 import { peerLiveMs, peerPollMs } from '../limits.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
 import type { Marker } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';
@@ -15,6 +16,8 @@ export interface MarkerExchange {
   heard: (markers: readonly Marker[], sharedName?: string) => void;
   /** The accepted version of the last look. */
   readonly accepted?: HeldVersion | undefined;
+  /** The awaited version of the last look. */
+  readonly awaited?: Version | undefined;
   close(): void;
 }
 
@@ -64,8 +67,10 @@ export class PeerBarrier implements Barrier {
     exchange.say(this.#said);
   }
 
-  async staged(proposal: Proposal, wait: Wait): Promise<number> {
+  async staged(ours: Proposal, wait: Wait): Promise<number> {
     const { exchange, clock, deadlineMs } = this.#options;
+    // One more second, so that the time still holds when all nodes have heard of it.
+    const proposal = { ...ours, time: Math.max(ours.time, wait.earliest() + 1) };
     this.#say(proposal);
     if (clock.now() - this.#since >= 2 * deadlineMs) this.#since = clock.now();
     exchange.hurry(true);
@@ -77,7 +82,11 @@ export class PeerBarrier implements Barrier {
     this.#waited = (clock.now() - this.#since) / 1000;
     this.#since = -Infinity;
     this.#countAlone(proposal);
-    return this.#board.agreedTime(proposal);
+    return Math.max(this.agreedTime(proposal), wait.earliest());
+  }
+
+  agreedTime(proposal: Proposal): number {
+    return this.#board.agreedTime(proposal, Date.now() / 1000);
   }
 
   shown(proposal: Proposal): void {
@@ -91,6 +100,16 @@ export class PeerBarrier implements Barrier {
 
   accepted(): HeldVersion | undefined {
     return this.#options.exchange.accepted;
+  }
+
+  awaited(): Version | undefined {
+    return this.#options.exchange.awaited;
+  }
+
+  news(): string {
+    const { staged, time } = this.#said;
+    const isLater = staged !== null && this.agreedTime({ ...staged, time }) > time;
+    return JSON.stringify([this.accepted(), this.awaited(), isLater && time]);
   }
 
   close(): void {

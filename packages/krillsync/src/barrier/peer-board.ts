@@ -1,4 +1,5 @@
 import type { Version } from '../rrdp/rrdp-root.ts';
+import type { Proposal } from './barrier.ts';
 import type { Marker } from './marker-directory.ts';
 
 interface Peer {
@@ -57,13 +58,13 @@ export function peerBoard(liveMs: number) {
     leave(names: readonly string[]): void {
       for (const name of names) behind.set(name, last);
     },
-    /** The latest time that any node with this version proposes for it. */
-    agreedTime({ session, serial, time }: Version & { readonly time: number }): number {
+    /** The latest time that any node with this version has for it. Times are seconds since 1970. */
+    agreedTime({ session, serial, time }: Proposal, present: number): number {
       const others = [...peers.values()]
         .filter(({ marker }) => isSame(marker.staged, { session, serial }))
         .map(({ marker }) => marker.time)
         // A time far in the future is ignored, because the other node's clock may be wrong.
-        .filter((theirs) => theirs - time <= timeMaxAhead);
+        .filter((theirs) => theirs - Math.max(time, present) <= timeMaxAhead);
       return Math.max(time, ...others);
     },
   };

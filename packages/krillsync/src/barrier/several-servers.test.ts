@@ -16,7 +16,7 @@ let repository: RrdpRepository;
 let barrierDir: string;
 let servers: { node: NodeOnDisk; stop: AbortController; ended: Promise<number> }[];
 
-function start(name: string) {
+function start(name: string, rsyncInterval = '0') {
   const node = scene.node(name);
   const stop = new AbortController();
   const options = [
@@ -29,7 +29,7 @@ function start(name: string) {
     ['--barrier-deadline', '60'],
     ['--max-removal', '20'],
     ['--max-removal-least', '10'],
-    ['--rsync-interval', '0'],
+    ['--rsync-interval', rsyncInterval],
   ];
   const argv = [notificationUri.text, ...options.flat(), '--watch', '-q', '-q'];
   const ended = runKrillsync(argv, { stdout: silent, stderr: silent, stop: stop.signal });
@@ -43,7 +43,7 @@ beforeEach(async () => {
   repository = new RrdpRepository({ dir: scene.sourceDir });
   for (let i = 0; i < 40; i += 1) repository.publish(uri(`ca/${i}.roa`), String(i));
   repository.commit();
-  servers = names.map(start);
+  servers = names.map((name) => start(name));
   await eventually(() => servers.every(({ node }) => shows(node)));
   await eventually(() => readdirSync(barrierDir).length === names.length);
 }, 250_000);
@@ -56,7 +56,7 @@ afterEach(async () => {
 
 async function eventually(isSo: () => boolean): Promise<void> {
   for (const end = performance.now() + 100_000; !isSo(); await sleep(20)) {
-    if (performance.now() > end) throw new Error('not in 100 s');
+    if (performance.now() > end) throw new Error('not within 100 s');
   }
 }
 
@@ -72,20 +72,24 @@ function shows(node: NodeOnDisk): boolean {
 const times = (): readonly number[] =>
   servers.map(({ node }) => statSync(join(node.rrdpDir, 'notification.xml')).mtimeMs);
 
+/** On a busy machine, a server may show a version a second later than the others. */
+async function agreedTime(): Promise<number> {
+  await eventually(() => new Set(times()).size === 1);
+  return times()[0] ?? 0;
+}
+
 test('show every serial, with the same time, and each serial with a later one', async () => {
-  const shown = [new Set(times())];
+  const shown = [await agreedTime()];
   for (let i = 0; i < 4; i += 1) {
     repository.publish(uri(`ca/new${i}.roa`), 'new').commit();
     await eventually(() => servers.every(({ node }) => shows(node)));
-    shown.push(new Set(times()));
+    shown.push(await agreedTime());
   }
-  expect(shown.map(({ size }) => size)).toEqual([1, 1, 1, 1, 1]);
-  const inOrder = shown.flatMap((times) => [...times]);
-  expect(inOrder).toEqual([...new Set(inOrder)].toSorted((x, y) => x - y));
+  expect(shown).toEqual([...new Set(shown)].toSorted((x, y) => x - y));
   for (const { node } of servers) expectServes(node, repository);
 }, 250_000);
 
-test('a server that missed serials gives the same time as the others', async () => {
+test('all take the time of a server that shows a serial late', async () => {
   const [away] = servers;
   if (!away) throw new Error('no server');
   away.stop.abort();
@@ -94,9 +98,23 @@ test('a server that missed serials gives the same time as the others', async () 
     repository.publish(uri(`ca/new${i}.roa`), 'new').commit();
     await eventually(() => servers.slice(1).every(({ node }) => shows(node)));
   }
+  await eventually(() => Date.now() > Math.max(...times()));
+  const behindUntil = Date.now();
   servers[0] = start('a');
   await eventually(() => servers.every(({ node }) => shows(node)));
-  expect(new Set(times()).size).toBe(1);
+  expect(await agreedTime()).toBeGreaterThan(behindUntil);
+}, 250_000);
+
+test('rsync does not wait for its interval if an operator waits for the version', async () => {
+  const slow = start('d', '3600');
+  servers.push(slow);
+  await eventually(() => shows(slow.node));
+  repository.publish(uri('ca/new.roa'), 'new').commit();
+  await eventually(() => shows(slow.node));
+  expect(slow.node.rsyncView().has('ca/new.roa')).toBe(false);
+  writeFileSync(join(barrierDir, `awaited~${repository.session}~${repository.serial}`), '');
+  await eventually(() => slow.node.rsyncView().has('ca/new.roa'));
+  expectServes(slow.node, repository);
 }, 250_000);
 
 test('all hold a mass removal, and publish it together after it was accepted', async () => {

@@ -11,6 +11,8 @@ export interface RemovalRule {
   readonly percent: number;
   /** It is never held for fewer losses than this. */
   readonly least: number;
+  /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
+  readonly marginSeconds?: number | undefined;
 }
 
 export interface Removal {
@@ -43,7 +45,11 @@ export function isShare(removal: Removal, { percent, least }: RemovalRule): bool
   return lost >= least && lost * 100 > of * percent;
 }
 
-export interface HeldVersion extends Version, Removal {}
+export interface HeldVersion extends Version, Removal {
+  /** When the first served manifest expires, and when the hold ends by itself. ISO 8601. */
+  readonly expiresAt?: string | undefined;
+  readonly endsAt?: string | undefined;
+}
 
 const heldIn = (stateDir: string): string => join(stateDir, 'held.json');
 const acceptedIn = (stateDir: string): string => join(stateDir, 'accepted.json');
@@ -69,8 +75,13 @@ export function parseNote(text: string): HeldVersion | undefined {
     return undefined;
   }
   const isKnown = Array.isArray(losses) && losses.every(isLoss);
-  return { session, serial, of, removed, points, losses: isKnown ? losses : undefined };
+  const known = { session, serial, of, removed, points, losses: isKnown ? losses : undefined };
+  const { expiresAt, endsAt } = note;
+  return isTime(expiresAt) && isTime(endsAt) ? { ...known, expiresAt, endsAt } : known;
 }
+
+const isTime = (value: unknown): value is string =>
+  typeof value === 'string' && !Number.isNaN(Date.parse(value));
 
 const isLoss = (value: Partial<Loss> | null): value is Loss =>
   typeof value?.what === 'string' && isCount(value.lost) && isCount(value.of);
@@ -88,27 +99,50 @@ type Versions = readonly [Version, Version];
  * for all nodes that share a barrier. Until clients get an accepted version, later versions also
  * pass. They must not remove so much more that this alone would be held.
  *
+ * @param firstExpiry finds when the first served manifest expires, in seconds since 1970.
+ * @returns a warning if the update passes only because the served content would expire.
  * @throws KrillsyncError (source) after it has written the note for `accept`.
  */
-export function requireAccepted(
+export async function requireAccepted(
   setup: Setup,
   rule: RemovalRule,
   versions: Versions,
   removal: Removal,
-): void {
-  if (mayPass(setup, rule, versions, removal)) return;
+  firstExpiry: () => Promise<number | undefined>,
+): Promise<string | undefined> {
+  if (mayPass(setup, rule, versions, removal)) return undefined;
   const { stateDir } = setup;
   const { session, serial } = versions[1];
   const { of, removed, losses } = removal;
   const points = removal.points.slice(0, pointsMaxCount);
-  const note = { session, serial, of, removed, points, losses };
-  if (JSON.stringify(readNote(heldIn(stateDir))) !== JSON.stringify(note)) {
-    writeNote(heldIn(stateDir), note);
+  const before = readNote(heldIn(stateDir));
+  const end = await endOfHold(rule, before, firstExpiry);
+  const note = { session, serial, of, removed, points, losses, ...end };
+  const what = describeHeld(note, rule);
+  if (isOver(note, setup)) {
+    return `published without --accept, because served content expires at ${note.expiresAt}: ${what}`;
   }
-  throw refuse(
-    `held: ${describeHeld(note, rule)}; to let it through: krillsync --accept ${stateDir}`,
-  );
+  if (JSON.stringify(before) !== JSON.stringify(note)) writeNote(heldIn(stateDir), note);
+  const until = note.endsAt === undefined ? '' : ` until ${note.endsAt}`;
+  throw refuse(`held${until}: ${what}; to let it through: krillsync --accept ${stateDir}`);
 }
+
+/** The served version stays the same during a hold, so its manifests are read only once. */
+async function endOfHold(
+  { marginSeconds }: RemovalRule,
+  before: HeldVersion | undefined,
+  firstExpiry: () => Promise<number | undefined>,
+): Promise<Pick<HeldVersion, 'expiresAt' | 'endsAt'>> {
+  if (marginSeconds === undefined) return {};
+  const known = before?.expiresAt;
+  const expiry = known === undefined ? await firstExpiry() : Date.parse(known) / 1000;
+  if (expiry === undefined) return {};
+  const isoTime = (seconds: number): string => new Date(seconds * 1000).toISOString();
+  return { expiresAt: isoTime(expiry), endsAt: isoTime(expiry - marginSeconds) };
+}
+
+const isOver = ({ endsAt }: HeldVersion, { now }: Setup): boolean =>
+  endsAt !== undefined && Date.parse(endsAt) <= now();
 
 function mayPass(
   { stateDir, barrier }: Setup,
@@ -132,7 +166,8 @@ export function whyHeld(setup: Setup, versions: Versions): string | undefined {
   const [, { session, serial }] = versions;
   const note = readNote(heldIn(stateDir));
   if (!rule || note?.session !== session || note.serial !== serial) return undefined;
-  return mayPass(setup, rule, versions, note) ? undefined : describeHeld(note, rule);
+  const passes = mayPass(setup, rule, versions, note) || isOver(note, setup);
+  return passes ? undefined : describeHeld(note, rule);
 }
 
 function covers(
@@ -178,8 +213,6 @@ export function clearHeld(stateDir: string): void {
 
 export const isHeld = (stateDir: string): boolean => readNote(heldIn(stateDir)) !== undefined;
 
-/** A value that changes when a version is accepted. */
-export function acceptedStamp({ stateDir, barrier }: Pick<Setup, 'stateDir' | 'barrier'>): string {
-  const here = statSync(acceptedIn(stateDir), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return `${here} ${barrier.accepted?.()?.serial ?? 0}`;
-}
+/** A value that changes when a version is accepted for this node. */
+export const acceptedStamp = (stateDir: string): number =>
+  statSync(acceptedIn(stateDir), { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { firstExpiry } from '../objects/next-update.ts';
 import type { Offer } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import type { ReadyTree } from '../tree/build-tree.ts';
@@ -41,7 +42,7 @@ export async function passGates(
 }
 
 /**
- * @returns a warning if the update removes much but passes, because the operator has set no rule.
+ * @returns a warning if the update removes much, but passes without the operator's consent.
  * @throws KrillsyncError (source) if the operator's rule holds it.
  */
 async function judgeRemoval(setup: Setup, change: Change): Promise<string | undefined> {
@@ -55,8 +56,8 @@ async function judgeRemoval(setup: Setup, change: Change): Promise<string | unde
   }
   if (maxRemoval) {
     const removal = await removalOf(setup, change, maxRemoval);
-    requireAccepted(setup, maxRemoval, [served, offered], removal);
-    return undefined;
+    const expiry = () => tolerantly(setup, () => firstExpiry(path, setup.now() / 1000, setup.stop));
+    return requireAccepted(setup, maxRemoval, [served, offered], removal, expiry);
   }
   return tolerantly(setup, async () => {
     const removal = await removalOf(setup, change, moreThanHalf);

@@ -176,3 +176,12 @@ test('a ROA that loses most of its prefixes is not only replaced', async () => {
   publishByAs('some', numbers(2, 1000));
   expect(await tryUpdate()).toContain('would lose 28 of 130 ROA payloads');
 });
+
+test('a small CA that withdraws all its ROAs and keeps its manifest is not held', async () => {
+  publishKey('small', 'k1');
+  publishRoas('small', numbers(10, 2000));
+  expect(await tryUpdate()).toBe('shown');
+  withdrawRoas('small');
+  publishKey('small', 'k1');
+  expect(await tryUpdate()).toBe('shown');
+});

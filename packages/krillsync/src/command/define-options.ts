@@ -93,13 +93,18 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option(
       '--max-removal <percent>',
-      'hold an update that removes more than this percentage of the objects, or all objects of a CA',
+      'hold an update that removes more than this percentage of the objects, or a whole CA',
       wholeNumber(1),
     )
     .option(
       '--max-removal-least <n>',
       'with --max-removal: hold no update that removes fewer than n (default: 1)',
       wholeNumber(1),
+    )
+    .option(
+      '--hold-margin <seconds>',
+      'with --max-removal: end a hold this long before the first served manifest expires (default: never)',
+      wholeNumber(0),
     )
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'compare all that is served with its hashes')

@@ -27,3 +27,13 @@ test('each line of the guide that publishes by itself holds large removals', () 
   expect(lines).toHaveLength(2);
   for (const line of lines) expect(line).toContain(' --max-removal ');
 });
+
+test("the guide's NGINX and the caching one date the notification as the cluster's does", () => {
+  const map = 'map "$status|$http_if_none_match';
+  const ours = blockIn(read('templates/nginx.conf'), map);
+  expect(ours).toContain('default $sent_http_last_modified;');
+  for (const text of [guide, read('templates/nginx-caching.conf')]) {
+    expect(blockIn(text, map)).toEqual(ours);
+    expect(text).toContain('add_header Last-Modified $notification_date;');
+  }
+});

@@ -145,13 +145,15 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
   };
 }
 
-function removalRuleOf({ maxRemoval, maxRemovalLeast }: Flags): RemovalRule | undefined {
+function removalRuleOf(flags: Flags): RemovalRule | undefined {
+  const { maxRemoval, maxRemovalLeast, holdMargin } = flags;
   if (maxRemoval === undefined) {
-    if (maxRemovalLeast === undefined) return undefined;
-    throw usage('--max-removal-least needs --max-removal');
+    if (maxRemovalLeast !== undefined) throw usage('--max-removal-least needs --max-removal');
+    if (holdMargin !== undefined) throw usage('--hold-margin needs --max-removal');
+    return undefined;
   }
   if (maxRemoval > 100) throw usage('--max-removal is a percentage');
-  return { percent: maxRemoval, least: maxRemovalLeast ?? 1 };
+  return { percent: maxRemoval, least: maxRemovalLeast ?? 1, marginSeconds: holdMargin };
 }
 
 function talsOf({ tal }: Flags): readonly string[] {

@@ -99,7 +99,8 @@ function createWatcher(setup: Setup, watching: Watching) {
       isFirst = true;
       lastStamp = undefined;
     }
-    const stamp = `${await source.stamp(notification.fileName)} ${acceptedStamp(setup)}`;
+    const offered = await source.stamp(notification.fileName);
+    const stamp = `${offered} ${acceptedStamp(stateDir)} ${barrier.news?.()}`;
     watching.seen?.();
     health = { ...health, sourceSeenAt: isoNow() };
     if (stamp === lastStamp && monotonicMs() < notBefore) return;

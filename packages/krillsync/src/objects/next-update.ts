@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { eachObject } from '../rrdp/scan-file.ts';
 import { walkTree } from '../tree/walk-tree.ts';
 import { children, readElement, readTime, signedContent, tags } from './der.ts';
 
@@ -70,4 +71,25 @@ export async function validityOf(
   if (end === -Infinity) return undefined;
   const lastExpired = last && { lastExpired: relative(root, last.path) };
   return { until: Math.min(next, end), end, expired, ...lastExpired };
+}
+
+/**
+ * As `until` of validityOf, for the manifests in a snapshot file.
+ * @returns undefined if there is no manifest.
+ */
+export async function firstExpiry(
+  snapshot: string,
+  now: number,
+  stop: AbortSignal,
+): Promise<number | undefined> {
+  let next = Infinity;
+  let end = -Infinity;
+  await eachObject(snapshot, snapshot, stop, (uri, body) => {
+    if (!uri.endsWith('.mft')) return;
+    const time = manifestNextUpdate(Buffer.from(body.toString('latin1'), 'base64'));
+    if (time === undefined) return;
+    end = Math.max(end, time);
+    if (time > now) next = Math.min(next, time);
+  });
+  return end === -Infinity ? undefined : Math.min(next, end);
 }

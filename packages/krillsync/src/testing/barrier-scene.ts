@@ -20,7 +20,8 @@ export function barrierScene(lagMs = 20) {
     const stage = (serial: number, hasMoved: Wait['hasMoved'] = async () => false, at = 1000) => {
       const began = time.now();
       const outcome: { time?: number; error?: unknown; afterMs?: number } = {};
-      barrier.staged({ session, serial, time: at }, { stop: stop.signal, hasMoved }).then(
+      const wait = { stop: stop.signal, hasMoved, earliest: () => 0 };
+      barrier.staged({ session, serial, time: at }, wait).then(
         (agreed) => Object.assign(outcome, { time: agreed, afterMs: time.now() - began }),
         (error: unknown) => Object.assign(outcome, { error, afterMs: time.now() - began }),
       );

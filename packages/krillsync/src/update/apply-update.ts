@@ -14,7 +14,7 @@ import { type StagedFile, type VersionFiles, versionFiles } from './rrdp-directo
 import { type LostDelta, stageFiles } from './stage-files.ts';
 import { clearStaging } from './staging.ts';
 import { type State, writeState } from './state.ts';
-import { shownTime, switchOver } from './switch-over.ts';
+import { announceShown, switchOver } from './switch-over.ts';
 
 export interface UpdateResult {
   readonly result: 'updated' | 'unchanged';
@@ -168,7 +168,7 @@ export async function finish(
   const { rsync, next } = setup;
   const { session, serial, deltas } = offer.notification;
   const sourceDeltas = sourceOffer.notification.deltas.map(({ hash }) => hash);
-  setup.barrier.shown?.({ session, serial, time: shownTime(setup) });
+  announceShown(setup, offer.notification);
   if (rsync && next && !next.tree) {
     next.tree = await prepareCopy(setup, rsync, offer.notification, state);
   }

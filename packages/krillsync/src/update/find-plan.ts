@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesOf, type Notification } from '../rrdp/notification.ts';
 import { planUpdate, type UpdatePlan } from '../rrdp/plan-update.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 import { currentTree, currentVersion, switchDueAt } from '../tree/rsync-directory.ts';
 import { singleThread } from '../tree/thread-pool.ts';
@@ -33,13 +34,16 @@ async function isIntact(setup: Setup, offered: Notification, state: State): Prom
 }
 
 /** Whether `current` has an older serial of the same session than the offer. */
-function isBehind(rsync: RsyncSetup, { session, serial }: Notification): boolean {
+function isBehind(rsync: RsyncSetup, { session, serial }: Version): boolean {
   const current = currentVersion(rsync);
   return current?.session === session && current.serial < serial;
 }
 
-export const isTreeDue = (setup: Setup, rsync: RsyncSetup, offered: Notification): boolean =>
-  !isBehind(rsync, offered) || setup.now() >= switchDueAt(setup, rsync);
+export function isTreeDue(setup: Setup, rsync: RsyncSetup, offered: Notification): boolean {
+  const awaited = setup.barrier.awaited?.();
+  if (awaited && isBehind(rsync, awaited)) return true;
+  return !isBehind(rsync, offered) || setup.now() >= switchDueAt(setup, rsync);
+}
 
 export async function isTreeIntact(
   setup: Setup,

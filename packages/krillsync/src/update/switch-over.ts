@@ -1,8 +1,9 @@
-import { renameSync, rmSync, statSync } from 'node:fs';
+import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeDirectories, replaceFile, syncDirectory } from '../durable.ts';
 import { hasCode, messageOf, refuse } from '../krillsync-error.ts';
 import { filesOf, type Offer } from '../rrdp/notification.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
 import { compressedSuffix, showUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { readOffer } from '../source/source.ts';
@@ -26,7 +27,10 @@ export async function switchOver(
   const { rrdpDir, rsync, barrier, stop } = setup;
   const { session, serial } = files.notification;
   const isSame = served?.bytes.equals(bytes) === true;
-  const ours = isSame ? shownTime(setup) : notificationTime(setup, files);
+  const ours = isSame ? shownTime(setup) : Math.max(sourceTime(files), shownTime(setup) + 1);
+  // Some clients ask with the time of their last fetch, and ignore an answer that is not later. So a
+  // notification is dated after the last second in which this server gave out the one before it.
+  const earliest = () => (served && !isSame ? Math.floor(setup.now() / 1000) + 1 : 0);
   // If the source reuses the path of a served file, clients would see a wrong hash. So that file is
   // replaced at the last moment, together with the notification.
   const inUse = new Set(served ? filesOf(served.notification).map(({ path }) => path) : []);
@@ -38,36 +42,40 @@ export async function switchOver(
     const { notification: now } = await readOffer(setup.source, setup.notification);
     return now.session !== session || now.serial !== serial;
   };
-  const time = await barrier.staged({ session, serial, time: ours }, { stop, hasMoved });
+  const time = await barrier.staged({ session, serial, time: ours }, { stop, hasMoved, earliest });
   const isNewTree = rsync && ready ? switchTree(rsync.dir, ready.name) : false;
   placeFiles(rrdpDir, late);
   if (isSame) return isNewTree;
   const temporary = join(stagingIn(rrdpDir), 'notification');
-  replaceFile(join(rrdpDir, setup.notification.fileName), bytes, temporary, time);
+  replaceFile(notificationPath(setup), bytes, temporary, time);
   return true;
 }
 
 /**
- * The time of a notification, for Last-Modified. It has whole seconds and grows with every serial.
- * If two serials had the same time, a client would get 304 for the second one and miss it.
- *
- * It is computed from the times of the deltas in the notification, which are the same on every
- * node. A serial has the time of its delta, but at least one second more than the serial before it.
- * So a node that missed serials gets the same value as the others. Without deltas it is the
- * snapshot's time.
+ * Tells the other servers what clients get here. If one of them has shown this version later, the
+ * notification gets its time. So Last-Modified and ETag are the same on all.
  */
-function notificationTime(setup: Setup, files: VersionFiles): number {
-  const { snapshot, deltas } = files.notification;
-  const oldestFirst = deltas.length > 0 ? deltas.toReversed() : [snapshot];
-  const times = oldestFirst.map((file) => secondsOf(files.pathOf(file)) ?? 0);
-  const [first = 0, ...later] = times;
-  const time = later.reduce((before, mine) => Math.max(mine, before + 1), first);
-  return Math.max(time, shownTime(setup) + 1);
+export function announceShown(setup: Setup, { session, serial }: Version): void {
+  const { barrier, now } = setup;
+  const ours = { session, serial, time: shownTime(setup) };
+  const time = barrier.agreedTime?.(ours) ?? ours.time;
+  if (time > ours.time) utimesSync(notificationPath(setup), now() / 1000, time);
+  barrier.shown?.({ ...ours, time });
 }
 
-/** The time of the notification that clients get now. Minus one if there is none. */
-export const shownTime = ({ rrdpDir, notification }: Setup): number =>
-  secondsOf(join(rrdpDir, notification.fileName)) ?? -1;
+/** When the source made this version: the time of its delta, or else of its snapshot. */
+function sourceTime({ notification: { deltas, snapshot }, pathOf }: VersionFiles): number {
+  return secondsOf(pathOf(deltas[0] ?? snapshot)) ?? 0;
+}
+
+const notificationPath = ({ rrdpDir, notification }: Setup): string =>
+  join(rrdpDir, notification.fileName);
+
+/**
+ * The time of the notification that clients get now; minus one if there is none. Each version gets a
+ * later one. Otherwise a client would get 304 for it.
+ */
+const shownTime = (setup: Setup): number => secondsOf(notificationPath(setup)) ?? -1;
 
 function secondsOf(path: string): number | undefined {
   const found = statSync(path, { throwIfNoEntry: false });

@@ -2,6 +2,7 @@ import { chmodSync, lstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { fixedDelay } from '../barrier/barrier.ts';
 import { publishFirst, uri } from '../testing/first-publication.ts';
 import { type NodeOnDisk, namesBelow } from '../testing/node-on-disk.ts';
 import { Scene } from '../testing/scene.ts';
@@ -27,7 +28,7 @@ describe('times and modes', () => {
     await node.update();
     await late.update();
     expect(late.times()).toEqual(node.times());
-    for (const name of ['notification.xml', ...repository.paths]) {
+    for (const name of repository.paths) {
       expect(statSync(join(node.rrdpDir, name)).mtimeMs).toBe(1_700_000_100_000);
       expect(statSync(join(late.rrdpDir, name)).mtimeMs).toBe(1_700_000_100_000);
     }
@@ -42,16 +43,53 @@ describe('times and modes', () => {
     expect(node.times().get('ca1')).toBe(0);
   });
 
-  test("the notification's grows by a second at least, whatever the source's does", async () => {
+  const notificationTime = (of = node): number =>
+    statSync(join(of.rrdpDir, 'notification.xml')).mtimeMs / 1000;
+  const at = (seconds: number) => ({ now: () => seconds * 1000 });
+
+  test("the first notification has the source's", async () => {
     repository.touch(1_700_000_000.2);
     await node.update();
+    expect(notificationTime()).toBe(1_700_000_000);
+  });
+
+  test('a serial that is shown late is dated after the last fetch of the one before', async () => {
+    repository.touch(1_700_000_000);
+    await node.update();
+    repository.publish(uri('e.roa'), 'e').commit().touch(1_700_000_010);
+    await node.update(at(1_700_000_500.9));
+    expect(notificationTime()).toBe(1_700_000_502);
+  });
+
+  test('the wait of --rrdp-notify-delay counts, too', async () => {
+    await node.update();
+    repository.publish(uri('e.roa'), 'e').commit();
+    const beforeWait = Date.now() / 1000;
+    await node.update({ barrier: fixedDelay(2) });
+    expect(notificationTime()).toBeGreaterThan(beforeWait + 2);
+  });
+
+  test("the notification's grows by a second at least, whatever the clock does", async () => {
+    repository.touch(1_700_000_000);
+    await node.update();
     const times: number[] = [];
-    for (const source of [1_700_000_000.4, 1_600_000_000, 1_700_000_050]) {
-      repository.publish(uri('e.roa'), String(source)).commit().touch(source);
-      await node.update();
-      times.push(statSync(join(node.rrdpDir, 'notification.xml')).mtimeMs / 1000);
+    for (const now of [1_700_000_100, 1_700_000_100, 1_600_000_000]) {
+      repository.publish(uri('e.roa'), String(times.length)).commit().touch(1_700_000_000);
+      await node.update(at(now));
+      times.push(notificationTime());
     }
-    expect(times).toEqual([1_700_000_001, 1_700_000_002, 1_700_000_050]);
+    expect(times).toEqual([1_700_000_102, 1_700_000_103, 1_700_000_104]);
+  });
+
+  test('two servers that show two serials in the same second give them different ones', async () => {
+    const other = scene.node('other');
+    repository.touch(1_700_000_000);
+    for (const each of [node, other]) await each.update();
+    for (const each of [node, other]) {
+      repository.publish(uri('e.roa'), each.root).commit().touch(1_700_000_000);
+      await each.update(at(1_700_000_060));
+    }
+    expect(notificationTime(other)).not.toBe(notificationTime());
   });
 
   test('files are 644 and directories 755', async () => {

@@ -31,6 +31,8 @@ export function rsyncModules(scene: () => Scene): void {
     // The tree switches at most twice a minute.
     const isWhole = (found: object): boolean => JSON.stringify(found) === wanted;
     await eventually(fetch, isWhole, 50_000);
+    // openrsync passes this option on to the server.
+    expect((await rsync('-rt', '-M--delete', `rsync://${h1.ip}/repo/`, to)).code).toBe(0);
     expect((await rsync('-t', `rsync://${h1.ip}/ta/ta.cer`, to)).code).toBe(0);
     expect(readFileSync(join(to, 'ta.cer'), 'utf8')).toBe('anchor');
     rmSync(to, { recursive: true });

@@ -145,6 +145,13 @@ describe('what relying parties get over RRDP', () => {
     },
   );
 
+  test('a client that asks with the time of its last fetch gets the notification', async () => {
+    // FORT uses the same library in the same way. It drops a body whose date is not later.
+    const lastFetch = new Date(Date.now() + minuteMs).toUTCString();
+    const { status, body } = await ask(notification, { curl: ['--time-cond', lastFetch] });
+    expect([status, body]).toEqual([200, expect.stringContaining('<notification')]);
+  });
+
   test('what is not there is not remembered to be not there', async () => {
     const { status, headers } = await ask(rrdp(`${publication.repository.session}/99/x/delta.xml`));
     expect([status, headers['cache-control']]).toEqual([404, 'no-store']);

@@ -68,11 +68,16 @@ export async function startCaches({ h1, h2 }: Scene): Promise<void> {
 
 export const notification = '/rrdp/notification.xml';
 
-export const through = ({ h2 }: Pick<Scene, 'h2'>, cache: Cache, path: string): Promise<Answer> => {
+export const through = (
+  { h2 }: Pick<Scene, 'h2'>,
+  cache: Cache,
+  path: string,
+  curl: readonly string[] = [],
+): Promise<Answer> => {
   const scheme = cache === 'ours' ? 'https' : 'http';
   return fetched(`${scheme}://rrdp.lab:${ports[cache]}${path}`, {
     ip: h2.ip,
-    curl: ['--insecure'],
+    curl: ['--insecure', ...curl],
   });
 };
 
@@ -89,8 +94,11 @@ export async function watchFreshness(scene: Scene): Promise<Freshness> {
   const since = Date.now();
   const [ours, varnish] = await Promise.all(
     caches.map(async (cache) => {
-      while (!isNew(await through(scene, cache, notification))) {
+      // Asks as a running FORT does: with the time of its last fetch.
+      let lastFetch: readonly string[] = [];
+      while (!isNew(await through(scene, cache, notification, lastFetch))) {
         if (Date.now() - since > giveUpMs) break;
+        lastFetch = ['--time-cond', new Date().toUTCString()];
         await sleep(pollMs);
       }
       return Date.now() - since;
