@@ -4,7 +4,7 @@ rust_needed=1.88.0
 
 install_rust() {
   local suffix found
-  if is_krill_built || is_new_enough "$(rustc --version 2>/dev/null | awk '{ print $2 }')"; then return; fi
+  if is_new_enough "$(rustc --version 2>/dev/null | awk '{ print $2 }')"; then return; fi
   # Debian's security archive has a newer Rust for web browsers, under other package names.
   for suffix in '' -web; do
     found=$(apt-cache policy "rustc$suffix" | awk '/Candidate:/ { print $2 }')
@@ -16,7 +16,5 @@ install_rust() {
   done
   say "! no Rust $rust_needed or newer, also not in Debian's archive: install it from https://rustup.rs, then run this again"
 }
-
-is_krill_built() { [[ -x ${XDG_CACHE_HOME:-$HOME/.cache}/krillmanager/krill-0.16.1/bin/krill ]]; }
 
 is_new_enough() { [[ -n $1 && $(printf '%s\n' "$rust_needed" "$1" | sort -V | head -1) == "$rust_needed" ]]; }

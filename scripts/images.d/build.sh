@@ -98,8 +98,9 @@ describe_images() {
   for name in $(image_names); do
     jq -n --arg key "$name" --arg value "$(image_reference "$name")" '{ key: $key, value: $value }'
   done | jq -s --arg sha256 "$(sha256sum "$1" | cut -d' ' -f1)" --arg krill "$(pinned_upstream krill)" \
+    --argjson patches "$(patches_of krill | jq -Rn '[inputs | capture("/[0-9]+-(?<name>[^/]+)[.]patch$").name]')" \
     --argjson packages "$(installed_packages)" '{
       archive: "images.tar", sha256: $sha256, images: from_entries,
       versions: { krill: $krill, nginx: $packages.nginx, rsync: $packages.rsync },
-      packages: $packages }'
+      patches: { krill: $patches }, packages: $packages }'
 }

@@ -12,13 +12,41 @@ rust_is_recent() {
   [ "$(printf '%s\n' 1.88.0 "$version" | sort -V | head -1)" = 1.88.0 ]
 }
 
+# The patches of a program, in the order in which they apply.
+patches_of() { find "$root/docker" -path "$root/docker/$1/patches/*.patch" | LC_ALL=C sort; }
+
+# Prints "0.16.1+3f2a9c1b" for a program with patches: another patch makes another build.
+build_name() {
+  local patches
+  patches=$(patches_of "$1" | xargs --no-run-if-empty --delimiter='\n' cat)
+  echo "$(pinned_upstream "$1")${patches:++$(sha256sum <<<"$patches" | cut -c1-8)}"
+}
+
+# patched_source NAME VERSION: prints a directory with the published source and our patches.
+patched_source() {
+  local source=$cache/.$1-source crate patch
+  # Downloads the crate, and checks it against the registry's index.
+  (cd / && cargo info --quiet --registry crates-io "$1@$2" >/dev/null) || return 1
+  crate=$(find "${CARGO_HOME:-$HOME/.cargo}/registry/cache" -name "$1-$2.crate" -print -quit)
+  rm -rf "$source" && mkdir "$source" && tar -xzf "$crate" -C "$source" --strip-components=1 --touch || return 1
+  while read -r patch; do
+    patch --quiet --directory="$source" --strip=1 --fuzz=0 --input="$patch" >&2 || return 1
+  done < <(patches_of "$1")
+  echo "$source"
+}
+
 # compile NAME VERSION TARGET: shows how far cargo is; its whole output only if it fails.
 compile() {
-  local log=$cache/.$1.log
-  # Paths of the machine that builds have no place in what is shipped.
-  if RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" \
+  local log=$cache/.$1.log what=("$1" --version "$2")
+  if [ -n "$(patches_of "$1")" ]; then
+    what=(--path)
+    what+=("$(patched_source "$1" "$2")") || return 1
+  fi
+  # Paths of the machine that builds have no place in what is shipped. The compiled dependencies
+  # stay, for the next patch and for the Krill of scripts/earlier-release.
+  if RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" CARGO_TARGET_DIR=$cache/cargo-target \
     CARGO_TERM_PROGRESS_WHEN=always CARGO_TERM_PROGRESS_WIDTH=80 CARGO_TERM_COLOR=never \
-    nice cargo install --locked "$1" --version "$2" --root "$3" 2>&1 | tee "$log" | show_progress "$1"; then
+    nice cargo install --locked "${what[@]}" --root "$3" 2>&1 | tee "$log" | show_progress "$1"; then
     rm "$log"
   else
     tr '\r' '\n' <"$log" | grep -v '^ *Building \[' | tail -40 >&2
@@ -41,19 +69,19 @@ show_progress() {
 
 # Prints the directory that holds the binaries of NAME at its pinned version, building them if need be.
 cargo_tool() {
-  local name=$1 version root building
+  local name=$1 version built building
   version=$(pinned_upstream "$name")
-  root=$cache/$name-$version building=$cache/.$name-$version.building
-  if [ ! -x "$root/bin/$name" ]; then
+  built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building
+  if [ ! -x "$built/bin/$name" ]; then
     rust_is_recent || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
       "run scripts/bootstrap, which installs it where Debian has it"
     say "building $name $version with cargo, once on this machine: some minutes"
     (
       flock 8
-      [ -x "$root/bin/$name" ] && exit 0
+      [ -x "$built/bin/$name" ] && exit 0
       compile "$name" "$version" "$building" || exit 1
-      rm -rf "$root" && mv "$building" "$root"
+      rm -rf "$built" && mv "$building" "$built"
     ) 8>"$cache/.$name.lock" || fail "cargo could not build $name $version" "read the end of its output above"
   fi
-  echo "$root/bin"
+  echo "$built/bin"
 }
