@@ -39,6 +39,11 @@ suite_lab() {
   # Built first, because it takes minutes and no test waits that long.
   check 'build of a validator' scripts/cargo-tool routinator
   mapfile -t names < <(lab_names "${lab_suites[@]}")
+  if [[ ${#lab_suites[@]} -eq 0 && ${KRILLMANAGER_FULL:-} != 1 ]]; then
+    skipped+=("suites that need --full: $(KRILLMANAGER_FULL=1 lab_names | grep -vxFf <(lab_names) | paste -sd' ')")
+  fi
+  # Built first, because they take minutes, and would slow the suites beside them down.
+  if [[ " ${names[*]} " == *' upgrade '* ]]; then check 'build of earlier releases' build_earlier_releases; fi
   if [[ " ${suites[*]} " == *' unit '* ]]; then start_beside "${names[@]}"; fi
   for name in "${names[@]}"; do
     [[ " ${beside[*]} " != *" $name "* ]] || continue
@@ -48,11 +53,19 @@ suite_lab() {
   done
 }
 
+# The releases that later ones have to go on with. A clone without their commits skips their tests.
+build_earlier_releases() {
+  local commit
+  for commit in 9a20383 85a6ef85; do
+    ! git cat-file -e "$commit^{commit}" 2>/dev/null || scripts/earlier-release "$commit" || return 1
+  done
+}
+
 run_lab() { KRILLMANAGER_LAB=1 jest "$2" "$(lab_files "$1")"; }
 
 # Suites whose hosts may be slow. In a complete run they and the unit tests follow each other beside
 # the suites in which a cluster has to keep its deadlines. These leave much of the processor idle.
-patient=(initialise lab release host wizard bad-servers serving backup third-party)
+patient=(initialise interrupted-krill lab release host wizard bad-servers serving backup third-party)
 beside=()
 
 # start_beside NAME…: starts the unit tests, and those of the named suites that are patient.
@@ -74,26 +87,12 @@ end_beside() {
   say 'what ran beside the suites with hosts'
   wait "$beside_pid"
   cat "$results/beside.log"
-  for name in "${beside[@]}"; do count_or_repeat "$name"; done
+  count_or_repeat unit "$results/unit.json" run_files
+  for name in "${beside[@]:1}"; do KRILLMANAGER_LAB=1 count_or_repeat "$name" "$results/$name.json" run_files; done
 }
 
-# Runs failed files again, because a busy machine may be too slow for their deadlines. For these
-# files, only the second result counts.
-count_or_repeat() {
-  local name=$1 first=$results/$1.json files=() lab=1
-  [[ ! -s $first ]] || mapfile -t files < <(jq -r '.testResults[] | select(.status == "failed") | .name' "$first")
-  if [[ ${#files[@]} -gt 0 ]]; then
-    say "$name, again"
-    [[ $name != unit ]] || lab=0
-    KRILLMANAGER_LAB=$lab jest "$results/again.json" --runTestsByPath "${files[@]}"
-    count_jest "$name, again" "$results/again.json"
-    first=$results/passed.json
-    jq '.testResults |= map(select(.status != "failed")) | .numFailedTests = 0 | .numRuntimeErrorTestSuites = 0
-      | .numPassedTests = ([.testResults[].assertionResults[] | select(.status == "passed")] | length)' \
-      "$results/$name.json" >"$first"
-  fi
-  count_jest "$name" "$first"
-}
+# run_files RESULTS FILE…
+run_files() { jest "$1" --runTestsByPath "${@:2}"; }
 
 # lab_files [NAME]…: the named suites, or all of them. The long ones need --full.
 lab_files() {
