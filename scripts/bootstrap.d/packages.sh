@@ -6,6 +6,9 @@ build_packages=(mmdebstrap gcc libc6-dev make pkg-config libssl-dev binutils pat
 test_packages=(rpki-client fort-validator jq strace curl python3 busybox-static haproxy varnish
   chromium-headless-shell rclone xfsprogs)
 
+# For the suite "vm", which only "scripts/test --full" runs.
+[[ ${KRILLMANAGER_FULL:-} != 1 ]] || test_packages+=(qemu-system-x86 openssh-client)
+
 missing_packages=()
 
 find_missing_packages() {

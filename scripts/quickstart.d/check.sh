@@ -7,22 +7,21 @@ check_with_validator() {
   lab exec h1 cat /var/lib/krillmanager/serving/tls/authority.pem >"$shared/ca.pem"
   lab exec h1 cat /var/lib/krillmanager/serving/ta/ta.tal >"$shared/testbed.tal"
   local number
-  for ((number = 1; number <= nodes; number++)); do wait_for_roas "h$number" "$LAB_NET.$number"; done
+  for ((number = 1; number <= nodes; number++)); do check_host "h$number" "$LAB_NET.$number"; done
 }
 
-# The CAs of the test bed publish their last ROAs some time after Krill is initialised.
-wait_for_roas() {
-  local vrps deadline=$((SECONDS + 180))
-  until vrps=$(validate "$2"); [[ $vrps -ge $roas ]]; do
-    [[ $SECONDS -lt $deadline ]] ||
-      fail "rpki-client finds $vrps valid ROA payloads of $roas on $1" 'see: scripts/lab exec h1 krillmanager status'
-    sleep 1
-  done
-  say "rpki-client says: $vrps valid ROA payloads on $1"
+check_host() {
+  local rrdp rsync
+  rrdp=$(validate "$2") rsync=$(validate "$2" -R)
+  # Fewer are fine on a later run, because the lab is there to be played with.
+  [[ $rrdp -gt 0 && $rrdp -eq $rsync ]] ||
+    fail "rpki-client finds $rrdp valid ROA payloads over RRDP and $rsync over rsync on $1" \
+      'see: scripts/lab exec h1 krillmanager status'
+  say "rpki-client says: $rrdp valid ROA payloads on $1, over RRDP and over rsync"
 }
 
-# Prints how many VRPs rpki-client gets over RRDP from the host with this address. Its cache is
-# empty at first.
+# validate ADDRESS [-R]: prints how many VRPs rpki-client gets from the host with this address. Its
+# cache is empty at first. With -R it uses rsync only.
 validate() {
   local scratch
   scratch=$(mktemp -d)
@@ -32,7 +31,7 @@ validate() {
   # shellcheck disable=SC2016
   SSL_CERT_FILE=$shared/ca.pem unshare --mount --propagation private bash -c '
     mount --bind "$1/hosts" /etc/hosts
-    exec rpki-client -c -t "$2" -d "$1/cache" "$1/out"' validate "$scratch" "$shared/testbed.tal" >"$scratch/log" 2>&1 || true
+    exec rpki-client -c $3 -t "$2" -d "$1/cache" "$1/out"' validate "$scratch" "$shared/testbed.tal" "${2-}" >"$scratch/log" 2>&1 || true
   tail -n +2 "$scratch/out/csv" 2>/dev/null | wc -l
   rm -rf "$scratch"
 }

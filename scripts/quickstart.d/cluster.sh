@@ -23,7 +23,7 @@ form_cluster() {
     init_slave "h$number"
   done
   lab exec h1 bash -c 'test -e /etc/krillmanager/krillmanager.yaml ||
-    { mkdir -p /etc/krillmanager && cat >/etc/krillmanager/krillmanager.yaml; }' < <(configuration)
+    { mkdir -p /etc/krillmanager && cat >/etc/krillmanager/krillmanager.yaml && sync -f /etc; }' < <(configuration)
   open_ports h1
   lab exec h1 krillmanager "--slave-ips=$(IFS=, && printf '%s' "${slaves[*]}")" init
 }

@@ -61,10 +61,11 @@ export async function agentStatus(
     renewAtMs: parts.publicCertificate.renewAtMs,
   });
   const { source } = certificates;
-  const { last, copied } = backups;
+  const { last, lastFile, copied } = backups;
   return {
     ...status,
     ...(last !== undefined && { lastBackup: last }),
+    ...(lastFile !== undefined && { lastBackupFile: lastFile }),
     ...(installation !== null && { installation }),
     ...(copied !== undefined && { lastCopiedBackup: copied }),
     ...(source !== null && { certificateSource: source }),

@@ -88,6 +88,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const made = await backupsIn(ports, directory);
     const last = made.at(-1)?.at ?? null;
     found.last = last;
+    found.lastFile = last === null ? undefined : join(directory, made.at(-1)?.name ?? '');
     const copied = await copy(settings.backup, made);
     found.copied = copied?.at;
     const problems: string[] = [];
@@ -125,9 +126,10 @@ const backUpInTurn = ({ backUp, clock }: BackupPorts, directory: string): Promis
 const nothing: {
   /** The times of the newest backup here and on the remote; undefined if there should be none. */
   last?: string | null | undefined;
+  lastFile?: string | undefined;
   copied?: string | null | undefined;
   note: string | null;
-} = { last: undefined, copied: undefined, note: null };
+} = { last: undefined, lastFile: undefined, copied: undefined, note: null };
 
 const named = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
 

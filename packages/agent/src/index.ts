@@ -29,4 +29,5 @@ export {
   unpackRelease,
 } from './release/change-release.ts';
 export { runAgent } from './run-agent.ts';
+export { findEmptyFiles } from './supervisor/empty-files.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';

@@ -10,9 +10,13 @@ interface ImageList {
   readonly sha256: string;
   readonly images: Release['images'];
   readonly versions: { readonly krill: string };
+  /** Absent in releases whose Krill has none. */
+  readonly patches?: { readonly krill: readonly string[] };
 }
 
 export interface InstalledRelease extends Release {
+  /** The names of our patches in Krill. */
+  readonly krillPatches: readonly string[];
   readonly directory: string;
   readonly templates: string;
   /** The archive with all images, after a check of its digest. */
@@ -36,6 +40,7 @@ export async function installedRelease(root: string = paths.release): Promise<In
       release,
       images: list.images,
       krillVersion: list.versions.krill,
+      krillPatches: list.patches?.krill ?? [],
       directory,
       templates: join(directory, 'templates'),
       imageArchive: () => checkedArchive(join(directory, list.archive), list.sha256),

@@ -19,9 +19,8 @@ function preparing(local: object, units: object) {
   };
   let nowMs = 1_000_000;
   const warnings: unknown[] = [];
-  const preparation = storagePreparation(machine, {
-    warn: (said: unknown) => void warnings.push(said),
-  });
+  const log = { warn: (said: unknown) => void warnings.push(said) };
+  const preparation = storagePreparation(machine, log, async () => undefined);
   const lookAfter = async (ms: number) => {
     nowMs += ms;
     await preparation.look();

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { messageOf, openDirectory, paths } from '@krillmanager/core';
-import { tuneGlusterd } from '@krillmanager/host';
+import { syncGlusterdWrites, tuneGlusterd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import type { Machine } from './machine.ts';
 import { watch } from './node/periodic.ts';
@@ -14,6 +14,7 @@ const againAfterMs = 60_000;
 export function storagePreparation(
   { local, units, clock }: Pick<Machine, 'local' | 'units' | 'clock'>,
   log: Pick<Logger, 'warn'>,
+  syncWrites: () => Promise<void> = syncGlusterdWrites,
 ) {
   let isDone = false;
   let told: string | null = null;
@@ -23,6 +24,7 @@ export function storagePreparation(
     const note = (error: unknown) => void failures.push(messageOf(error));
     // glusterd creates a brick's directory, but not the parent directory.
     await local.directory(dirname(paths.brick), openDirectory).catch(note);
+    await syncWrites().catch(note);
     await tuneGlusterd(local, units).catch(note);
     isDone = failures.length === 0;
     if (isDone) return null;

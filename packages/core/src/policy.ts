@@ -15,6 +15,8 @@ export const patienceMs = {
   krillInitialised: 300_000,
   krillRunning: 300_000,
   servingHealthy: 120_000,
+  // For Krill's next step, and then for all nodes. A new session of a large repository takes long.
+  published: 300_000,
   eviction: 120_000,
   // Docker takes up to a minute to leave a Swarm without managers.
   newEpoch: 120_000,
@@ -24,12 +26,6 @@ export const patienceMs = {
   copyConnected: 180_000,
   heal: 900_000,
 } as const;
-
-/**
- * An update is held if it removes `least` objects or more, and either more than `percent` of all
- * objects or all objects of a CA.
- */
-export const massRemoval = { percent: 20, least: 10 } as const;
 
 /** Lifetimes of certificates from the cluster's own authority, in days. */
 export const certificateDays = { authority: 3650, server: 90, agent: 90 } as const;

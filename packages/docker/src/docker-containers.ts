@@ -9,7 +9,7 @@ import {
 import { runAttached } from './container-output.ts';
 import { containerState, listedState } from './container-state.ts';
 import { containerName, onceOptions } from './create-options.ts';
-import { type DockerSocket, Engine } from './engine.ts';
+import { type DockerSocket, Engine, statusOf } from './engine.ts';
 import { namedContainers, replaceContainer, succeedsIn } from './named-containers.ts';
 import { loadDeadlineMs, settleDeadlineMs } from './policy.ts';
 
@@ -63,7 +63,12 @@ export function dockerContainers(socket: DockerSocket): Containers {
       if (!current || containerState(current).specHash !== specHash(spec)) {
         return replaceContainer(spec, current, containers);
       }
-      if (!current.State.Running) await containers.start(name);
+      if (current.State.Running) return;
+      await containers.start(name).catch((error: unknown) => {
+        if (statusOf(error) === null) throw error;
+        // dockerd does not sync a new container's files. A power cut may have left them empty.
+        return replaceContainer(spec, current, containers);
+      });
     },
     remove: (name) => containers.discard(containerName(name)),
     restart: async (part) => {
@@ -101,6 +106,13 @@ export function dockerContainers(socket: DockerSocket): Containers {
         async (docker) => loaded(what, await docker.loadImage(archivePath, { quiet: true })),
         loadDeadlineMs,
       );
+    },
+    removeImage: async (ref) => {
+      const removed = engine.ask(`removing ${ref}`, (docker) => docker.getImage(ref).remove());
+      await removed.catch((error: unknown) => {
+        // 404: it is missing. 409: a container has it.
+        if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error;
+      });
     },
     runOnce: async (spec, streams) => {
       const { id } = await engine.ask(`creating ${spec.name}`, (docker) =>

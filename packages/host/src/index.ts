@@ -22,8 +22,8 @@ export { readCertificates, readPair, requireFit } from './certificates/read-pair
 export * from './facts/local-facts.ts';
 export { allListeningPorts, countConnections } from './facts/net-tables.ts';
 export { readGivenFile, readJoinSecret, readSecretFile, unfit } from './files/given-file.ts';
-export { glusterd, takePlace, tuneGlusterd } from './files/glusterd-options.ts';
-export { hostFiles } from './files/host-files.ts';
+export { glusterd, syncGlusterdWrites, takePlace, tuneGlusterd } from './files/glusterd-options.ts';
+export { copyDurably, hostFiles } from './files/host-files.ts';
 export { hostNames } from './files/host-names.ts';
 export { linesOf } from './files/lines-of.ts';
 export { errorCode, orWhenMissing, readText, recallJson } from './files/read-text.ts';

@@ -107,28 +107,32 @@ describe('a running lab', () => {
     expect(await eventually(() => reaches('fd56::2', 8001))).toBe(true);
   });
 
-  test('hosts reach nothing outside the lab, although this machine forwards', async () => {
-    const { bridge } = await lab.status();
-    // "Outside" is a network of this test, behind the machine.
-    const outside = `ip netns add km-outside; ip link add km-outside type veth peer name eth0 netns km-outside
+  test(
+    'hosts reach nothing outside the lab, although this machine forwards',
+    async () => {
+      const { bridge } = await lab.status();
+      // "Outside" is a network of this test, behind the machine.
+      const outside = `ip netns add km-outside; ip link add km-outside type veth peer name eth0 netns km-outside
       ip address add 10.56.1.254/24 dev km-outside; ip link set km-outside up
       ip -n km-outside address add 10.56.1.1/24 dev eth0; ip -n km-outside link set eth0 up
       ip -n km-outside route add default via 10.56.1.254
       for link in km-outside ${bridge}; do echo 1 > /proc/sys/net/ipv4/conf/$link/forwarding; done`;
-    // Nothing listens there. curl ends with 7 if the address refuses, and with 28 if it is silent.
-    const answers = async (ip: string) =>
-      (await lab.tryExec('h1', ['curl', '-s', '-m', '1', `http://${ip}:8009/`])).code === 7;
-    try {
-      expect(await run('sh', ['-euc', outside])).toMatchObject({ code: 0 });
-      const addresses = ['10.56.0.254', '10.56.1.254', '10.56.1.1'];
-      expect(await Promise.all(addresses.map(answers))).toEqual([true, false, false]);
-      await run('nft', ['delete', 'table', 'inet', bridge]);
-      expect(await answers('10.56.1.254')).toBe(true);
-    } finally {
-      await run('sh', ['-c', 'ip link delete km-outside; ip netns delete km-outside']);
-      await lab.up(2);
-    }
-  }, minuteMs);
+      // Nothing listens there. curl ends with 7 if the address refuses, and with 28 if it is silent.
+      const answers = async (ip: string) =>
+        (await lab.tryExec('h1', ['curl', '-s', '-m', '1', `http://${ip}:8009/`])).code === 7;
+      try {
+        expect(await run('sh', ['-euc', outside])).toMatchObject({ code: 0 });
+        const addresses = ['10.56.0.254', '10.56.1.254', '10.56.1.1'];
+        expect(await Promise.all(addresses.map(answers))).toEqual([true, false, false]);
+        await run('nft', ['delete', 'table', 'inet', bridge]);
+        expect(await answers('10.56.1.254')).toBe(true);
+      } finally {
+        await run('sh', ['-c', 'ip link delete km-outside; ip netns delete km-outside']);
+        await lab.up(2);
+      }
+    },
+    minuteMs,
+  );
 
   test('a frozen host stands still until it is thawed', async () => {
     await lab.sh(

@@ -4,14 +4,14 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { Lab } from './lab.ts';
-import { firstRelease, hasFirstRelease } from './proof/first-release.ts';
+import { earlierRelease, hasEarlierReleases } from './proof/earlier-releases.ts';
 import { runProgram } from './run-program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-package', net: '10.68.0', net6: 'fd68::' });
 const minuteMs = 60_000;
 const settings = '/var/lib/krillmanager/local/settings.json';
-const testUpgrade = hasFirstRelease ? test : test.skip;
+const testUpgrade = hasEarlierReleases ? test : test.skip;
 let packages: readonly string[];
 
 /** What may happen to the packages on a server. The archive of the first release may be missing. */
@@ -63,7 +63,7 @@ test('lintian finds no errors', async () => {
 });
 
 test.each(['bookworm', 'trixie'])('apt installs and purges on a new %s', async (suite) => {
-  const earlier = hasFirstRelease ? [await firstRelease()] : [];
+  const earlier = hasEarlierReleases ? [await earlierRelease('9a20383')] : [];
   await inNewDebian(suite, [...packages, ...earlier], everyChange);
 });
 
@@ -87,7 +87,7 @@ test('krillsync comes with its manual and its daemon, and goes', async () => {
 });
 
 testUpgrade('an agent of the first release goes on with the package', async () => {
-  await lab.push('h1', await firstRelease(), '/root/first.tar.gz');
+  await lab.push('h1', await earlierRelease('9a20383'), '/root/first.tar.gz');
   await h1('tar -xzf /root/first.tar.gz -C /root; /root/krillmanager-*/install');
   await h1('rm -r /root/krillmanager-*; systemctl enable --now krillmanager-agent');
   await h1('dpkg -i /root/krillmanager.deb');

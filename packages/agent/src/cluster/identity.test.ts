@@ -35,7 +35,7 @@ beforeEach(async () => {
   disk = new Map();
   volume = new Map();
   ports = {
-    local: filesIn(disk),
+    local: { ...filesIn(disk), sync: async () => undefined },
     volume: filesIn(volume),
     nodeCertificates: nodeCertificates(scratch),
     clock: { now: () => nowMs, sleep: async () => undefined },

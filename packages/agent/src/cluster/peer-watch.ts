@@ -1,26 +1,26 @@
-import type { ClusterRecord, Ip } from '@krillmanager/core';
+import type { ClusterRecord, Ip, RepositoryVersion } from '@krillmanager/core';
 import { monotonicMs, periodic } from '../node/periodic.ts';
-import { readServedVersion, type Version } from '../node/read-reports.ts';
+import { readServedVersion } from '../node/read-reports.ts';
 import { ownAddress, type View } from '../node/view.ts';
 
 /** Time for krillsync and its barrier, and for a volume that stalls when a server is lost. */
 export const lagAfterMs = 20_000;
 
 export interface Lag {
-  readonly own: Version;
+  readonly own: RepositoryVersion;
   /** The version that another node served when this node fell behind. */
-  readonly other: Version;
+  readonly other: RepositoryVersion;
   /** How long this node has not reached that version; milliseconds. */
   readonly forMs: number;
 }
 
 /** Distinguishes a stuck node from one that is always a moment behind; null if it is neither. */
 export function lagTracker() {
-  let missed: { readonly version: Version; readonly sinceMs: number } | null = null;
+  let missed: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
   /** @param others the versions of the other nodes that answer; `count` is that of all nodes */
   return (
-    own: Version | null,
-    others: readonly Version[],
+    own: RepositoryVersion | null,
+    others: readonly RepositoryVersion[],
     { count, nowMs }: { readonly count: number; readonly nowMs: number },
   ): Lag | null => {
     const ahead = own === null ? null : newest(own, others, count);
@@ -35,11 +35,15 @@ export function lagTracker() {
   };
 }
 
-const isBehind = (own: Version, other: Version): boolean =>
+const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
   own.session !== other.session || own.serial < other.serial;
 
 /** Sessions have no order, so another one counts only if most nodes serve it; null if none. */
-function newest(own: Version, others: readonly Version[], count: number): Version | null {
+function newest(
+  own: RepositoryVersion,
+  others: readonly RepositoryVersion[],
+  count: number,
+): RepositoryVersion | null {
   const same = others.filter(({ session }) => session === own.session);
   const ahead = others.filter(
     ({ session, serial }) =>
@@ -53,7 +57,7 @@ const askEveryMs = 5000;
 
 interface PeerWatchPorts {
   readonly report: (ip: Ip) => Promise<PeerReport | null>;
-  readonly served?: () => Promise<Version | null>;
+  readonly served?: () => Promise<RepositoryVersion | null>;
   readonly nowMs?: () => number;
 }
 
@@ -126,5 +130,5 @@ const isSame = (a: ClusterRecord, b: ClusterRecord): boolean =>
 /** What an agent reports to the others at `/heartbeats`. Agents of release 9a20383 leave it out. */
 export interface PeerReport {
   readonly cluster?: ClusterRecord | null;
-  readonly serves?: Version | null;
+  readonly serves?: RepositoryVersion | null;
 }

@@ -15,6 +15,7 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { type JoinRequest, requestPath } from '../cluster/requests.ts';
+import { loadImages } from '../load-images.ts';
 import { makeAccessLog } from '../logs/log-rotation.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
@@ -62,7 +63,7 @@ const deeds: {
   refuse: { says: ({ because }) => `refusing: ${because}` },
   loadImages: {
     says: ({ missing }) => `loading ${missing.length} images`,
-    does: async (_, { containers, imageArchive }) => containers.loadImages(await imageArchive()),
+    does: async ({ missing }, ports) => loadImages(await ports.imageArchive(), missing, ports),
   },
   writeFiles: {
     says: ({ changes }) => `writing ${changes.map(({ path }) => path).join(', ')}`,

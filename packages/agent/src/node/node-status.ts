@@ -149,8 +149,10 @@ function swarmStanding(swarm: SwarmMembership | null): SwarmStanding {
   return swarm.manager ? 'manager' : 'worker';
 }
 
-const heldText = (held: HeldUpdate): string =>
-  `an update is held: ${describeHeldUpdate(held)}; if Krill is right, run "krillmanager accept"`;
+function heldText(held: HeldUpdate): string {
+  const end = held.endsAt === undefined ? '' : `; it is published by itself at ${held.endsAt}`;
+  return `an update is held: ${describeHeldUpdate(held)}${end}; if Krill is right, run "krillmanager accept"`;
+}
 
 /** While other actions have their turn, the failure is known from before. */
 function imagesText({ view: { missingImages, tried }, doing }: StatusSources): string {

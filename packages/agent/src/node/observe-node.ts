@@ -15,6 +15,7 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { type JoinRequest, requestPath } from '../cluster/requests.ts';
+import { imagesToLoad } from '../load-images.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { readHeldUpdate, readReport } from './read-reports.ts';
@@ -84,7 +85,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     // A question to glusterd starts a process, so it is asked only if the answer matters.
     settled ? null : orNull(seePool(ports)),
     orNull(ports.containers.list()),
-    orNull(ports.containers.missingImages(ports.images)),
+    orNull(imagesToLoad(ports.images, ports)),
     observeLag(ports),
   ]);
   return {

@@ -17,7 +17,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const report = (...problems: readonly string[]): Promise<void> =>
-  reportTroubles({ ...placesBelow('/'), troubles: file() }, problems);
+  reportTroubles({ ...placesBelow('/'), troubles: file() }, problems, []);
 
 test('problems of the supervisor are read while they last', async () => {
   expect(await read()).toEqual(nothing);

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { lstat, open } from 'node:fs/promises';
+import { lstat, open, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   caNeeds,
@@ -7,9 +7,11 @@ import {
   type HeldUpdate,
   type KrillRefusal,
   paths,
+  type RepositoryVersion,
+  sessionAndSerial,
+  snapshotPath,
   supervisorReports,
 } from '@krillmanager/core';
-import { sessionAndSerial, snapshotPath } from './served-content.ts';
 
 /** A container can write anything there. Links are not followed, and a pipe does not block. */
 const carefully = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -84,8 +86,12 @@ export async function readKrillStart(
 /** The supervisor's report on a Krill that runs, or that ends repeatedly. */
 export async function readKrillTroubles(nowMs: number, directory: string = paths.supervisor) {
   const file = join(directory, supervisorReports.troubles);
-  const { problems, notes } = await readFresh(file, nowMs, everyLook);
-  return { problems: textsIn(problems), notes: textsIn(notes) };
+  const { problems, notes, damage } = await readFresh(file, nowMs, everyLook);
+  return {
+    problems: textsIn(problems),
+    notes: textsIn(notes),
+    ...(typeof damage === 'string' && { damage: printable(damage) }),
+  };
 }
 
 /** The supervisor's report on Krill's CA; `ca` is absent if there is none. */
@@ -108,12 +114,13 @@ export async function readHeldUpdate(
   directory: string = join(paths.publish, 'state'),
 ): Promise<HeldUpdate | null> {
   const held = await readReport(join(directory, 'held.json'));
-  const { session, serial, of, removed, points, losses } = held;
+  const { session, serial, of, removed, points, losses, endsAt } = held;
   if (typeof session !== 'string' || !Array.isArray(points)) return null;
   if (!isCount(serial) || !isCount(of) || !isCount(removed)) return null;
   return {
     ...{ session: printable(session), serial, of, removed, points: textsIn(points) },
     ...(Array.isArray(losses) && losses.every(isLoss) && { losses: losses.map(printableLoss) }),
+    ...(typeof endsAt === 'string' && { endsAt: printable(endsAt) }),
   };
 }
 
@@ -128,12 +135,6 @@ const printableLoss = ({ what, lost, of }: HeldLoss): HeldLoss => ({
 
 const isCount = (value: unknown): value is number =>
   Number.isSafeInteger(value) && Number(value) >= 0;
-
-/** A version of the repository. */
-export interface Version {
-  readonly session: string;
-  readonly serial: number;
-}
 
 /** The first tags of a notification contain the version and the snapshot. The rest may be long. */
 const headBytes = 4096;
@@ -153,10 +154,19 @@ export async function servesNoObjects(rrdp: string): Promise<boolean> {
 /** The version that NGINX serves here, read from its file; null if there is none. */
 export async function readServedVersion(
   file: string = join(paths.publish, 'rrdp/notification.xml'),
-): Promise<Version | null> {
+): Promise<RepositoryVersion | null> {
   try {
     return sessionAndSerial((await readHead(file, headBytes)).text);
   } catch {
     return null;
   }
+}
+
+/** The version that rsyncd serves here; null if there is none. krillsync names each tree by it. */
+export async function readRsyncVersion(
+  current: string = join(paths.publish, 'rsync/current'),
+): Promise<RepositoryVersion | null> {
+  const tree = await readlink(current).catch(() => '');
+  const [, session, serial] = /^session_([0-9a-f-]{36})_serial_(\d+)/i.exec(tree) ?? [];
+  return session === undefined ? null : { session: session.toLowerCase(), serial: Number(serial) };
 }

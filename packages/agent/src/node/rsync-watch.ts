@@ -1,10 +1,10 @@
-import { readdir, readlink } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { paths } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
 import { type Lag, lagTracker } from '../cluster/peer-watch.ts';
 import { watch } from './periodic.ts';
-import { readServedVersion, servesNoObjects, type Version } from './read-reports.ts';
+import { readRsyncVersion, readServedVersion, servesNoObjects } from './read-reports.ts';
 import type { View } from './view.ts';
 
 /** krillsync switches the rsync tree at most twice a minute, and must build it first. */
@@ -21,7 +21,7 @@ export function rsyncWatch(nowMs: () => number, publish: string = paths.publish)
   const look = async (): Promise<void> => {
     const rrdp = await readServedVersion(join(publish, 'rrdp/notification.xml'));
     const current = join(publish, 'rsync/current');
-    const rsync = versionOf(await readlink(current).catch(() => ''));
+    const rsync = await readRsyncVersion(current);
     const isEmpty = (await readdir(current).catch(() => [])).length === 0;
     const lag = trackLag(rsync, rrdp === null ? [] : [rrdp], { count: 1, nowMs: nowMs() });
     found.note = null;
@@ -41,12 +41,6 @@ const nameOf = ({ own, other, forMs }: Lag): string =>
   own.session === other.session
     ? `serial ${own.serial}, ${Math.round(forMs / 1000)} s after RRDP clients got serial ${other.serial}`
     : `an older session, ${Math.round(forMs / 1000)} s after RRDP clients got session ${other.session}`;
-
-/** krillsync names each tree by its version. */
-function versionOf(tree: string): Version | null {
-  const [, session, serial] = /^session_([0-9a-f-]{36})_serial_(\d+)/i.exec(tree) ?? [];
-  return session === undefined ? null : { session: session.toLowerCase(), serial: Number(serial) };
-}
 
 const everyMs = 30_000;
 

@@ -3,9 +3,9 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
-import { usualSettings } from '@krillmanager/core';
+import { sessionAndSerial, usualSettings } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
-import { servedContent, servedFrontDoor, sessionAndSerial } from './served-content.ts';
+import { servedContent, servedFrontDoor } from './served-content.ts';
 
 const session = '9df4b597-af9e-4dca-bdda-719cce2c4e28';
 const tag = (attributes: string): string =>

@@ -1,7 +1,7 @@
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContext } from 'node:tls';
-import { messageOf, type ServicePorts } from '@krillmanager/core';
+import { messageOf, type ServicePorts, sessionAndSerial } from '@krillmanager/core';
 import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
 
 const deadlineMs = 3000;
@@ -84,19 +84,6 @@ async function fetchNotification(door: Door): Promise<Content & NginxAnswer> {
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status} for the notification`);
   return { ...answer, ...sessionAndSerial(answer.text) };
 }
-
-/** The first tag contains the session and the serial. The deltas after it are not needed. */
-export function sessionAndSerial(notification: string): { session: string; serial: number } {
-  const tag = /<notification\b[^>]*>/.exec(notification)?.[0] ?? '';
-  const session = /\ssession_id="([0-9a-f-]{36})"/i.exec(tag)?.[1];
-  const serial = /\sserial="(\d{1,15})"/.exec(tag)?.[1];
-  if (session === undefined || serial === undefined) throw new Error('not a notification');
-  return { session, serial: Number(serial) };
-}
-
-/** The snapshot that a notification names, below the directory of the repository; null without one. */
-export const snapshotPath = (notification: string): string | null =>
-  /<snapshot\s[^>]*uri="[^"]*\/([\w-]+\/\d+\/\w+\/snapshot\.xml)"/.exec(notification)?.[1] ?? null;
 
 /** The daemon sends its greeting first: "@RSYNCD: 32.0 …". */
 function greetRsyncd(port: number): Promise<void> {

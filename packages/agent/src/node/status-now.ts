@@ -11,6 +11,7 @@ import {
   readKrillRefusal,
   readKrillStart,
   readKrillTroubles,
+  readRsyncVersion,
 } from './read-reports.ts';
 import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
 import { tcpAnswers } from './tcp-answers.ts';
@@ -53,8 +54,9 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
       serves ? readAgeing(now) : undefined,
       allContainers(machine),
       answers ? machine.mount.copies() : undefined,
+      serves ? readRsyncVersion() : null,
     ]);
-  const [held, ageing, containers, copies] = rest;
+  const [held, ageing, containers, copies, rsync] = rest;
   const status = nodeStatus({
     ...found,
     problems: [...found.problems, ...troubles.problems, ...judged.problems],
@@ -70,7 +72,13 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     copies,
   });
   const { ca } = judged;
-  return { ...status, ...(ca && { ca }), ...nodesRead(view, machine.clock.now()) };
+  return {
+    ...status,
+    rsync,
+    ...(ca && { ca }),
+    ...(troubles.damage !== undefined && { krillDamage: troubles.damage }),
+    ...nodesRead(view, machine.clock.now()),
+  };
 }
 
 /** If Docker hangs, the status must report that in time, not wait for it. */

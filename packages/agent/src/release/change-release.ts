@@ -22,6 +22,7 @@ import {
 import { hostFiles, recallJson, runCommand } from '@krillmanager/host';
 import { httpAgents } from '../http/agents-client.ts';
 import { installedRelease } from '../installed-release.ts';
+import { imagesToLoad, loadImages } from '../load-images.ts';
 import { type Machine, openMachine } from '../machine.ts';
 import { changeFile, changeUnit, changeUnitFile } from './release-keeper.ts';
 
@@ -120,14 +121,14 @@ export async function runInstall(directory: string, ...options: readonly string[
 /** On the disk of this server, because the release must be checked before it is used. */
 const work = join(paths.state, 'release');
 
-async function installOrdered(order: ReleaseOrder, { containers }: Machine): Promise<void> {
+async function installOrdered(order: ReleaseOrder, machine: Machine): Promise<void> {
   try {
     const isKept = existsSync(join(keptIn(order.to), 'install'));
     const directory = isKept ? keptIn(order.to) : await unpackOrdered(order);
     // Before the agent is replaced. Otherwise it would load them before it answers.
     const release = await installedRelease(directory);
-    const missing = await containers.missingImages(Object.values(release.images));
-    if (missing.length > 0) await containers.loadImages(await release.imageArchive());
+    const missing = await imagesToLoad(Object.values(release.images), machine);
+    if (missing.length > 0) await loadImages(await release.imageArchive(), missing, machine);
     await runInstall(directory);
   } finally {
     await rm(work, { recursive: true, force: true });

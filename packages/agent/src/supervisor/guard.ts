@@ -1,4 +1,5 @@
-import { readdir, stat, statfs } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import {
   type ClusterRecord,
   type ClusterSettings,
@@ -6,7 +7,7 @@ import {
   openSettings,
   paths,
 } from '@krillmanager/core';
-import { orWhenMissing, readText } from '@krillmanager/host';
+import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
 import type { Places } from './paths.ts';
 import { readRecord } from './records.ts';
 import { Refusal } from './refusal.ts';
@@ -62,6 +63,26 @@ export async function assertPresentData({ krill, data }: Places): Promise<void> 
     }
   }
 }
+
+/**
+ * Tries a write. The volume's free space does not tell: it is that of the fullest copy, and the
+ * others may be enough.
+ */
+export async function hasRoom({ state }: Places): Promise<boolean> {
+  const file = `${state}.${randomUUID()}`;
+  try {
+    await writeFile(file, 'room', { flush: true });
+    return true;
+  } catch (error) {
+    if (isFull(error)) return false;
+    throw error;
+  } finally {
+    await rm(file, { force: true }).catch(() => undefined);
+  }
+}
+
+export const isFull = (error: unknown): boolean =>
+  ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
 
 /** @throws Refusal if the state on the volume and the data do not allow a start. */
 export async function permission(places: Places): Promise<Permission> {

@@ -7,9 +7,9 @@ import {
   krillPort,
   limits,
   settingsForKrill,
+  snapshotPath,
 } from '@krillmanager/core';
 import { readText } from '@krillmanager/host';
-import { snapshotPath } from '../node/served-content.ts';
 import type { Permission } from './guard.ts';
 import type { Places } from './paths.ts';
 

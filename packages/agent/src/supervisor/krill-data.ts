@@ -1,38 +1,12 @@
-import { open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { orWhenMissing } from '@krillmanager/host';
+import { snapshotPath } from '@krillmanager/core';
+import { orWhenMissing, readText } from '@krillmanager/host';
 import type { Places } from './paths.ts';
 import { writeDurably } from './records.ts';
 
-/**
- * Tasks of Krill 0.16 that write a file for each CA, whether it changed or not. Krill publishes
- * nothing meanwhile. A task's file name contains its due time and its kind.
- */
-const ofAllCas = /^\d+-(all_cas_\w+|update_stored_snapshots)$/;
-const postponedMs = 60_000;
-
-/**
- * Krill stores its tasks on the volume, and moves the running one to another directory. If Krill
- * dies, the next Krill believes that this task still runs, and its changes stay unpublished until
- * the next change. So the task is moved back. Tasks that can wait are postponed, so that a starting
- * Krill publishes first. Call it only with the locks held, before Krill starts.
- */
-export async function takeUpTasks({ data }: Pick<Places, 'data'>, now = Date.now()): Promise<void> {
-  const running = join(data, 'tasks', 'running');
-  const pending = join(data, 'tasks', 'pending');
-  const left = await readdir(running).catch(() => []);
-  for (const task of left) await rename(join(running, task), join(pending, task));
-  for (const task of await readdir(pending).catch(() => [])) {
-    const [, name] = ofAllCas.exec(task) ?? [];
-    const dueMs = now + postponedMs;
-    if (name === undefined || Number.parseInt(task, 10) >= dueMs) continue;
-    await rename(join(pending, task), join(pending, `${dueMs}-${name}`));
-  }
-}
-
 /** Krill reads the files of this many CAs within a second. */
 const fewCas = 100;
-const forgotten = 'forgotten-status-';
 
 /**
  * Krill stores when each CA last contacted its parents and its repository. It reads these files
@@ -43,16 +17,33 @@ const forgotten = 'forgotten-status-';
 export async function forgetContacts({ data }: Pick<Places, 'data'>): Promise<void> {
   const status = join(data, 'status');
   const known = await readdir(status).catch(() => []);
-  if (known.length > fewCas) await rename(status, join(data, '.tmp', forgotten + Date.now()));
+  if (known.length > fewCas) await rename(status, join(data, '.tmp', `status-${Date.now()}`));
 }
 
-/** Deleting the moved files takes long, so it is best done once Krill answers. */
-export async function removeForgotten({ data }: Pick<Places, 'data'>): Promise<void> {
+/**
+ * Finds what earlier Krills left in the directory for temporary files. Call it before Krill starts.
+ * @returns a function that deletes it. That takes long, so it is best done once Krill answers.
+ */
+export async function findLeftovers({ data }: Pick<Places, 'data'>): Promise<() => Promise<void>> {
   const temporary = join(data, '.tmp');
   const names = await readdir(temporary).catch(() => []);
-  for (const name of names.filter((each) => each.startsWith(forgotten))) {
-    await rm(join(temporary, name), { recursive: true, force: true });
-  }
+  return async () => {
+    for (const name of names) await rm(join(temporary, name), { recursive: true, force: true });
+  };
+}
+
+/**
+ * Krill takes its notification for proof that all its files are written. An earlier release may have
+ * left them empty. Without the notification, Krill writes them all again. Call it only with the locks
+ * held, before Krill starts.
+ */
+export async function dropEmptyPublication({ data }: Pick<Places, 'data'>): Promise<void> {
+  const rrdp = join(data, 'repo', 'rrdp');
+  const notification = join(rrdp, 'notification.xml');
+  const text = await orWhenMissing(null, readText(notification));
+  if (text === null) return;
+  const snapshot = join(rrdp, snapshotPath(text) ?? 'notification.xml');
+  if ((await orWhenMissing(null, stat(snapshot)))?.size === 0) await rm(notification);
 }
 
 /** The path in krill.conf. Krill writes its repository below it. */

@@ -1,30 +1,24 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import { sessionAndSerial } from '../node/served-content.ts';
 import type { KrillAnswers } from './krill-process.ts';
 import type { Places } from './paths.ts';
-
-/** A version of the repository. */
-interface Version {
-  readonly session: string;
-  readonly serial: number;
-}
 
 /**
  * Krill first records a version in its data, and then writes its files. If it dies in between, or
  * cannot write for a moment, the old files stay until the next change.
  */
 export interface Publication {
-  readonly recorded: Version;
+  readonly recorded: RepositoryVersion;
   /** When it was recorded, by the clock of the node that ran Krill then. */
   readonly recordedMs: number;
   /** The version of the files on the volume, which krillsync reads. */
-  readonly written: Version;
+  readonly written: RepositoryVersion;
 }
 
 /** Krill has written no files yet. */
-export const nothingWritten: Version = { session: 'none', serial: 0 };
+export const nothingWritten: RepositoryVersion = { session: 'none', serial: 0 };
 
 /** Null if Krill does not answer, or has no repository. */
 export async function readPublication(

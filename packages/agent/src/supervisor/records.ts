@@ -1,7 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { KrillRefusal } from '@krillmanager/core';
+import { describeEmptyFiles, type KrillRefusal } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { Places } from './paths.ts';
 import { Refusal } from './refusal.ts';
@@ -77,15 +77,20 @@ export function reportKilled({ killed }: Places, because: string): void {
 /** Krill may have many CAs that share a parent that does not answer. */
 const mostTroubles = 5;
 
-/** Reports to the agent the problems of a Krill that runs, or ran a moment ago. */
+/**
+ * Reports to the agent the problems of a Krill that runs, or ran a moment ago.
+ * @param empty the files of its data that are empty
+ */
 export async function reportTroubles(
   { troubles }: Places,
   problems: readonly string[],
+  empty: readonly string[],
 ): Promise<void> {
   const left = problems.length - mostTroubles;
   const more = left > 0 ? [`and ${left} more problems of Krill`] : [];
   const told = [...problems.slice(0, mostTroubles), ...more];
-  await replaceRecord(troubles, { problems: told, atMs: Date.now() });
+  const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
+  await replaceRecord(troubles, { problems: told, ...damage, atMs: Date.now() });
 }
 
 /** How often Krill has ended by itself on this node since it last ran for a while. */
@@ -99,11 +104,11 @@ interface Ends {
 /** Krill ran elsewhere or nowhere since then. Reading large data takes a quarter of an hour. */
 const forgottenMs = 3_600_000;
 
-/** Counts another end, and reports it to the agent unless it is the first. */
-export async function tellEnd(places: Places, how: string): Promise<void> {
+/** Counts another end. @returns whether Krill has ended before */
+export async function countEnd(places: Places, how: string): Promise<boolean> {
   const { times } = await read(places);
   await replaceRecord(places.ends, { times: times + 1, how, atMs: Date.now() });
-  await reportTroubles(places, await repeatedEnds(places));
+  return times > 0;
 }
 
 /** The report in words, from the second end on, because a single one may happen. */

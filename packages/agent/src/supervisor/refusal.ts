@@ -17,5 +17,5 @@ export class Refusal extends Error {
   }
 }
 
-/** An initialisation that did not complete. The next container checks it again. */
-export class Unfinished extends Refusal {}
+/** A cause that only a start of Krill shows. The next container tries again. */
+export class RefusalAfterStart extends Refusal {}

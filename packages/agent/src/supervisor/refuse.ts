@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { KrillRefusal } from '@krillmanager/core';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';
-import { Refusal, Unfinished } from './refusal.ts';
+import { Refusal, RefusalAfterStart } from './refusal.ts';
 import type { Supervision } from './supervise.ts';
 
 /**
@@ -38,7 +38,7 @@ const worded = ({ message, todo, startOver }: Refusal): Omit<KrillRefusal, 'atMs
 });
 
 async function stands(refusal: Refusal, lookAgain: () => Promise<unknown>): Promise<boolean> {
-  if (refusal instanceof Unfinished) return true;
+  if (refusal instanceof RefusalAfterStart) return true;
   const found = await lookAgain().catch((error: unknown) => error);
   return found instanceof Refusal && found.message === refusal.message;
 }

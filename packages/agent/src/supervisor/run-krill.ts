@@ -1,14 +1,14 @@
 import { rm, writeFile } from 'node:fs/promises';
-import { messageOf } from '@krillmanager/core';
+import { describeEmptyFiles, messageOf } from '@krillmanager/core';
 import { openCopyPort } from '../krill-copy/copy-port.ts';
 import { unless } from './abortable.ts';
+import { findEmptyFiles } from './empty-files.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
-import { removeForgotten } from './krill-data.ts';
 import { type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
-import { reportKilled, tellEnd } from './records.ts';
-import { type Refusal, Unfinished } from './refusal.ts';
+import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
+import { type Refusal, RefusalAfterStart } from './refusal.ts';
 import type { Supervision, Task } from './supervise.ts';
 import { watchCa } from './watch-ca.ts';
 import { watchKrill } from './watch-krill.ts';
@@ -16,7 +16,8 @@ import { watchKrill } from './watch-krill.ts';
 /**
  * Starts Krill and waits for its end. Krill is killed at once if the locks may be lost.
  * @returns its exit code
- * @throws the reason why the locks were lost; Refusal if an initialisation failed
+ * @throws the reason why the locks were lost; Refusal if an initialisation failed, or if Krill
+ *   ends again and again on damaged data
  */
 export async function runKrill(
   supervision: Supervision,
@@ -31,9 +32,9 @@ export async function runKrill(
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
   const krill = startKrill(places.configuration);
-  keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
-  signal.addEventListener('abort', () => krill.stop(), { once: true });
   const over = endOf(krill);
+  keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
+  signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const watched = watchKrill(supervision, task, over);
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openCopyPort(supervision, krill, over);
@@ -48,9 +49,21 @@ export async function runKrill(
     return 0;
   }
   say(`Krill has ended: ${how}`);
-  // If the report fails, the log still has the message.
-  await tellEnd(places, how).catch(() => undefined);
+  await reportEnd(supervision, how, AbortSignal.any([signal, keeper.lost]));
   return code ?? 1;
+}
+
+/** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
+async function reportEnd({ places }: Supervision, how: string, wanted: AbortSignal): Promise<void> {
+  const isRepeated = await countEnd(places, how).catch(() => false);
+  // A single end may happen, and the search would delay the next Krill.
+  const empty = isRepeated ? await findEmptyFiles(places.data, wanted) : [];
+  const ends = empty.length > 0 ? [] : await repeatedEnds(places).catch(() => []);
+  await reportTroubles(places, ends, empty).catch(() => undefined);
+  if (empty.length === 0) return;
+  throw new RefusalAfterStart(`its data is damaged: ${describeEmptyFiles(empty)}`, {
+    todo: 'run "krillmanager restore FILE" with the newest backup, and do not delete empty files',
+  });
 }
 
 function killNow(krill: KrillProcess, { lost }: LockKeeper, { places, say }: Supervision): void {
@@ -69,7 +82,7 @@ function endOf(krill: KrillProcess): AbortSignal {
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function attend(
   { places, answer, say }: Supervision,
-  { as, settings }: Task,
+  { as, settings, hasLostTasks, removeLeftovers }: Task,
   pid: number,
   over: AbortSignal,
 ): Promise<void> {
@@ -98,8 +111,9 @@ async function attend(
     attended.abort();
   }
   await rm(places.waiting, { force: true });
+  if (hasLostTasks) void answer('/api/v1/bulk/cas/sync/repo', 'POST');
   // This may take any time. If files are left, the supervisor of the next Krill removes them.
-  void removeForgotten(places).catch(() => undefined);
+  void removeLeftovers().catch(() => undefined);
 }
 
 const saying: Readonly<Record<Task['as'], string>> = {
@@ -113,9 +127,9 @@ function unfinished(error: unknown, { as, settings }: Task): Refusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
   if (settings.krill.mode === 'testbed' || as === 'resume') {
     const todo = 'remove the cause and run "krillmanager init": it offers to start over';
-    return new Unfinished(because, { todo, startOver: true });
+    return new RefusalAfterStart(because, { todo, startOver: true });
   }
   const todo =
     'remove the cause: the initialisation and "krillmanager init" then go on by themselves';
-  return new Unfinished(because, { todo });
+  return new RefusalAfterStart(because, { todo });
 }

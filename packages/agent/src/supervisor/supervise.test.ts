@@ -116,3 +116,16 @@ describe('a second supervisor', () => {
     expect(await stage.krills()).toHaveLength(1);
   });
 });
+
+test('after a failed write, Krill starts again in the same container', async () => {
+  await stage.initialised();
+  const once = `${stage.root}/failed`;
+  await stage.program(
+    'krill',
+    `#!/bin/sh\n[ -e ${once} ] && exec sleep 60\ntouch ${once}; exit 74\n`,
+  );
+  const supervisor = stage.start();
+  await supervisor.says('Krill has ended: exit code 74\nstarting Krill');
+  supervisor.kill('SIGTERM');
+  expect(await supervisor.ended).toBe(0);
+});

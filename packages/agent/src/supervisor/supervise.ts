@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, messageOf } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
 import { deadline, unless } from './abortable.ts';
@@ -6,6 +7,8 @@ import { contend } from './contend.ts';
 import {
   assertPlace,
   assertPresentData,
+  hasRoom,
+  isFull,
   isOnFuse,
   type Permission,
   permission,
@@ -14,11 +17,17 @@ import {
 } from './guard.ts';
 import { beginInitialisation } from './initialise.ts';
 import { krillView, secondsBetweenSerials } from './krill-configuration.ts';
-import { adoptRepository, forgetContacts, takeUpTasks } from './krill-data.ts';
+import {
+  adoptRepository,
+  dropEmptyPublication,
+  findLeftovers,
+  forgetContacts,
+} from './krill-data.ts';
 import { type KrillAnswers, krillAnswerAt } from './krill-process.ts';
+import { askForSerial, takeUpTasks } from './krill-tasks.ts';
 import { keepLocks, type MajoritySeen, majoritySeenIn } from './lock-keeper.ts';
 import { type Places, placesBelow } from './paths.ts';
-import { holdersEndMs, lookEveryMs, preparationMs } from './policy.ts';
+import { holdersEndMs, lookEveryMs, preparationMs, refusalEveryMs } from './policy.ts';
 import { writeDurably } from './records.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
@@ -45,10 +54,15 @@ export interface Task {
   readonly as: Permission;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
+  /** A CA may have objects that none of Krill's tasks will publish. */
+  readonly hasLostTasks: boolean;
+  readonly removeLeftovers: () => Promise<void>;
 }
 
 /** The container's exit code if the volume was the cause. */
 export const volumeTroubleCode = 75;
+/** Krill's exit code after a failed write (docs/adr/0031). */
+const failedWriteCode = 74;
 
 /**
  * Runs Krill only while this process holds both locks on this cluster's own volume.
@@ -57,7 +71,17 @@ export const volumeTroubleCode = 75;
 export async function supervise(supervision: Supervision): Promise<number> {
   const { say, signal } = supervision;
   try {
-    return await superviseUnderLocks(supervision);
+    // On a full disk dockerd can neither end a container nor make one, and Swarm does not recover
+    // from that. So after a failed write, Krill starts again in this container.
+    for (;;) {
+      await awaitRoom(supervision);
+      const code = await superviseUnderLocks(supervision).catch((error: unknown) => {
+        if (isFull(error)) return failedWriteCode;
+        throw error;
+      });
+      if (code !== failedWriteCode) return code;
+      await pause(refusalEveryMs, undefined, { signal });
+    }
   } catch (error) {
     if (signal.aborted) return 0;
     if (error instanceof Refusal)
@@ -69,9 +93,28 @@ export async function supervise(supervision: Supervision): Promise<number> {
   }
 }
 
+/** Reports a full volume, and waits as long as it lasts. */
+async function awaitRoom(supervision: Supervision): Promise<void> {
+  const { places, signal } = supervision;
+  const assertRoom = async (): Promise<void> => {
+    await unless(answering(signal), assertPlace(supervision));
+    if (!(await unless(answering(signal), hasRoom(places)))) throw volumeIsFull;
+  };
+  for (;;) {
+    const found = await assertRoom().catch((error: unknown) => error);
+    if (found === undefined) return;
+    if (found !== volumeIsFull) throw found;
+    await refuse(supervision, volumeIsFull, assertRoom);
+    signal.throwIfAborted();
+  }
+}
+
+const volumeIsFull = new Refusal('the volume is full', {
+  todo: 'make room on the disks of its copies: Krill then starts by itself',
+});
+
 async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   const { signal } = supervision;
-  await unless(answering(signal), assertPlace(supervision));
   const keeper = keepLocks(await contend(supervision), supervision.majoritySeen);
   try {
     const wanted = answering(signal, keeper.lost);
@@ -119,10 +162,15 @@ async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<T
   const seconds = await secondsBetweenSerials(places, settings.krill, as);
   await configure(supervision, settings, seconds, wanted);
   if (as !== 'run') await beginInitialisation(places, settings, wanted);
-  await takeUpTasks(places);
+  const hasLostTasks = await takeUpTasks(places);
+  if (as === 'run' && settings.krill.mode !== 'third-party') {
+    await dropEmptyPublication(places);
+    await askForSerial(places, wanted);
+  }
   await forgetContacts(places);
+  const removeLeftovers = await findLeftovers(places);
   await rm(places.refusal, { force: true });
-  return { settings, as, delayMs: seconds * 1000 };
+  return { settings, as, delayMs: seconds * 1000, hasLostTasks, removeLeftovers };
 }
 
 async function configure(

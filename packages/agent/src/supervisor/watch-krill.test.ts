@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
 import { eventually } from './testing/eventually.ts';
@@ -36,6 +37,8 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   await rm(stage.places.troubles);
   const supervisor = stage.start();
   await eventually(async () => (await troubles()).includes('2 times so far'), 'what went before');
+  // A real Krill does its tasks.
+  await rm(join(stage.places.data, 'tasks'), { recursive: true });
   const answers = answersOfKrill({});
   for (const [path, text] of answers) await stage.answers(path, text);
   await stage.published(answers.get('/rrdp/notification.xml') ?? '');
@@ -43,4 +46,39 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
   expect(existsSync(stage.places.troubles)).toBe(false);
+});
+
+async function putEmpty(...files: readonly string[]): Promise<void> {
+  for (const file of files.map((each) => join(stage.places.data, each))) {
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, '');
+  }
+}
+
+/** Krill needs none of these, or makes them again. */
+const harmless = ['.tmp/a.json', 'status/ca/repos-main.json', 'cas/.locks/ca/lockfile.lock'];
+
+test('a Krill that ends repeatedly on empty files is refused, with their names', async () => {
+  await stage.initialised();
+  await putEmpty('cas/ca/command-7.json', 'pubd_objects/0/wal-9.json', ...harmless);
+  await stage.program('krill', '#!/bin/sh\nexit 1\n');
+  expect(await stage.start().ended).toBe(1);
+  stage.start();
+  expect(await stage.refusal()).toMatchObject({
+    because: 'its data is damaged: cas/ca/command-7.json and 1 more are empty',
+    todo: expect.stringContaining('krillmanager restore'),
+  });
+  expect(JSON.parse(await troubles())).toMatchObject({
+    problems: [],
+    damage: 'cas/ca/command-7.json and 1 more are empty',
+  });
+});
+
+test('empty files are also found if Krill runs with them', async () => {
+  const answers = answersOfKrill({});
+  for (const [path, text] of answers) await stage.answers(path, text);
+  await stage.published(answers.get('/rrdp/notification.xml') ?? '');
+  await putEmpty('keys/6A0D', ...harmless);
+  await stage.running();
+  await eventually(async () => (await troubles()).includes('keys/6A0D is empty'), 'the report');
 });

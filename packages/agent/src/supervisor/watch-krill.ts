@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { checkup } from './checkup.ts';
+import { findEmptyFiles } from './empty-files.ts';
 import { steadyLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
 import type { Supervision, Task } from './supervise.ts';
@@ -14,11 +15,17 @@ export async function watchKrill(
   const publishes = settings.krill.mode !== 'third-party';
   const check = checkup({ answer, say, publishes, places, delayMs }, Date.now());
   let answered = 0;
+  let empty: readonly string[] = [];
+  const search = async (): Promise<void> => {
+    empty = await findEmptyFiles(places.data, over);
+  };
   const look = async (): Promise<void> => {
     const troubles = await check();
     if (troubles !== null) answered += 1;
+    // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
+    if (troubles !== null && answered === 1) void search();
     if (answered === steadyLooks) await rm(places.ends, { force: true });
-    await reportTroubles(places, [...(await repeatedEnds(places)), ...(troubles ?? [])]);
+    await reportTroubles(places, [...(await repeatedEnds(places)), ...(troubles ?? [])], empty);
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.

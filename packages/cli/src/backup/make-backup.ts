@@ -12,6 +12,7 @@ import {
   hashesOf,
   volumePart,
 } from './backup-list.ts';
+import { findDamage } from './find-damage.ts';
 import { readRepository } from './read-repository.ts';
 import { runTar } from './run-tar.ts';
 import { type Archive, timeInName, writeArchive } from './write-archive.ts';
@@ -76,18 +77,19 @@ async function unpackCopy(copy: Readable, data: string): Promise<void> {
   if (missing !== undefined) throw new Error(`the copy of Krill's data lacks ${missing}`);
 }
 
-/** Scheduled backups of lost data would replace the good ones, one each day. */
+/** Scheduled backups of lost or damaged data would replace the good ones, one each day. */
 async function refuseLostData(volume: string): Promise<void> {
   const state = await orWhenMissing('', readText(join(volume, onVolume.krillState)));
   if (!state.includes('"initialised"')) return;
-  const entries = await readdir(join(volume, onVolume.krillData), { withFileTypes: true });
-  if (entries.some((entry) => entry.isDirectory())) return;
-  throw new UserError(
-    'Krill was initialised, but its data directory is empty: no backup was made',
-    {
-      hint: 'run "krillmanager restore FILE" with an earlier backup',
-    },
-  );
+  const hint = 'run "krillmanager restore FILE" with an earlier backup';
+  const data = join(volume, onVolume.krillData);
+  if (!(await readdir(data, { withFileTypes: true })).some((entry) => entry.isDirectory())) {
+    const lost = 'Krill was initialised, but its data directory is empty: no backup was made';
+    throw new UserError(lost, { hint });
+  }
+  const damage = await findDamage(data);
+  if (damage === null) return;
+  throw new UserError(`Krill's data is damaged, so no backup was made: ${damage}`, { hint });
 }
 
 /** In another process, because the volume may hang. */

@@ -82,3 +82,9 @@ test('a data directory is as old as its last change', async () => {
   }
   expect((await open('plain')).madeAtMs).toBe(5000);
 });
+
+test('data with an empty file is refused, with its name', async () => {
+  await put('plain');
+  await writeFile(join(root, 'plain/cas/ca/command-1.json'), '');
+  await expect(open('plain')).rejects.toThrow('is damaged: cas/ca/command-1.json is empty');
+});

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { onVolume, parseStored, UserError } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { type BackupList, backupList, sha256, volumePart } from './backup-list.ts';
+import { findDamage } from './find-damage.ts';
 import { runTar } from './run-tar.ts';
 
 /** Data of a Krill, unpacked on this server's disk. */
@@ -45,6 +46,12 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
     });
   }
   await refuseLinks(file, data);
+  const damage = await findDamage(data);
+  if (damage !== null) {
+    throw new UserError(`Krill's data in ${file} is damaged: ${damage}`, {
+      hint: 'nothing was changed; take an earlier backup',
+    });
+  }
   // Copied directories have the time of the copy.
   const original = found.isDirectory() ? join(file, relative(copy, data)) : data;
   return {

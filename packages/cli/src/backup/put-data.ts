@@ -1,11 +1,13 @@
-import { chmod, chown, copyFile, mkdir, stat, statfs } from 'node:fs/promises';
+import { chmod, chown, mkdir, stat, statfs } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { allEnded, krillUid, mebibyte, UserError } from '@krillmanager/core';
-import { confinedFiles } from '@krillmanager/host';
+import { confinedFiles, copyDurably } from '@krillmanager/host';
 import { filesBelow } from './backup-list.ts';
 
 /** Many files at a time, because the volume needs some milliseconds for each. */
 const atATime = 16;
+
+export const krillsSecret = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
 
 type Progress = (done: number, of: number) => void;
 
@@ -56,12 +58,8 @@ async function copyFiles(data: string, files: readonly string[], to: string, pro
   })();
   const work = async (): Promise<void> => {
     for (const file of left) {
-      const target = join(to, file);
       await haveDirectory(dirname(file));
-      // On this server's disk, because it costs more on the volume. The copy gets the same mode.
-      await chmod(join(data, file), 0o600);
-      await copyFile(join(data, file), target);
-      await chown(target, krillUid, krillUid);
+      await copyDurably(join(data, file), join(to, file), krillsSecret);
       done += 1;
       progress(done, files.length);
     }

@@ -72,7 +72,7 @@ export async function renewChanged(data: string, present: string, sinceMs: numbe
     const { mtimeMs } = await stat(join(present, objects, name));
     const file = join(data, objects, name);
     const text = mtimeMs < sinceMs - clocksDifferMs ? '' : await readText(file).catch(() => '');
-    if (text !== '') await writeFile(file, renew(text, { dueAtMs: sinceMs }));
+    if (text !== '') await writeFile(file, renew(text, { dueAtMs: sinceMs }), { flush: true });
   }
 }
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { holdKrill, type Machine } from '@krillmanager/agent';
-import { krillUid, onVolume, readableToAll } from '@krillmanager/core';
+import { onVolume, readableToAll } from '@krillmanager/core';
 import { readText } from '@krillmanager/host';
 import { filesBelow } from './backup-list.ts';
+import { krillsSecret } from './put-data.ts';
 
-const krillsSecret = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
 /** Krill needs up to 30 s to end, and a lost host keeps its locks for some seconds. */
 const endsWithinMs = 60_000;
 

@@ -2,23 +2,23 @@ import { httpAgents, openMachine } from '@krillmanager/agent';
 import {
   type Agents,
   type Answers,
+  awaitServed,
   describeHeldUpdate,
   type HeldLoss,
   type HeldUpdate,
   type Ip,
+  onChange,
   onVolume,
   readableToAll,
   statusOfAll,
   UserError,
-  until,
 } from '@krillmanager/core';
 import { requireRoot } from '@krillmanager/host';
 import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
-import { print } from '../render/write-text.ts';
+import { print, say } from '../render/write-text.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 
-const shownWithinMs = 60_000;
 const shownPoints = 20;
 
 /** Accepts, on all nodes, an update that krillsync holds because it would remove many objects. */
@@ -36,13 +36,15 @@ export async function acceptCommand(options: Options): Promise<number> {
   const { files, clock } = openMachine();
   // krillsync on every node checks this file once a second.
   await files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
-  await until(async () => (await heldBy(agents)) === null, {
-    clock,
-    withinMs: shownWithinMs,
-    everyMs: 1000,
-    what: `all nodes to serve serial ${held.update.serial} or a later one`,
-    hint: 'see "krillmanager status": an update that removes even more is held again',
-  });
+  await awaitServed(
+    held.update,
+    { files, clock, agents },
+    {
+      nodes: (await ownStatus(agents)).nodes,
+      hint: 'see "krillmanager status": an update that removes even more is held again',
+      progress: onChange(say),
+    },
+  );
   print(json, { accepted: true, held: held.update }, 'Accepted: all nodes serve it.\n');
   return 0;
 }
@@ -79,6 +81,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
     });
   }
   const losses = mostOfEach(all.flatMap((held) => held.losses ?? []));
+  const [endsAt] = all.flatMap((held) => held.endsAt ?? []).toSorted();
   const update = {
     session: first.held.session,
     serial: Math.min(...all.map(({ serial }) => serial)),
@@ -86,6 +89,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
     removed: Math.max(...all.map(({ removed }) => removed)),
     points: [...new Set(all.flatMap(({ points }) => points))].toSorted(),
     ...(losses.length > 0 && { losses }),
+    ...(endsAt !== undefined && { endsAt }),
   };
   return { update, nodes: holding.map(({ ip }) => ip) };
 }

@@ -1,4 +1,4 @@
-import { type Machine, openMachine } from '@krillmanager/agent';
+import { httpAgents, type Machine, openMachine } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   certificateDays,
@@ -10,6 +10,7 @@ import {
 import { requireRoot } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
 import type { Options } from '../given-options.ts';
+import { awaitCertificate } from '../init/await-clients.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import { takeLock } from '../init/take-lock.ts';
 import { print, say } from '../render/write-text.ts';
@@ -25,10 +26,11 @@ export async function renewCommand({ force = false, json }: Options): Promise<nu
     });
   }
   const renewed = await renew(settings, machine, force);
+  if (renewed) await awaitCertificate(settings.nodes, { ...machine, agents: httpAgents() });
   const pem = (await machine.files.read(onVolume.certificate)) ?? '';
   const notAfter = new Date((await machine.certificates.inspect(pem)).notAfterMs).toISOString();
   const text = renewed
-    ? `Renewed: the nodes present it within a minute. It is valid until ${notAfter}.`
+    ? `Renewed. It is valid until ${notAfter}.`
     : `Not due: it is valid until ${notAfter}. "krillmanager renew --force" renews it now.`;
   print(json, { renewed, notAfter }, `${text}\n`);
   return 0;

@@ -1,20 +1,20 @@
 import { resolve } from 'node:path';
-import { httpAgents, installedRelease, type Machine, openMachine } from '@krillmanager/agent';
+import { installedRelease, type Machine, openMachine } from '@krillmanager/agent';
 import {
-  type Agents,
+  awaitPublished,
+  awaitServed,
   type ClusterSettings,
   type Ip,
   onChange,
   onVolume,
+  type Ports,
   paths,
   readableToAll,
   servicesOnly,
-  statusOfAll,
-  until,
   usageError,
   withRestarted,
 } from '@krillmanager/core';
-import { orWhenMissing, readText, requireRoot } from '@krillmanager/host';
+import { requireRoot } from '@krillmanager/host';
 import { compareData, type DataChange, describeChange } from '../backup/compare-data.ts';
 import { describeMove, moveService } from '../backup/move-service.ts';
 import { type OpenedBackup, openBackup } from '../backup/open-backup.ts';
@@ -94,8 +94,8 @@ async function restore({ machine, backup, change }: Restoration, options: Option
         );
         former = await formerData(machine.files);
       },
-      finish: async ({ nodes }, steps) => {
-        if (publishes) await awaitSession(machine, nodes);
+      finish: async ({ nodes }, steps, ports) => {
+        if (publishes) await awaitRestored(ports, nodes);
         const kept = former.map(
           (path) =>
             `Former data is in ${paths.volume}/${path}. It holds keys: remove it when all is well.\n`,
@@ -108,39 +108,19 @@ async function restore({ machine, backup, change }: Restoration, options: Option
   );
 }
 
-const servedWithinMs = 300_000;
-
-/**
- * Waits until all nodes that answer serve the session of the restored data. They hold an update that
- * removes much; the operator has already agreed to this one.
- */
-async function awaitSession(
-  { files, clock }: Pick<Machine, 'files' | 'clock'>,
-  nodes: readonly Ip[],
-  agents: Agents = httpAgents(),
-): Promise<void> {
-  say('Waiting until all nodes serve the restored repository …');
-  const notification = `${paths.volume}/${onVolume.krillData}/repo/rrdp/notification.xml`;
-  const isServed = async (): Promise<boolean> => {
-    // Krill writes it some seconds after its start.
-    const text = await orWhenMissing('', readText(notification));
-    const session = /session_id="([^"]+)"/.exec(text)?.[1];
-    if (session === undefined) return false;
-    const answers = await statusOfAll(nodes, agents);
-    const holding = new Map([...answers].filter(([, { held }]) => held?.session === session));
-    const held = heldTogether(holding);
-    if (held !== null) {
-      await files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
-    }
-    return answers.size > 0 && [...answers.values()].every((status) => status.session === session);
-  };
-  await until(isServed, {
-    clock,
-    withinMs: servedWithinMs,
-    everyMs: 1000,
-    what: 'all nodes to serve the restored repository',
+/** The nodes hold an update that removes much. The operator has already agreed to this one. */
+async function awaitRestored(ports: Ports, nodes: readonly Ip[]): Promise<void> {
+  const progress = onChange(say);
+  const version = await awaitPublished(ports, progress);
+  await awaitServed(version, ports, {
+    nodes,
     hint: 'Krill runs with the restored data; see "krillmanager status"',
-    // The volume may be slow while Krill publishes everything anew.
-    failing: onChange(say),
+    progress,
+    onLook: async (answers) => {
+      const holding = [...answers].filter(([, { held }]) => held?.session === version.session);
+      const held = heldTogether(new Map(holding));
+      if (held === null) return;
+      await ports.files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
+    },
   });
 }

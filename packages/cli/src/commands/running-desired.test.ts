@@ -32,7 +32,7 @@ const desiredAt = (world: FakeWorld, ip: Ip) =>
   runningDesired(
     { ...world.portsAt(ip), local: world.at(ip).local, addresses: () => [ip] },
     (settings): ClusterSettings => ({ ...settings, stopped: true }),
-    installed,
+    { ...installed, krillPatches: [] },
   );
 
 test('stop on a manager with outdated records keeps the nodes that were added since', async () => {

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { copyFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { httpAgents, installedRelease, type Machine, openMachine } from '@krillmanager/agent';
 import {
@@ -12,13 +11,14 @@ import {
   type Ports,
   paths,
   releaseOnly,
+  rootOnly,
   statusOfAll,
   UnfitRelease,
   UserError,
   usageError,
   type WantedRelease,
 } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
+import { copyDurably, requireRoot } from '@krillmanager/host';
 import { confirm } from '../confirm.ts';
 import type { Options } from '../given-options.ts';
 import { changeCluster, refuse } from '../init/apply-plan.ts';
@@ -179,6 +179,6 @@ async function putArchive({ files }: Machine, file: string, name: string): Promi
   say('Copying the release to the volume …');
   await files.remove(onVolume.releases);
   await files.directory(onVolume.releases, { mode: 0o700, uid: 0, gid: 0 });
-  await copyFile(file, join(paths.volume, onVolume.releases, 'part'));
+  await copyDurably(file, join(paths.volume, onVolume.releases, 'part'), rootOnly);
   await files.rename(`${onVolume.releases}/part`, name);
 }

@@ -17,6 +17,7 @@ import type { Options } from '../given-options.ts';
 import { forgetBegun } from '../recover/find-survivors.ts';
 import { print, say } from '../render/write-text.ts';
 import { changeCluster, refuse } from './apply-plan.ts';
+import { awaitCertificate, awaitRepository } from './await-clients.ts';
 import { desiredCluster } from './desired-cluster.ts';
 import {
   clusterNodes,
@@ -71,6 +72,9 @@ export async function initMaster(options: Options, given?: Draft): Promise<numbe
             ? await tryPublicCertificate(openMachine(), { say })
             : null;
         if (certificateProblem !== null) say(`! ${certificateProblem}`);
+        await awaitCertificate(desired.nodes, ports);
+        const servingProblem = await awaitRepository(desired, ports, say);
+        if (servingProblem !== null) say(`! ${servingProblem}`);
         const ca = await readCa(desired, ports);
         const requests = await readRequests(ports.files);
         const result = {
@@ -78,6 +82,7 @@ export async function initMaster(options: Options, given?: Draft): Promise<numbe
           ...(requests && { requests }),
           ...(ca && { ca }),
           ...(certificateProblem !== null && { certificateProblem }),
+          ...(servingProblem !== null && { servingProblem }),
         };
         print(options.json, result, summaryText({ desired, done, ca, requests }));
       },

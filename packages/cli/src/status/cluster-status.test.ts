@@ -213,3 +213,25 @@ test('the newest backup is shown, and the newest copy off site', () => {
   const never = { 0: { lastBackup: newer, lastCopiedBackup: null } };
   expect(summarise(own, all(never)).backup).toMatchObject({ copiedAt: null });
 });
+
+describe('damaged data of Krill', () => {
+  const krillDamage = 'cas/ca/command-7.json is empty';
+  const backup = (day: number) => ({
+    lastBackup: `2026-12-${day}T03:00:00Z`,
+    lastBackupFile: `/b/backup-202612${day}-030000.tgz`,
+  });
+
+  test('is named with the newest backup and the command', () => {
+    const answers = all({ 0: backup(23), 1: { krillDamage }, 2: backup(24) });
+    expect(summarise(own, answers)).toMatchObject({
+      ok: false,
+      problems: [
+        'Krill\'s data is damaged: cas/ca/command-7.json is empty, and deleting empty files is no cure; the newest backup is of 2026-12-24T03:00:00Z: on 10.0.0.3, run "krillmanager restore /b/backup-20261224-030000.tgz"',
+      ],
+    });
+  });
+
+  test('is over once a Krill runs elsewhere without it', () => {
+    expect(summarise(own, all({ 0: { krillDamage } }))).toMatchObject({ ok: true, problems: [] });
+  });
+});

@@ -177,6 +177,19 @@ export const configurationSchema = z.strictObject({
       'how long replaced snapshots, deltas and trees stay for clients that are behind',
     ),
   }),
+  hold: section({
+    enabled: z
+      .boolean()
+      .default(true)
+      .describe('an update that removes much waits for `krillmanager accept`'),
+    percent: whole(1, 100, 20).describe(
+      'it is held if relying parties lose more than this share of all payloads, or a whole CA',
+    ),
+    least: whole(1, 1_000_000, 10).describe('it is never held if they lose fewer payloads'),
+    marginHours: whole(1, 8760, 4).describe(
+      'a hold ends by itself this long before the first served manifest expires',
+    ),
+  }),
   limits: section({
     krillMiB: memory('Krill with its rsync tree', 2048),
     krillRsyncTreeMiB: memory("Krill's own rsync tree, a part of `krillMiB`", 1024),

@@ -16,8 +16,8 @@ export type Answers = ReadonlyMap<Ip, NodeStatus>;
 export type ClusterSummary = ReturnType<typeof summarise>;
 
 /** What the answers of the nodes say together. @param own the status of the node that asks */
-export function summarise(own: NodeStatus, found: Answers) {
-  const all = withoutOldRefusals(own, found);
+export function summarise(own: NodeStatus, given: Answers) {
+  const all = withoutOldRefusals(own, given);
   const answers = new Map([...all].filter(([, status]) => isOurs(own, status)));
   const usual = usualRelease(own, answers);
   const isSpared = (ip: Ip): boolean => !all.has(ip) && own.drainedNodes?.includes(ip) === true;
@@ -27,21 +27,22 @@ export function summarise(own: NodeStatus, found: Answers) {
     ...(isSpared(ip) ? spared : nodeRow(all.get(ip), own, usual)),
   }));
   const services = servicesOf(own, answers, own.nodes.filter((ip) => !isSpared(ip)).length);
-  const lost = lostCertificateFiles(own, answers);
+  const found = [lostCertificateFiles(own, answers), damagedData(answers)];
+  const problems = found.filter((problem) => problem !== null);
   const sound = nodes.every(({ problems }) => problems.length === 0);
   const stopped = own.stopped === true;
   const complete = services.every(({ running, desired }) => running === desired);
   // A node without a copy has nothing to heal.
   const isWhole = nodes.every(({ storage }) => storage === 'ok' || storage === 'client');
   return {
-    ok: !stopped && sound && lost === null && complete && nodes.length > 0,
+    ok: !stopped && sound && problems.length === 0 && complete && nodes.length > 0,
     /** All copies of the volume are online and complete, so another server may be taken down. */
     copiesWhole: nodes.length > 0 && isWhole,
     stopped,
     cluster: { id: own.cluster?.id ?? null, epoch: own.cluster?.epoch ?? null },
     nodes,
     /** Problems of the whole cluster. Each node also has its own. */
-    problems: [...(lost === null ? [] : [lost]), ...(own.nodes.length > 0 ? [] : own.problems)],
+    problems: [...problems, ...(own.nodes.length > 0 ? [] : own.problems)],
     services,
     /** The newest scheduled or manual backup in `backup.directory`, and the nodes that have one. */
     backup: newestBackup(own, answers),
@@ -88,6 +89,23 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
       copiedAt: newest(copies.filter((copy) => typeof copy === 'string')) ?? null,
     }),
   };
+}
+
+/** Names the file, the newest backup, and the command. Null if no damage is known. */
+function damagedData(answers: Answers): string | null {
+  const all = [...answers.values()];
+  // A node reports damage for a while after Krill has left it. A running Krill knows better.
+  const running = all.filter((status) => hasPart(status, 'krill'));
+  const damage = (running.length > 0 ? running : all).find((each) => each.krillDamage)?.krillDamage;
+  if (damage === undefined) return null;
+  const [newest] = all
+    .filter(({ lastBackupFile }) => lastBackupFile !== undefined)
+    .toSorted((a, b) => String(b.lastBackup).localeCompare(String(a.lastBackup)));
+  const todo =
+    newest === undefined
+      ? 'no node has a backup: fetch your newest one, and run "krillmanager restore FILE"'
+      : `the newest backup is of ${newest.lastBackup}: on ${newest.ip}, run "krillmanager restore ${newest.lastBackupFile}"`;
+  return `Krill's data is damaged: ${damage}, and deleting empty files is no cure; ${todo}`;
 }
 
 const silent = {

@@ -5,6 +5,12 @@ import type { Installation } from './release-change.ts';
 export type StorageHealth = 'ok' | 'healing' | 'down' | 'rejected' | 'absent' | 'client';
 export type SwarmStanding = 'manager' | 'worker' | 'down' | 'absent';
 
+/** A version of the repository. */
+export interface RepositoryVersion {
+  readonly session: string;
+  readonly serial: number;
+}
+
 /** What the agent reports about its node over HTTP. No secrets. */
 export interface NodeStatus {
   readonly ip: Ip | null;
@@ -31,6 +37,8 @@ export interface NodeStatus {
   /** What NGINX and rsyncd serve here; null before there is any content. */
   readonly session: string | null;
   readonly serial: number | null;
+  /** What rsync clients get; null if there is no tree. It may follow RRDP by half a minute. */
+  readonly rsync?: RepositoryVersion | null;
   readonly serving: {
     readonly hash: string | null;
     /** Every service runs, and clients get content over both transports. */
@@ -42,6 +50,8 @@ export interface NodeStatus {
   readonly parts: readonly PartStatus[];
   /** Why Krill does not start although Swarm placed it here; absent if nothing prevents it. */
   readonly krillRefusal?: KrillRefusal;
+  /** The empty files in the data of the Krill that runs or ran here, in words. */
+  readonly krillDamage?: string;
   /** The progress of a Krill that starts here and does not answer yet. */
   readonly krillStart?: string;
   /** Krill's CA, on the node that runs Krill; absent with a test bed. */
@@ -56,6 +66,8 @@ export interface NodeStatus {
   readonly certificate?: ServedCertificate;
   /** When the newest backup in `backup.directory` here was made, ISO 8601; null: there is none. */
   readonly lastBackup?: string | null;
+  /** The path of that backup. */
+  readonly lastBackupFile?: string;
   /** Time of the newest backup that this node copied to `backup.remote`; null: none is known. */
   readonly lastCopiedBackup?: string | null;
   readonly problems: readonly string[];
@@ -129,6 +141,11 @@ export interface KrillRefusal {
 export const describeRefusal = ({ because, todo }: KrillRefusal): string =>
   `Krill is not started: ${because}; ${todo}`;
 
+/** @param files paths below Krill's data directory; one at least */
+export function describeEmptyFiles([first, ...others]: readonly string[]): string {
+  return others.length === 0 ? `${first} is empty` : `${first} and ${others.length} more are empty`;
+}
+
 /** An update that krillsync holds until the operator accepts it. It removes many objects. */
 export interface HeldUpdate {
   readonly session: string;
@@ -140,6 +157,8 @@ export interface HeldUpdate {
   readonly points: readonly string[];
   /** What relying parties would lose; absent if an earlier krillsync holds the update. */
   readonly losses?: readonly HeldLoss[];
+  /** When the hold ends by itself, ISO 8601; absent if an earlier krillsync holds the update. */
+  readonly endsAt?: string;
 }
 
 export interface HeldLoss {

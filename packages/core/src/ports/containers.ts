@@ -26,7 +26,7 @@ export interface Containers {
   history(name: string): Promise<readonly ContainerState[]>;
   /**
    * Makes the container run exactly this spec. If the hash agrees, a stopped container is started.
-   * Otherwise the container is replaced. The restart policy is always `unless-stopped`.
+   * Otherwise, or if that fails, the container is replaced. The restart policy is always `unless-stopped`.
    */
   apply(spec: ContainerSpec): Promise<void>;
   /** Sends SIGTERM, then SIGKILL, and removes the container. No error if it does not exist. */
@@ -37,6 +37,8 @@ export interface Containers {
   /** The missing images, each as repository:tag. */
   missingImages(refs: readonly string[]): Promise<readonly string[]>;
   loadImages(archivePath: string): Promise<void>;
+  /** Does nothing if the image is missing, or if a container has it. */
+  removeImage(ref: string): Promise<void>;
   /** Runs the container to its end with these streams, and removes it. Returns the exit code. */
   runOnce(spec: ContainerSpec, streams: OnceStreams): Promise<number>;
 }

@@ -107,4 +107,6 @@ export interface HostFiles extends Pick<VolumeFiles, 'directory' | 'list' | 'rem
   read(path: string, encoding?: FileEncoding): Promise<string | null>;
   /** Writes a temporary file, syncs and renames it. Missing directories get mode 0755. */
   write(path: string, content: string, access: FileAccess, encoding?: FileEncoding): Promise<void>;
+  /** Writes the whole file system of this path to its disk, also what other programs wrote. */
+  sync(path: string): Promise<void>;
 }

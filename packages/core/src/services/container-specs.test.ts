@@ -110,6 +110,17 @@ describe('krill', () => {
 });
 
 describe('krillsync', () => {
+  test.each([
+    [
+      { percent: 5, least: 2, marginHours: 1 },
+      '--max-removal=5 --max-removal-least=2 --hold-margin=3600',
+    ],
+    [{ enabled: false }, ''],
+  ])('holds updates as the keys %j say', (keys, options) => {
+    const { argv } = krillsyncSpec(release, { ...settings, hold: { ...settings.hold, ...keys } });
+    expect(argv.filter((word) => /^--(max-removal|hold)/.test(word)).join(' ')).toBe(options);
+  });
+
   test('reads what Krill wrote and watches it', () => {
     expect(krillsync.argv).toEqual([
       `${installed}/krillmanager`,
@@ -123,6 +134,7 @@ describe('krillsync', () => {
       '--barrier-dir=/barrier',
       '--max-removal=20',
       '--max-removal-least=10',
+      '--hold-margin=14400',
       '--gzip',
       '--watch',
     ]);

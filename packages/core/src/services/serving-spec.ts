@@ -1,6 +1,5 @@
 import type { ClusterSettings } from '../model/cluster.ts';
 import { krillsyncUid, onVolume, paths } from '../paths.ts';
-import { massRemoval } from '../policy.ts';
 import { krillPort, krillTlsName, nginxHealthPort } from '../port-numbers.ts';
 import type { FileEncoding } from '../ports/files.ts';
 import { servingAccess } from './access.ts';
@@ -106,6 +105,15 @@ type MakeSpec = (release: Release, settings: ClusterSettings) => ContainerSpec;
 const common = { env: {}, pids: limits.pids, nofile: limits.nofile } as const;
 const checks = { intervalSeconds: 10, timeoutSeconds: 5, startSeconds: 5, retries: 3 } as const;
 
+const holdOptions = ({ enabled, percent, least, marginHours }: ClusterSettings['hold']) =>
+  enabled
+    ? [
+        `--max-removal=${percent}`,
+        `--max-removal-least=${least}`,
+        `--hold-margin=${marginHours * 3600}`,
+      ]
+    : [];
+
 export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...common,
   name: 'krillsync',
@@ -120,8 +128,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     '--rsync-dir=/publish/rsync',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
     '--barrier-dir=/barrier',
-    `--max-removal=${massRemoval.percent}`,
-    `--max-removal-least=${massRemoval.least}`,
+    ...holdOptions(settings.hold),
     '--gzip',
     '--watch',
   ],

@@ -174,3 +174,13 @@ async function whileStopped(run: Run, change: () => Promise<void>): Promise<void
   await run(systemctl('reset-failed', unit), { accept: [1] });
   await run(systemctl('start', unit), { deadlineMs: unitDeadlineMs });
 }
+
+/**
+ * glusterd does not sync the descriptions of its volumes. A power cut leaves them empty, and then no
+ * brick starts. With this attribute, which new files inherit, the kernel syncs each write. A file
+ * system without it is left as it is.
+ */
+export async function syncGlusterdWrites(run: Run = runCommand): Promise<void> {
+  const flagged: Argv = ['find', records, '-type', 'd', '-exec', 'chattr', '+S', '{}', '+'];
+  await run(flagged, { accept: [1] });
+}

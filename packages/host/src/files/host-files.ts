@@ -1,8 +1,19 @@
 import { randomUUID } from 'node:crypto';
-import { constants } from 'node:fs';
-import { chmod, chown, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { constants, createReadStream } from 'node:fs';
+import {
+  chmod,
+  chown,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  writeFile,
+} from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { FileAccess, FileEncoding, HostFiles } from '@krillmanager/core';
+import { runCommand } from '../run.ts';
 import { errorCode, orWhenMissing } from './read-text.ts';
 
 /** The machine's own files. Errors are those of the system calls. */
@@ -12,7 +23,16 @@ export const hostFiles = (): HostFiles => ({
   directory,
   list: async (path) => (await orWhenMissing([], readdir(path))).toSorted(),
   remove,
+  sync: syncFileSystem,
 });
+
+/** A slow disk may have gigabytes to write. */
+const syncMs = 600_000;
+
+/** Node has no call for a whole file system. */
+export async function syncFileSystem(path: string): Promise<void> {
+  await runCommand(['sync', '--file-system', path], { deadlineMs: syncMs });
+}
 
 const whole = { recursive: true, force: true } as const;
 
@@ -24,6 +44,7 @@ async function remove(path: string): Promise<void> {
     // A disk is mounted there, e.g. for a brick. Only its contents can be removed.
     for (const name of await readdir(path)) await rm(join(path, name), whole);
   }
+  await orWhenMissing(undefined, syncDirectory(dirname(path)));
 }
 
 async function write(
@@ -76,11 +97,32 @@ export async function writeAtomically(
   await syncDirectory(dirname(path));
 }
 
-/**
- * Makes names in a directory durable on a local disk. It has no effect on the volume with GlusterFS
- * 10 and 11: after a power cut of all copies, a removed or renamed file may be back.
- */
-export async function syncDirectory(path: string): Promise<void> {
+/** Copies a file to a new name. The copy survives a power cut. */
+export async function copyDurably(from: string, to: string, { mode, uid, gid }: FileAccess) {
+  await using file = await open(to, exclusively, mode);
+  await writeFile(file, createReadStream(from, { highWaterMark: 1 << 20 }));
+  await file.chown(uid, gid);
+  await file.sync();
+}
+
+/** Makes names in a directory durable on a local disk. */
+async function syncDirectory(path: string): Promise<void> {
   await using directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
   await directory.sync();
+}
+
+/**
+ * Makes earlier changes of names durable on the volume. GlusterFS 10 and 11 ignore an fsync of a
+ * directory. But ext4 and XFS write their journals in order, so an fsync of a new file does it.
+ */
+export async function syncNames(directory: string): Promise<void> {
+  const path = join(directory, `.sync.${randomUUID()}`);
+  try {
+    await using file = await open(path, exclusively, 0o600);
+    await rm(path);
+    await file.sync();
+  } catch (error) {
+    // Removing files must work on a full volume.
+    if (errorCode(error) !== 'ENOSPC') throw error;
+  }
 }

@@ -48,6 +48,6 @@ async function replace(path: string, text: string): Promise<void> {
   } catch (error) {
     // In a container, the file may be a mount of its own. Such a file cannot be replaced by rename.
     if (errorCode(error) !== 'EBUSY') throw error;
-    await writeFile(path, text);
+    await writeFile(path, text, { flush: true });
   }
 }

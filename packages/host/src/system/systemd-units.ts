@@ -1,5 +1,6 @@
 import { readlink } from 'node:fs/promises';
 import type { Units } from '@krillmanager/core';
+import { syncFileSystem } from '../files/host-files.ts';
 import { type Argv, runCommand } from '../run.ts';
 
 const unitDeadlineMs = 90_000;
@@ -13,14 +14,19 @@ const notActive = [1, 2, 3, 4];
 export function systemdUnits(): Units {
   const run = async (...words: readonly string[]): Promise<void> =>
     void (await runCommand(systemctl(...words), { deadlineMs: unitDeadlineMs }));
+  const change = async (how: 'enable' | 'disable', unit: string): Promise<void> => {
+    await run(how, '--now', unit);
+    // systemctl does not write its links to the disk.
+    await syncFileSystem('/etc/systemd/system');
+  };
   return {
     isActive: async (unit) => {
       const argv = systemctl('is-active', '--quiet', unit);
       return (await runCommand(argv, { accept: notActive })).exitCode === 0;
     },
-    enable: (unit) => run('enable', '--now', unit),
+    enable: (unit) => change('enable', unit),
     restart: (unit) => run('restart', unit),
-    disable: (unit) => run('disable', '--now', unit),
+    disable: (unit) => change('disable', unit),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   rm,
 } from 'node:fs/promises';
 import { allEnded, type FileAccess, type VolumeFiles } from '@krillmanager/core';
-import { syncDirectory, writeAtomically } from '../files/host-files.ts';
+import { syncNames, writeAtomically } from '../files/host-files.ts';
 import { errorCode, orWhenMissing, readOnce, repeatWhileStale } from '../files/read-text.ts';
 
 /**
@@ -58,7 +58,6 @@ async function directory(root: string, path: string, { mode, uid, gid }: FileAcc
   const itself = below(made, '.');
   await chown(itself, uid, gid);
   await chmod(itself, mode);
-  await syncDirectory(itself);
 }
 
 async function list(root: string, path: string): Promise<string[]> {
@@ -73,28 +72,30 @@ async function give(root: string, path: string, wanted: string): Promise<void> {
   const taken = await orWhenMissing(null, lstat(below(parent, wanted)));
   if (taken !== null) throw new Error(`"${wanted}" is there already`);
   await rename(below(parent, name), below(parent, wanted));
-  await syncDirectory(below(parent, '.'));
+  await syncNames(below(parent, ''));
 }
 
 async function remove(root: string, path: string): Promise<void> {
   const { parents, name } = split(path);
   await using parent = await enter(root, parents, 'fail');
-  await removeBelow(parent, name);
-  await syncDirectory(below(parent, '.'));
+  if (await removeBelow(parent, name)) await syncNames(below(parent, ''));
 }
 
 /**
  * Empties a directory first. Node's `rm` begins with rmdir(2), and takes ENOENT for success. A new
  * copy of the volume gives that answer for a directory that it does not have yet.
+ * @returns whether it was there
  */
-async function removeBelow(parent: FileHandle, name: string): Promise<void> {
-  if ((await orWhenMissing(null, lstat(below(parent, name))))?.isDirectory()) {
+async function removeBelow(parent: FileHandle, name: string): Promise<boolean> {
+  const found = await orWhenMissing(null, lstat(below(parent, name)));
+  if (found?.isDirectory()) {
     await using opened = await openBelow(parent, name, 'fail');
     const names = await readdir(below(opened, '.'));
     // The descriptor must stay open until all have ended.
     await allEnded(names.map((each) => removeBelow(opened, each)));
   }
   await rm(below(parent, name), { recursive: true, force: true });
+  return found !== null;
 }
 
 /** Linux's flag for finding a directory without opening it, which would ask every copy. */

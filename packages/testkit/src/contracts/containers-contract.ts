@@ -40,6 +40,17 @@ export function containersContract(make: () => Promise<ContainersSubject>): void
       expect(await containers.missingImages([absent, image])).toEqual([absent]);
     });
 
+    test('are removed, unless a container has them', async () => {
+      const { containers, image, archive } = subject;
+      await containers.apply(spec());
+      await containers.removeImage(image);
+      expect(await containers.missingImages([image])).toEqual([]);
+      await containers.remove(spec().name);
+      for (const _ of ['there', 'missing']) await containers.removeImage(image);
+      expect(await containers.missingImages([image])).toEqual([image]);
+      await containers.loadImages(archive);
+    });
+
     test('are not loaded from an archive that is not there', async () => {
       const loading = subject.containers.loadImages('/nonexistent/images.tar');
       await expect(loading).rejects.toThrow(UserError);

@@ -161,6 +161,12 @@ export class FakeContainers implements Containers {
     for (const image of images) this.#host.images.add(image);
   }
 
+  async removeImage(ref: string): Promise<void> {
+    this.#host.answer('removing an image');
+    const isUsed = [...this.#running.values()].some(({ spec }) => spec.image === ref);
+    if (!isUsed) this.#host.images.delete(ref);
+  }
+
   async runOnce(spec: ContainerSpec, streams: OnceStreams): Promise<number> {
     this.#refuse(spec);
     const program = this.programs.get(spec.argv.join(' '));

@@ -1,10 +1,8 @@
-import { globSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { runProgram } from '../run-program.ts';
-
-const root = fileURLToPath(new URL('../../../..', import.meta.url));
+import { ownRelease } from './cluster.ts';
 
 /** Shell commands that break a part of a release, in its directory. */
 const faults = {
@@ -29,7 +27,7 @@ echo "$3-$hash"`;
  * @returns its name, and the path of its archive
  */
 export async function changedRelease(version: string, fault: keyof typeof faults = 'none') {
-  const [archive = ''] = globSync(`${root}dist/krillmanager-*.tar.gz`);
+  const archive = ownRelease();
   const work = mkdtempSync(join(tmpdir(), 'release-'));
   const file = join(tmpdir(), `krillmanager-${version}.tar.gz`);
   try {

@@ -39,7 +39,6 @@ describe('what Krill was told', () => {
     '$host serves it to $name over $transport only',
     async (wanted) => {
       const { host, name, transport } = wanted;
-      await cluster.rsyncFollows(host);
       const since = await nextSecond();
       const { vrps, log } = await cluster.validate(host, name, transport);
       expect({ count: vrps.length, log }).toEqual({ count: 100, log });
@@ -223,7 +222,6 @@ describe('another list of nodes', () => {
     await Promise.all(newcomers.map((host) => cluster.prepareSlave(host)));
     expect(await cluster.initWith(['h2', 'h3', 'h4', 'h5'])).toContain('5 nodes');
     for (const host of newcomers) {
-      await cluster.rsyncFollows(host);
       for (const transport of ['rrdp', 'rsync'] as const) {
         const { vrps } = await cluster.validate(host, 'routinator', transport);
         expect(vrps).toEqual(published);
@@ -271,7 +269,6 @@ describe('another list of nodes', () => {
             .join() === 'inactive',
         minuteMs,
       );
-      await cluster.rsyncFollows('h4');
       const { vrps } = await cluster.validate('h4', 'fort', 'rsync');
       expect(vrps).toEqual(published);
     },

@@ -35,18 +35,29 @@ export interface StatusJson {
     readonly problems: readonly string[];
     readonly notes: readonly string[];
   }[];
+  readonly problems: readonly string[];
   readonly services: readonly { name: string; running: number; desired: number }[];
   readonly krill: { readonly node: string | null };
   readonly uris: Readonly<Record<'ui' | 'api' | 'rrdp' | 'rsync', string | null>>;
 }
 
 /** The present problems, short enough for one line of a test report. */
-const complaintsOf = ({ nodes, services, krill }: StatusJson): string =>
+const complaintsOf = ({ nodes, problems: all, services, krill }: StatusJson): string =>
   [
+    ...all,
     ...nodes.map(({ ip, serial, problems }) => `${ip} (${serial}): ${problems.join(', ')}`),
     ...services.map(({ name, running, desired }) => `${name} ${running}/${desired}`),
     `Krill on ${krill.node}`,
   ].join('; ');
+
+/** The archive that scripts/build has made of this checkout. */
+export const ownRelease = (): string => globSync(`${root}dist/krillmanager-*.tar.gz`)[0] ?? '';
+
+/** Makes the Debian package of that archive. */
+export function ownPackage(): string {
+  const made = execFileSync(`${root}scripts/package`, { encoding: 'utf8' }).split('\n');
+  return `${root}${made.find((file) => file.startsWith('dist/krillmanager_'))}`;
+}
 
 /** A cluster in its own lab, formed by scripts/quickstart. */
 export class Cluster {
@@ -78,7 +89,8 @@ export class Cluster {
     const [master = 'h1', ...slaves] = hosts;
     await Promise.all(slaves.map((host) => this.prepareSlave(host)));
     await this.install(master);
-    const file = 'mkdir -p /etc/krillmanager; cat > /etc/krillmanager/krillmanager.yaml';
+    const file =
+      'mkdir -p /etc/krillmanager; cat > /etc/krillmanager/krillmanager.yaml; sync -f /etc';
     await this.lab.sh(master, file, { stdin: configuration });
     const peers = hosts.map((host) => this.ip(host)).join();
     for (const host of hosts) await this.lab.sh(host, `open-cluster-ports --peers=${peers}`);
@@ -161,12 +173,11 @@ export class Cluster {
     await this.lab.exec(host, ['krillmanager', '--slave=1', 'init']);
   }
 
-  /** The archive that hosts get. Null: the one that scripts/build made of this checkout. */
+  /** The archive that hosts get. Null: that of this checkout. */
   release: string | null = null;
 
   async install(host: LabHost): Promise<void> {
-    const [own = ''] = globSync(`${root}dist/krillmanager-*.tar.gz`);
-    await this.lab.push(host, this.release ?? own, '/root/release.tar.gz');
+    await this.lab.push(host, this.release ?? ownRelease(), '/root/release.tar.gz');
     await this.lab.sh(host, 'mkdir /root/release; tar -xzf /root/release.tar.gz -C /root/release');
     await this.lab.sh(host, '/root/release/*/install; rm -r /root/release*');
   }

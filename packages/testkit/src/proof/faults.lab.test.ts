@@ -165,22 +165,6 @@ describe('the power of Krill’s host fails right after its answer', () => {
   );
 });
 
-describe('the power of all nodes fails at once', () => {
-  test('all come back by themselves, with what was served and every ROA', async () => {
-    const { krill } = await sceneNow();
-    await addRoa(krill);
-    witness.stop();
-    await Promise.all(hosts.map((host) => lab.kill(host)));
-    await Promise.all(hosts.map((host) => lab.boot(host)));
-    const bootedMs = Date.now();
-    const { nodes } = await everybodyIsWell();
-    tell(`all well ${seconds(Date.now() - bootedMs)} s after they were started`);
-    expect(nodes.map((node) => node.session)).toEqual(hosts.map(() => session));
-    await nothingIsLost('h2');
-    witness = await witnessNow();
-  });
-});
-
 describe('while the volume hangs', () => {
   test('the agent answers, is ready, and its heartbeats go on', async () => {
     const { krill } = await sceneNow();
@@ -208,4 +192,29 @@ describe('while the volume hangs', () => {
     expect(hung.maxMs).toBeLessThan(1500);
     await everybodyIsWell();
   });
+});
+
+test('drain moves Krill away, and undrain takes the server back', async () => {
+  const { krill } = await sceneNow();
+  await lab.exec(krill, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
+  expect((await cluster.status(krill)).krill.node).not.toBe(cluster.ip(krill));
+  await lab.exec(krill, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
+  await everybodyIsWell();
+  expect(witness.testify().two).toBe(0);
+});
+
+test('two servers are lost for good: recover goes on with every ROA', async () => {
+  await eventually(
+    () => cluster.status('h1'),
+    ({ copiesWhole }) => copiesWhole,
+    2 * minuteMs,
+  );
+  await addRoa('h1');
+  witness.stop();
+  await lab.kill('h2', 'h3');
+  await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { deadlineMs: 8 * minuteMs });
+  const { nodes } = await everybodyIsWell();
+  expect(nodes).toMatchObject([{ ip: cluster.ip('h1'), session }]);
+  await nothingIsLost('h1');
+  await allIsServed('h1');
 });

@@ -1,7 +1,8 @@
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { HeldUpdate } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import type { Cluster } from './cluster.ts';
+import { runningFort } from './relying-party.ts';
 import { eventually } from './until.ts';
 
 const patienceMs = 60_000;
@@ -11,7 +12,7 @@ const patienceMs = 60_000;
  */
 const victim = { ca: 'benchmark-9', network: '10.0.9.' } as const;
 const noticed =
-  /^an update is held: serial \d+ would remove 1\d of \d+ objects, .*benchmark-9.*; if Krill is right, run "krillmanager accept"$/;
+  /^an update is held: serial \d+ would remove 1\d of \d+ objects, .*benchmark-9.*; it is published by itself at 20\S+Z; if Krill is right, run "krillmanager accept"$/;
 
 /** Krill removes a whole CA. Clients must not see this before an operator accepts it. */
 export function describeHeldUpdate(cluster: Cluster): void {
@@ -19,6 +20,7 @@ export function describeHeldUpdate(cluster: Cluster): void {
   let hosts: readonly LabHost[];
   let before: readonly string[];
   let serial: number;
+  let fort: ReturnType<typeof runningFort> | undefined;
 
   const accept = (host: LabHost, ...options: readonly string[]) =>
     lab.tryExec(host, ['krillmanager', 'accept', ...options]);
@@ -45,7 +47,11 @@ export function describeHeldUpdate(cluster: Cluster): void {
       const isNoticed = (all: typeof found) =>
         all.every(({ problems }) => problems.some((problem) => noticed.test(problem)));
       await eventually(nodes, isNoticed, patienceMs);
+      fort = runningFort(cluster.repositoryAt(cluster.ip('h1')), 18_323);
+      await eventually(fort.vrps, (vrps) => vrps.length === before.length, patienceMs);
     }, 3 * patienceMs);
+
+    afterAll(() => fort?.stop());
 
     test('is held on all nodes: relying parties see no change, and status says what to do', async () => {
       await isHeld();
@@ -74,8 +80,17 @@ export function describeHeldUpdate(cluster: Cluster): void {
       expect(Math.min(...[...shown].map(Number))).toBeGreaterThan(serial);
       const left = before.filter((vrp) => !vrp.startsWith(victim.network));
       expect(left).toHaveLength(before.length - 10);
-      for (const host of hosts) expect(await vrpsOn(host)).toEqual(left);
+      for (const host of hosts) {
+        expect((await cluster.validate(host, 'rpki-client', 'rsync')).vrps).toEqual(left);
+        expect(await vrpsOn(host)).toEqual(left);
+      }
       expect(await accept('h1')).toMatchObject({ code: 0, stdout: 'Nothing is held.\n' });
+    });
+
+    test('reaches a running FORT that has fetched during the hold', async () => {
+      const left = await vrpsOn('h1');
+      const found = async () => (await fort?.vrps())?.join();
+      await eventually(found, (vrps) => vrps === left.join(), 1.5 * patienceMs);
     });
   });
 }

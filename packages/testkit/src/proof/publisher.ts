@@ -1,4 +1,5 @@
 import { Agent, request } from 'node:https';
+import { text } from 'node:stream/consumers';
 
 const roa = { asn: 64_990, prefix: '10.0.0.0/24', max_length: 24 };
 
@@ -41,30 +42,38 @@ export class Publisher {
     throw new Error(`the ROA is not withdrawn: ${asked.join('; ')}`);
   }
 
-  #post(host: string, change: object): Promise<{ status: number | undefined; body: string }> {
-    const { ca, token } = this.#options;
-    return new Promise((resolve, reject) => {
-      const headers = {
-        host: 'krill.lab',
-        authorization: `Bearer ${token}`,
-        'content-type': 'application/json',
-      };
-      const path = '/api/v1/cas/benchmark-0/routes';
-      const options = { host, servername: 'krill.lab', headers, path, method: 'POST', ca };
-      const asked = request({ ...options, agent: this.#agent, timeout: 30_000 }, (answer) => {
-        let body = '';
-        answer.setEncoding('utf8');
-        answer.on('data', (chunk: string) => {
-          body += chunk;
-        });
-        answer.on('error', reject);
-        answer.on('end', () => resolve({ status: answer.statusCode, body }));
-      });
-      asked.on('timeout', () => asked.destroy(new Error('timeout')));
-      asked.on('error', reject);
-      asked.end(JSON.stringify(change));
-    });
+  #post(host: string, change: object): Promise<KrillsAnswer> {
+    return askRoutes(host, { ...this.#options, agent: this.#agent }, change);
   }
+}
+
+interface KrillsAnswer {
+  readonly status: number | undefined;
+  readonly body: string;
+}
+
+/** Changes the ROAs of benchmark-0 through the NGINX of a node. Without a change, it lists them. */
+export function askRoutes(
+  host: string,
+  { ca, token, agent }: Omit<PublisherOptions, 'ips'> & { readonly agent: Agent | false },
+  change?: object,
+): Promise<KrillsAnswer> {
+  return new Promise((resolve, reject) => {
+    const headers = {
+      host: 'krill.lab',
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/json',
+    };
+    const path = '/api/v1/cas/benchmark-0/routes';
+    const method = change === undefined ? 'GET' : 'POST';
+    const options = { host, servername: 'krill.lab', headers, path, method, ca };
+    const asked = request({ ...options, agent, timeout: 30_000 }, (answer) => {
+      text(answer).then((body) => resolve({ status: answer.statusCode, body }), reject);
+    });
+    asked.on('timeout', () => asked.destroy(new Error('timeout')));
+    asked.on('error', reject);
+    asked.end(JSON.stringify(change));
+  });
 }
 
 export interface PublisherOptions {

@@ -51,7 +51,7 @@ test('two of four servers go on with every ROA, and their clients notice nothing
   await new Promise((resolve) => setTimeout(resolve, 5000));
   session = await sessionAt(cluster, 'h1');
   added = await roas.stop();
-  await Promise.all([lab.kill('h2'), lab.kill('h3')]);
+  await lab.kill('h2', 'h3');
   expect(added.length).toBeGreaterThan(0);
   const asked = await recover('--no-input');
   expect(asked).toMatchObject({
@@ -105,7 +105,7 @@ test('a recover that is killed in three of its steps can be run again', async ()
     ({ copiesWhole }) => copiesWhole,
     5 * minuteMs,
   );
-  await Promise.all([lab.kill('h2'), lab.kill('h3'), lab.kill('h4')]);
+  await lab.kill('h2', 'h3', 'h4');
   await expectUndisturbed('recover, killed and again', cluster, ['h1'], async () => {
     for (const step of ['volume.removeBrick', 'cluster.renew', 'swarm.init']) {
       await killCommand(lab, 'h1', ['krillmanager', 'recover', '--yes', '--json'], inStep(step));

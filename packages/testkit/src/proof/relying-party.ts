@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -73,12 +75,34 @@ export class RelyingParty {
     const { code, signal } = finished;
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     const end = `${signal ?? `code ${code}`} after ${seconds} s`;
-    return { vrps: vrpsOf(name, this.#scratch), log, end };
+    return { vrps: vrpsOf(this.#scratch), log, end };
   }
 
   remove(): void {
     rmSync(this.#scratch, { recursive: true, force: true });
   }
+}
+
+/**
+ * Runs FORT as a server, which validates once a minute. Unlike a new one, it asks with the time of
+ * its last fetch. Its port is on loopback.
+ */
+export function runningFort(repository: Repository, port: number) {
+  const scratch = mkdtempSync(join(tmpdir(), 'relying-party-'));
+  furnish(scratch, repository);
+  const server = `--mode=server --server.address=127.0.0.1 --server.port=${port} --server.interval.validation=60`;
+  const script = command('fort', 'rrdp', scratch).replace('--mode=standalone', server);
+  const fort = spawn('unshare', unshared(scratch, script), { stdio: 'ignore' });
+  const ended = once(fort, 'exit');
+  return {
+    /** The result of its last run; none before the first. */
+    vrps: async () => vrpsOf(scratch),
+    stop: async (): Promise<void> => {
+      fort.kill('SIGKILL');
+      await ended;
+      rmSync(scratch, { recursive: true, force: true });
+    },
+  };
 }
 
 function furnish(scratch: string, { ip, names, authority, tal }: Repository): void {
@@ -122,7 +146,7 @@ function command(name: RelyingPartyName, transport: Transport, at: string): stri
  * All three write "ASN,prefix,max length,…" after a header line. Only the order of the columns
  * differs.
  */
-function vrpsOf(_name: RelyingPartyName, scratch: string): readonly string[] {
+function vrpsOf(scratch: string): readonly string[] {
   const lines = readOrEmpty(join(scratch, 'out/csv')).trim().split('\n').slice(1);
   return lines
     .map((line) => line.split(','))

@@ -1,12 +1,13 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
-import { Cluster } from './cluster.ts';
-import { firstRelease, hasFirstRelease } from './first-release.ts';
+import { Cluster, ownRelease } from './cluster.ts';
+import { earlierRelease, hasEarlierReleases } from './earlier-releases.ts';
+import { RoaLedger } from './roa-ledger.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 
-const describeUpgrade = hasFirstRelease ? describe : describe.skip;
+const describeUpgrade = hasEarlierReleases ? describe : describe.skip;
 const place = { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 'fd77::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
@@ -16,8 +17,8 @@ const minuteMs = 60_000;
 jest.setTimeout(20 * minuteMs);
 
 beforeAll(async () => {
-  if (!hasFirstRelease) return;
-  cluster.release = await firstRelease();
+  if (!hasEarlierReleases) return;
+  cluster.release = await earlierRelease('9a20383');
   await cluster.prepare(hosts, smallTestbed.configuration);
   await cluster.init();
   await cluster.wellAgain();
@@ -26,31 +27,60 @@ beforeAll(async () => {
 
 afterAll(() => lab.down());
 
-describeUpgrade('a cluster of the first release', () => {
-  test('becomes one of this release: no request fails, no ROA is lost, the session stays', async () => {
+let origin = 64_990;
+
+/** No request fails meanwhile, no ROA is lost, and the session stays. */
+async function undisturbed(work: () => Promise<unknown>): Promise<void> {
+  const session = await sessionAt(cluster, 'h1');
+  const adding = addRoas(cluster, hosts, origin);
+  origin += 1;
+  const { requests, failures } = await whileAsking(cluster, hosts, work).finally(adding.stop);
+  const added = await adding.stop();
+  expect(failures).toEqual([]);
+  expect(requests).toBeGreaterThan(50);
+  expect(added.length).toBeGreaterThan(3);
+  await cluster.wellAgain();
+  await expectRoas(cluster, hosts, { session, first: smallTestbed.cas * smallTestbed.roas, added });
+}
+
+const upgrade = (...words: readonly string[]) =>
+  lab.exec('h1', ['krillmanager', 'upgrade', ...words], { deadlineMs: 10 * minuteMs });
+
+const isPatched = async (host: LabHost): Promise<boolean> =>
+  (await lab.exec(host, ['krillmanager', 'version'])).includes('patches: durable-writes');
+
+describeUpgrade('a cluster of release 9a20383', () => {
+  test('becomes one of this release by hand, and has nothing left to do', async () => {
     cluster.release = null;
-    const session = await sessionAt(cluster, 'h1');
-    const adding = addRoas(cluster, hosts);
-    const { requests, failures } = await whileAsking(cluster, hosts, async () => {
+    await undisturbed(async () => {
       for (const host of hosts) await cluster.install(host);
       await cluster.init();
     });
-    const added = await adding.stop();
-    expect(failures).toEqual([]);
-    expect(requests).toBeGreaterThan(50);
-    expect(added.length).toBeGreaterThan(3);
-    await cluster.wellAgain();
-    await expectRoas(cluster, hosts, {
-      session,
-      first: smallTestbed.cas * smallTestbed.roas,
-      added,
-    });
-  });
-
-  test('has nothing left to do', async () => {
     expect(JSON.parse(await cluster.init('--dry-run', '--json'))).toEqual({
       version: 1,
       steps: [],
     });
+  });
+
+  test('goes back to release 85a6ef85 by "upgrade FILE"', async () => {
+    await lab.push('h1', await earlierRelease('85a6ef85'), '/root/earlier.tar.gz');
+    await undisturbed(() => upgrade('/root/earlier.tar.gz'));
+    expect(await Promise.all(hosts.map(isPatched))).toEqual([false, false, false]);
+  });
+
+  test('comes to this release by the "upgrade FILE" of 85a6ef85', async () => {
+    await lab.push('h1', ownRelease(), '/root/own.tar.gz');
+    await undisturbed(() => upgrade('/root/own.tar.gz'));
+    expect(await Promise.all(hosts.map(isPatched))).toEqual([true, true, true]);
+  });
+
+  test('then loses nothing in a power cut', async () => {
+    const ledger = new RoaLedger(cluster, await cluster.adminToken());
+    // What the earlier Krill has written reaches the disks within half a minute.
+    for (const host of hosts) await lab.sh(host, 'sync -f /srv');
+    expect(await ledger.change('h1')).toBe(true);
+    await lab.kill(...hosts);
+    await lab.up(hosts.length);
+    await ledger.verify(hosts, 5 * minuteMs);
   });
 });

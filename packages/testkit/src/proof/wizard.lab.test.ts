@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Terminal } from '../terminal.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, ownPackage } from './cluster.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-wizard', net: '10.73.0', net6: 'fd73::' };
 const cluster = new Cluster(place);
@@ -15,7 +15,9 @@ let terminal: Terminal | undefined;
 beforeAll(async () => {
   await lab.down();
   await lab.up(1);
-  await cluster.install('h1');
+  // As the README says.
+  await lab.push('h1', ownPackage(), '/root/krillmanager.deb');
+  await lab.exec('h1', ['dpkg', '--install', '/root/krillmanager.deb']);
 });
 afterEach(() => terminal?.kill());
 afterAll(() => lab.down());
@@ -77,5 +79,11 @@ test('edit applies a changed text, and keeps the file before', async () => {
   });
   expect(await lab.exec('h1', ['cat', file])).toContain('# a small server');
   expect(await lab.sh('h1', `cat ${file}.*`)).not.toContain('maxConnections');
+  await cluster.wellAgain('h1');
+});
+
+test('the package does not go while the server is a member', async () => {
+  const { code, stderr } = await lab.tryExec('h1', ['dpkg', '--remove', 'krillmanager']);
+  expect([code, stderr]).toEqual([1, expect.stringContaining('member of a cluster')]);
   await cluster.wellAgain('h1');
 });

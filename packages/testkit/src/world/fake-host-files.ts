@@ -34,6 +34,8 @@ export class FakeHostFiles implements HostFiles {
     }
   }
 
+  async sync(): Promise<void> {}
+
   exists(path: string): boolean {
     return this.directories.has(path) || this.files.has(path) || this.#below(path).length > 0;
   }

@@ -1,0 +1,47 @@
+import { type Containers, type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import { recallJson } from '@krillmanager/host';
+
+interface ImagePorts {
+  readonly containers: Pick<Containers, 'info' | 'missingImages' | 'loadImages' | 'removeImage'>;
+  readonly local: HostFiles;
+}
+
+/**
+ * Names the images that are being loaded. dockerd syncs its record of an image, but not the files in
+ * it. After a power cut it has an image with empty files, and keeps them if it loads the image again.
+ */
+const record = `${paths.local}/loading.json`;
+
+const readUnfinished = async ({ local }: ImagePorts): Promise<readonly string[]> =>
+  (await recallJson<readonly string[]>(local, record)) ?? [];
+
+/** The images that are missing, or may be incomplete. */
+export async function imagesToLoad(
+  refs: readonly string[],
+  ports: ImagePorts,
+): Promise<readonly string[]> {
+  const missing = await ports.containers.missingImages(refs);
+  const unfinished = await readUnfinished(ports);
+  return refs.filter((ref) => missing.includes(ref) || unfinished.includes(ref));
+}
+
+/** Loads images, so that they survive a power cut. @param refs what `imagesToLoad` has found */
+export async function loadImages(
+  archive: string,
+  refs: readonly string[],
+  ports: ImagePorts,
+): Promise<void> {
+  const { containers, local } = ports;
+  const unfinished = await readUnfinished(ports);
+  const others = unfinished.filter((ref) => !refs.includes(ref));
+  await local.write(record, JSON.stringify([...others, ...refs]), rootOnly);
+  await containers.loadImages(archive);
+  if (others.length < unfinished.length) {
+    // Only now all doubtful layers belong to an image, so that they go with it.
+    for (const ref of refs) await containers.removeImage(ref);
+    await containers.loadImages(archive);
+  }
+  await local.sync((await containers.info()).rootDir);
+  if (others.length === 0) await local.remove(record);
+  else await local.write(record, JSON.stringify(others), rootOnly);
+}

@@ -1,0 +1,72 @@
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Places } from './paths.ts';
+import { writeDurably } from './records.ts';
+
+/**
+ * Tasks of Krill 0.16 that write a file for each CA, whether it changed or not. Krill publishes
+ * nothing meanwhile. A task's file name contains its due time and its kind.
+ */
+const ofAllCas = /^\d+-(all_cas_\w+|update_stored_snapshots)$/;
+const postponedMs = 60_000;
+
+/**
+ * Krill removes the directory of running tasks whenever it is empty. After a power cut, the copies of
+ * the volume could have different directories of that name. This entry keeps it, and Krill ignores it.
+ */
+const kept = 'keep';
+
+/**
+ * Krill stores its tasks on the volume, and moves the running one to another directory. If Krill
+ * dies, the next Krill believes that this task still runs, and its changes stay unpublished until
+ * the next change. So the task is moved back. Tasks that can wait are postponed, so that a starting
+ * Krill publishes first. Call it only with the locks held, before Krill starts.
+ * @returns whether a CA may have objects that no task will publish
+ */
+export async function takeUpTasks(
+  { data }: Pick<Places, 'data'>,
+  now = Date.now(),
+): Promise<boolean> {
+  const running = join(data, 'tasks', 'running');
+  const pending = join(data, 'tasks', 'pending');
+  for (const each of [join(running, kept), pending]) await mkdir(each, { recursive: true });
+  const left = (await readdir(running)).filter((task) => task !== kept);
+  for (const task of left) await rename(join(running, task), join(pending, task));
+  const lost = await dropEmpty(pending);
+  for (const task of await readdir(pending)) {
+    const [, name] = ofAllCas.exec(task) ?? [];
+    const dueMs = now + postponedMs;
+    if (name === undefined || Number.parseInt(task, 10) >= dueMs) continue;
+    await rename(join(pending, task), join(pending, `${dueMs}-${name}`));
+  }
+  // This task issues the manifests of all CAs first, and then makes the tasks that publish them.
+  return lost > 0 || left.some((task) => task.endsWith('-all_cas_republish_if_needed'));
+}
+
+/**
+ * An earlier release may have left an empty task. It would block all others. Krill makes its regular
+ * tasks again at each start.
+ * @returns their number
+ */
+async function dropEmpty(pending: string): Promise<number> {
+  const files = (await readdir(pending)).map((task) => join(pending, task));
+  const found = await Promise.all(files.map((file) => stat(file).catch(() => null)));
+  const empty = files.filter((_, at) => found[at]?.isFile() && found[at].size === 0);
+  for (const file of empty) await rm(file);
+  return empty.length;
+}
+
+/**
+ * Krill first stores what a publisher sends, and then the task that makes a serial of it. It may have
+ * died in between. Call it only with the locks held, before a Krill with a repository starts.
+ */
+export async function askForSerial(
+  { data }: Pick<Places, 'data'>,
+  wanted: AbortSignal,
+): Promise<void> {
+  const pending = join(data, 'tasks', 'pending');
+  const kind = '-update_rrdp_if_needed';
+  if ((await readdir(pending)).some((task) => task.endsWith(kind))) return;
+  const task = JSON.stringify({ type: 'rrdp_update_if_needed' });
+  await writeDurably(join(pending, Date.now() + kind), task, { mode: 0o600, wanted });
+}

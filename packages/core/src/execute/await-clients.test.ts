@@ -1,0 +1,85 @@
+import { expect, test } from '@jest/globals';
+import { parseIp } from '../model/ip.ts';
+import type { NodeStatus } from '../model/node-status.ts';
+import type { VolumeFiles } from '../ports/files.ts';
+import { awaitPublished, awaitServed } from './await-clients.ts';
+
+const session = '6683bc19-26ec-41f4-9db4-d296686e8e08';
+const nodes = ['10.0.0.1', '10.0.0.2'].map(parseIp);
+const ignore = (): void => undefined;
+
+/** A cluster whose state is a function of the time. */
+function scene(
+  tasksAt: (ms: number) => readonly string[],
+  statusAt: (ms: number, ip: string) => Partial<NodeStatus> | null = () => null,
+) {
+  let nowMs = 0;
+  const barrier = new Set(['barrier/awaited~old~1']);
+  const written: string[] = [];
+  const files = {
+    list: async (path: string) =>
+      path === 'barrier'
+        ? [...barrier].map((each) => each.slice('barrier/'.length))
+        : tasksAt(nowMs).filter(() => path.endsWith('pending')),
+    read: async () => `<notification session_id="${session}" serial="${nowMs}">`,
+    write: async (path: string) => void (barrier.add(path) && written.push(path)),
+    remove: async (path: string) => void barrier.delete(path),
+  } as unknown as VolumeFiles;
+  const clock = {
+    now: () => nowMs,
+    sleep: async (ms: number) => {
+      nowMs += ms;
+    },
+  };
+  const agents = { status: async (ip: string) => statusAt(nowMs, ip) as NodeStatus | null };
+  return { ports: { files, clock, agents }, barrier, written };
+}
+
+test('Krill has published when the task that follows a change is done, too', async () => {
+  const { ports } = scene((ms) => {
+    if (ms < 1000) return ['0-sync_repo_ca'];
+    return ms < 3000 ? ['900-update_rrdp_if_needed'] : [];
+  });
+  expect(await awaitPublished(ports, ignore)).toEqual({ session, serial: 3000 });
+});
+
+test.each([
+  ['failed tasks and others', () => ['300000-sync_repo_ca', '0-update_stored_snapshots'], 0],
+  ['changes that come all the time', (ms: number) => [`${ms}-sync_repo_ca`], 1500],
+])('%s are not waited for', async (_, tasksAt, serial) => {
+  expect(await awaitPublished(scene(tasksAt).ports, ignore)).toEqual({ session, serial });
+});
+
+test('a task that stays ends the wait with an error', async () => {
+  const { ports } = scene(() => ['0-sync_repo_ca']);
+  await expect(awaitPublished(ports, ignore)).rejects.toMatchObject({ exitCode: 5 });
+});
+
+const wanted = { session, serial: 7 };
+const served = { ...wanted, rsync: wanted, copies: [] };
+const awaiting = { nodes, hint: '', progress: ignore };
+
+test('clients have a version when rsync has it on all nodes, and krillsync is told', async () => {
+  const late = { ...served, rsync: { session, serial: 6 } };
+  const { ports, barrier, written } = scene(
+    () => [],
+    (ms, ip) => (ms < 2000 && ip === nodes[1] ? late : served),
+  );
+  await awaitServed(wanted, ports, awaiting);
+  expect(ports.clock.now()).toBe(2000);
+  expect(written).toEqual([`barrier/awaited~${session}~7`]);
+  expect([...barrier]).toEqual([]);
+});
+
+test.each([
+  ['does not answer', null],
+  ['cannot read the volume', { session, serial: 1 }],
+  ['has an earlier release, which does not report rsync', { ...wanted, copies: [] }],
+])('a node that %s is not waited for', async (_, status) => {
+  const { ports } = scene(
+    () => [],
+    (_ms, ip) => (ip === nodes[1] ? status : served),
+  );
+  await awaitServed(wanted, ports, awaiting);
+  expect(ports.clock.now()).toBe(0);
+});

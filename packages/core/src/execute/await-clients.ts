@@ -1,0 +1,135 @@
+import { type Answers, statusOfAll } from '../model/cluster-status.ts';
+import type { Ip } from '../model/ip.ts';
+import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
+import { sessionAndSerial } from '../model/notification.ts';
+import { onVolume } from '../paths.ts';
+import { patienceMs } from '../policy.ts';
+import { readableToAll, type VolumeFiles } from '../ports/files.ts';
+import type { Agents, Clock } from '../ports/ports.ts';
+import { until } from './until.ts';
+
+interface ClientPorts {
+  readonly files: VolumeFiles;
+  readonly agents: Pick<Agents, 'status'>;
+  readonly clock: Clock;
+}
+
+type Progress = (what: string) => void;
+
+/** Tasks of Krill 0.16 that publish. A task's file name contains its due time and its kind. */
+const publishing = /^(\d+)-(?:sync_repo_.+|update_rrdp_if_needed)$/;
+/** A task that is due later has failed. Krill repeats it after 5 minutes or an hour. */
+const soonMs = 120_000;
+/** A change passes two tasks. Each has one name while it waits, and another one while it runs. */
+const mostRounds = 6;
+
+/**
+ * Waits until Krill has published what it has accepted so far. A Krill that gets changes all the time
+ * never rests, so later ones are not waited for.
+ * @returns the version of its files on the volume
+ * @throws UserError (exit 5) if Krill makes no progress
+ */
+export async function awaitPublished(
+  { files, clock }: Pick<ClientPorts, 'files' | 'clock'>,
+  progress: Progress,
+): Promise<RepositoryVersion> {
+  const listTasks = async (): Promise<readonly string[]> => {
+    const names: string[] = [];
+    // A running task makes the next one before it ends. So one of the three looks finds a task.
+    for (const state of ['pending', 'running', 'pending']) {
+      names.push(...(await files.list(`${onVolume.krillData}/tasks/${state}`)));
+    }
+    return names.filter((name) => Number(publishing.exec(name)?.[1]) < clock.now() + soonMs);
+  };
+  let awaited: readonly string[] = [];
+  let rounds = 0;
+  let version: RepositoryVersion | undefined;
+  const isPublished = async (): Promise<boolean> => {
+    const present = new Set(await listTasks());
+    awaited = awaited.filter((name) => present.has(name));
+    if (awaited.length === 0 && rounds < mostRounds) {
+      awaited = [...present];
+      rounds += Number(awaited.length > 0);
+    }
+    if (awaited.length > 0) progress('waiting until Krill has published its changes …');
+    const text = awaited.length > 0 ? null : await files.read(notification);
+    version = text === null ? undefined : sessionAndSerial(text);
+    return version !== undefined;
+  };
+  await until(isPublished, {
+    clock,
+    withinMs: patienceMs.published,
+    what: 'Krill to publish its changes',
+    hint: 'see "krillmanager status" and "krillmanager logs krill"',
+    progress: () => `${rounds} ${awaited.length}`,
+    // The volume may be slow while Krill publishes much.
+    failing: progress,
+  });
+  return version as RepositoryVersion;
+}
+
+const notification = `${onVolume.krillData}/repo/rrdp/notification.xml`;
+
+interface Awaiting {
+  readonly nodes: readonly Ip[];
+  readonly hint: string;
+  readonly progress: Progress;
+  /** Sees the answers of each look. If it throws, the wait ends. */
+  readonly onLook?: (answers: Answers) => Promise<void> | void;
+}
+
+/**
+ * Waits until clients get this version or a later one over RRDP and rsync. Nodes that do not answer,
+ * or cannot read the volume, follow when they are back.
+ * @throws UserError (exit 5) if that takes too long
+ */
+export async function awaitServed(
+  version: RepositoryVersion,
+  { files, agents, clock }: ClientPorts,
+  { nodes, hint, progress, onLook }: Awaiting,
+): Promise<void> {
+  let hurried: string | null = null;
+  const isServed = async (): Promise<boolean> => {
+    const answers = await statusOfAll(nodes, agents);
+    await onLook?.(answers);
+    const behind = [...answers].filter(([, status]) => isBehind(status, version)).map(([ip]) => ip);
+    if (answers.size > 0 && behind.length === 0) return true;
+    progress(`waiting until all nodes serve serial ${version.serial} over RRDP and rsync …`);
+    hurried ??= await hurryRsync(version, files);
+    return false;
+  };
+  try {
+    await until(isServed, {
+      clock,
+      withinMs: patienceMs.published,
+      everyMs: 500,
+      what: `all nodes to serve serial ${version.serial} over RRDP and rsync`,
+      hint,
+    });
+  } finally {
+    if (hurried !== null) await files.remove(hurried).catch(() => undefined);
+  }
+}
+
+/** An agent of an earlier release does not report its rsync tree. */
+function isBehind({ session, serial, rsync, copies }: NodeStatus, wanted: RepositoryVersion) {
+  const has = (served: Pick<NodeStatus, 'session' | 'serial'> | null): boolean =>
+    served?.session === wanted.session && (served.serial ?? 0) >= wanted.serial;
+  return copies !== undefined && !(has({ session, serial }) && (rsync === undefined || has(rsync)));
+}
+
+/**
+ * krillsync switches rsync twice a minute, unless this file names a version.
+ * @returns its path; null if the volume does not take it now
+ */
+async function hurryRsync({ session, serial }: RepositoryVersion, files: VolumeFiles) {
+  const path = `${onVolume.barrier}/awaited~${session}~${serial}`;
+  try {
+    const others = (await files.list(onVolume.barrier)).filter((name) => /^awaited~/.test(name));
+    for (const name of others) await files.remove(`${onVolume.barrier}/${name}`);
+    await files.write(path, '', readableToAll);
+    return path;
+  } catch {
+    return null;
+  }
+}
