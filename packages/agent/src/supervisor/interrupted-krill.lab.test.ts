@@ -127,15 +127,21 @@ const faults = [
 
 let asn = 65_000;
 
-/** Adds a ROA during a fault. Krill must keep it if it has accepted it. */
-async function expectWholeAfter(during: (add: () => Promise<Finished>) => Promise<Finished>) {
+function addRoa(): Promise<Finished> {
   asn += 1;
-  const add = ['roas', 'update', '--ca', 'benchmark-0', '--add', `10.0.0.0/24 => ${asn}`];
-  const { code } = await during(() => krillc(...add));
+  return krillc('roas', 'update', '--ca', 'benchmark-0', '--add', `10.0.0.0/24 => ${asn}`);
+}
+
+/** Adds a ROA during a fault. Krill must keep it if it has accepted it. */
+async function expectWholeAfter(during: (add: typeof addRoa) => Promise<Finished>) {
+  const { code } = await during(addRoa);
   await restart();
   expect(await findEmptyFiles(join(root, 'data'))).toEqual([]);
   const listed = await publishesWhatItLists();
   if (code === 0) expect(listed).toContain(asn);
+  // Objects of a command that was not saved appear only with the next change.
+  expect(await addRoa()).toMatchObject({ code: 0 });
+  await publishesWhatItLists();
 }
 
 test.each(faults)('after %s, Krill publishes what it lists', (fault) =>
