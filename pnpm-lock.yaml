@@ -75,6 +75,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -100,6 +103,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
@@ -160,6 +166,18 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/krill-data:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+
   packages/krillsync:
     dependencies:
       '@krillmanager/core':
@@ -179,6 +197,9 @@ importers:
       '@krillmanager/agent':
         specifier: workspace:*
         version: link:../agent
+      '@krillmanager/cli':
+        specifier: workspace:*
+        version: link:../cli
       '@krillmanager/docker':
         specifier: workspace:*
         version: link:../docker
@@ -188,6 +209,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       '@xterm/headless':
         specifier: 6.0.0
         version: 6.0.0

@@ -11,6 +11,7 @@ import { localLog } from '../packages/agent/src/logs/local-log.ts';
 import { logsRoute, remoteLog } from '../packages/agent/src/logs/remote-log.ts';
 import { showLogs } from '../packages/cli/src/commands/logs.ts';
 import { allWritten } from '../packages/cli/src/render/write-text.ts';
+import { contextHere } from '../packages/cli/src/testing/this-machine.ts';
 import { parseIp, Secret } from '../packages/core/src/index.ts';
 import { opensslCertificates } from '../packages/host/src/index.ts';
 
@@ -73,6 +74,7 @@ async function runCommand(): Promise<void> {
     entries: await remoteLog({ self, peer, port, identity }, query),
   }));
   await showLogs(
+    contextHere(),
     [{ ip: self, entries: own, problem: null }, ...(await Promise.all(others))],
     query,
   );

@@ -5,7 +5,6 @@ export { httpAgents, isForeign } from './http/agents-client.ts';
 export { type InstalledRelease, installedRelease } from './installed-release.ts';
 export { krillCopy } from './krill-copy/fetch-copy.ts';
 export { holdKrill } from './krill-copy/hold-krill.ts';
-export { type CopyList, copyList } from './krill-copy/write-copy.ts';
 export { clusterLogs, type NodeLog } from './logs/cluster-logs.ts';
 export {
   isLogSource,
@@ -29,5 +28,4 @@ export {
   unpackRelease,
 } from './release/change-release.ts';
 export { runAgent } from './run-agent.ts';
-export { findEmptyFiles } from './supervisor/empty-files.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';

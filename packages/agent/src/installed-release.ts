@@ -1,9 +1,7 @@
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { paths, type Release, UserError } from '@krillmanager/core';
+import { hashFile } from '@krillmanager/host';
 
 interface ImageList {
   readonly archive: string;
@@ -57,9 +55,7 @@ const json = async <T>(directory: string, name: string): Promise<T> =>
   JSON.parse(await readFile(join(directory, name), 'utf8')) as T;
 
 async function checkedArchive(path: string, sha256: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(path), hash);
-  if (hash.digest('hex') === sha256) return path;
+  if ((await hashFile(path)) === sha256) return path;
   throw new UserError(`${path} is not the archive that this release was made with`, {
     hint: 'install the release again',
   });

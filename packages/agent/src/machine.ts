@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isSea } from 'node:sea';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type NodeFacts, onVolume, paths, Secret } from '@krillmanager/core';
+import { type NodeFacts, onVolume, paths, rootOnly, Secret } from '@krillmanager/core';
 import {
   containerLogs,
   containerMemory,
@@ -61,6 +61,7 @@ export const openMachine = () => ({
   },
   /** Runs `krillmanager backup`, which chooses the name of the archive in this directory. */
   backUp: async (directory: string): Promise<'made' | 'busy'> => {
+    await hostFiles().directory(directory, { ...rootOnly, mode: 0o700 });
     const argv = ourselves('backup', '--yes', '--local', directory);
     const { exitCode } = await runCommand(argv, { deadlineMs: backupMs, accept: [4] });
     return exitCode === 0 ? 'made' : 'busy';

@@ -16,6 +16,9 @@ export class Stopped extends UserError {
   }
 }
 
+/** A line between questions. */
+export const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
 export const isTerminal = (): boolean =>
   process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { opensslCertificates } from '@krillmanager/host';
 import { runProgram } from './program.ts';
 import { asksForJson, reportError } from './render/report-error.ts';
+import { openCommandMachine } from './run/machine.ts';
 
 /** Ten mistakes. One of them also leaves a key missing, which is reported too. */
 const tenErrors = `domains:
@@ -87,7 +88,7 @@ async function said(argv: readonly string[]): Promise<string> {
   const spies = [process.stdout, process.stderr].map((stream) =>
     jest.spyOn(stream, 'write').mockImplementation(write),
   );
-  const code = await runProgram(there).catch((error) => failed(error, there));
+  const code = await runProgram(there, openCommandMachine()).catch((error) => failed(error, there));
   for (const spy of spies) spy.mockRestore();
   return `exit ${code}\n${written}`
     .replaceAll(dir, 'DIR')

@@ -14,17 +14,26 @@ async function main(name: string, argv: readonly string[]): Promise<number> {
   // `krill-sync` is the name of NLnet Labs' program, for crontab lines that use it.
   if (name === 'krillsync' || name === 'krill-sync') return krillsync(argv);
   if (name === 'open-cluster-ports') return openClusterPorts(argv);
-  if (name === 'krillc') {
-    return shown((await import('./krillc/krillc-command.ts')).krillcCommand(argv));
-  }
+  if (name === 'krillc') return shown(krillc(argv));
   const [first = '', ...rest] = argv;
   const helped = first === 'help' ? ownCommands.get(rest[0] ?? '') : undefined;
   if (helped !== undefined) return helped(['--help']);
   const run = ownPrograms.get(first);
-  return run?.(rest) ?? shown((await import('./program.ts')).runProgram(argv, rrdp));
+  return run?.(rest) ?? shown(krillmanager(argv));
 }
 
-const rrdp = () => import('@krillmanager/krillsync');
+const openMachine = async () => (await import('./run/machine.ts')).openCommandMachine();
+
+async function krillmanager(argv: readonly string[]): Promise<number> {
+  const { runProgram } = await import('./program.ts');
+  return runProgram(argv, await openMachine(), () => import('@krillmanager/krillsync'));
+}
+
+async function krillc(argv: readonly string[]): Promise<number> {
+  const { krillcCommand } = await import('./krillc/krillc-command.ts');
+  const { contextOf } = await import('./run/context.ts');
+  return krillcCommand(contextOf(await openMachine(), {}), ...argv);
+}
 
 /** Waits until a slow reader, such as a pager, has read all output, which is lost otherwise. */
 async function shown(command: Promise<number>): Promise<number> {

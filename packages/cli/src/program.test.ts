@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { runProgram } from './program.ts';
+import { openCommandMachine } from './run/machine.ts';
 
 describe('wrong usage ends with 2', () => {
   test.each([
@@ -13,10 +14,10 @@ describe('wrong usage ends with 2', () => {
     [['--slave', '--slave-ips=10.0.0.2', 'init']],
     [['--config=/nowhere.yaml', 'init', '--slave-ips=10.0.0.2,10.0.0.3']],
   ])('%j', async (argv) => {
-    await expect(runProgram(argv)).rejects.toMatchObject({ exitCode: 2 });
+    await expect(runProgram(argv, openCommandMachine())).rejects.toMatchObject({ exitCode: 2 });
   });
 });
 
 test('help is no error', async () => {
-  await expect(runProgram(['--help'])).resolves.toBe(0);
+  await expect(runProgram(['--help'], openCommandMachine())).resolves.toBe(0);
 });

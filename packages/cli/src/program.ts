@@ -20,10 +20,12 @@ import { restartCommand, startCommand, stopCommand } from './commands/running.ts
 import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { versionCommand } from './commands/version.ts';
-import { givenOptions, type Options, spellSlave, takeValuesOnce } from './given-options.ts';
+import { givenOptions, spellSlave, takeValuesOnce } from './given-options.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { asksForJson } from './render/report-error.ts';
+import { type Context, contextOf } from './run/context.ts';
+import type { CommandMachine } from './run/machine.ts';
 import { explainUsage } from './usage-error.ts';
 
 const [yes, noInput, dryRun, json] = [
@@ -75,7 +77,7 @@ const ofCluster = [
   json,
 ];
 
-type Run = (options: Options, ...words: string[]) => Promise<number>;
+type Run = (context: Context, ...words: string[]) => Promise<number>;
 
 /** Adds a command that is run with the options before and after it. */
 type Add = (parent: Command, name: string, options: readonly Option[], run: Run) => Command;
@@ -84,14 +86,22 @@ type Add = (parent: Command, name: string, options: readonly Option[], run: Run)
  * @param loadRrdp without it, there is no command `probe`
  * @returns the exit code. @throws UserError (usage) for unknown arguments
  */
-export async function runProgram(argv: readonly string[], loadRrdp?: LoadRrdp): Promise<number> {
+export async function runProgram(
+  argv: readonly string[],
+  machine: CommandMachine,
+  loadRrdp?: LoadRrdp,
+): Promise<number> {
   const program = new Command('krillmanager')
     .description('Runs Krill, NGINX and rsyncd as one RPKI publication service on a cluster')
     .enablePositionalOptions()
     .helpCommand(false)
     .showSuggestionAfterError()
     // The error is reported by main.ts, like all others.
-    .configureOutput({ outputError: () => {} })
+    .configureOutput({
+      outputError: () => {},
+      writeOut: (text) => machine.stdout.write(text),
+      writeErr: (text) => machine.stderr.write(text),
+    })
     .exitOverride()
     .addHelpText('after', examples);
   for (const option of ofCluster) program.addOption(option);
@@ -100,19 +110,19 @@ export async function runProgram(argv: readonly string[], loadRrdp?: LoadRrdp): 
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
     return command.action(async () => {
-      code = await run(givenOptions(command), ...command.args);
+      code = await run(contextOf(machine, givenOptions(command)), ...command.args);
     });
   };
   addCommands(program, add);
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
-  add(program, 'krillc', [], (_options, ...words) => krillcCommand(words))
+  add(program, 'krillc', [], krillcCommand)
     .description("Krill's own command line, connected to the Krill of this cluster")
     .passThroughOptions()
     .allowUnknownOption()
     .helpOption(false)
     .argument('[arguments...]');
-  add(program, 'help', [], (_options, ...words) => helpCommand(program, words))
+  add(program, 'help', [], (_context, ...words) => helpCommand(program, words))
     .description('this help, or that of one command')
     .argument('[command...]');
   add(program, 'version', [json], versionCommand).description(
@@ -126,7 +136,7 @@ export async function runProgram(argv: readonly string[], loadRrdp?: LoadRrdp): 
     takeValuesOnce(command);
   }
   takeValuesOnce(program);
-  return parse(program, argv, () => code);
+  return parse(program, argv, machine, () => code);
 }
 
 function addCommands(program: Command, add: Add): void {
@@ -215,8 +225,8 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
     '--textfile <file>',
     "write metrics for node_exporter's textfile collector instead; - is standard output",
   ).conflicts('json');
-  add(program, 'probe', [caFile, rsync, textfile, json], (options, url) =>
-    probeCommand(options, url, loadRrdp),
+  add(program, 'probe', [caFile, rsync, textfile, json], (context, url) =>
+    probeCommand(context, url, loadRrdp),
   )
     .description('fetch the repository as relying parties do, from every address of its name')
     .argument('[url]', "the notification's URL (default: that of this cluster)");
@@ -236,13 +246,20 @@ function addConfig(program: Command, add: Add): void {
   add(config, 'schema', [json], configSchema).description('JSON Schema of the file');
 }
 
-async function parse(program: Command, argv: readonly string[], code: () => number) {
+async function parse(
+  program: Command,
+  argv: readonly string[],
+  machine: CommandMachine,
+  code: () => number,
+) {
   try {
     await program.parseAsync(spellSlave(argv), { from: 'user' });
     return code();
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.code === 'krillmanager.version') return versionCommand({ json: asksForJson(argv) });
+    if (error.code === 'krillmanager.version') {
+      return versionCommand(contextOf(machine, { json: asksForJson(argv) }));
+    }
     // Commander throws for requested help too, which is no error.
     if (error.exitCode === 0) return 0;
     throw explainUsage(error, program, argv);

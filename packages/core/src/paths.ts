@@ -89,6 +89,8 @@ export const onVolume = {
   krillData: 'krill/data',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',
+  /** How far the last `restore` came. */
+  restore: 'krill/restore.json',
   krillGuard: 'krill/guard',
   krillState: 'krill/guard/state.json',
   krillPermit: 'krill/guard/permit.json',

@@ -14,6 +14,9 @@ export const patienceMs = {
   // Since the last sign of progress from Krill. Large data takes long.
   krillInitialised: 300_000,
   krillRunning: 300_000,
+  // Krill needs up to 30 s to end, and a lost host keeps its locks for some seconds.
+  krillEnded: 60_000,
+  otherBackup: 1_800_000,
   servingHealthy: 120_000,
   // For Krill's next step, and then for all nodes. A new session of a large repository takes long.
   published: 300_000,

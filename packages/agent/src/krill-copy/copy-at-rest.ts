@@ -1,7 +1,7 @@
 import { PassThrough, type Readable } from 'node:stream';
 import { onVolume, paths } from '@krillmanager/core';
+import { writeCopy } from '@krillmanager/krill-data';
 import { holdKrill } from './hold-krill.ts';
-import { writeCopy } from './write-copy.ts';
 
 /** Copies the data of a Krill that does not run, and keeps it from starting meanwhile. */
 export async function copyAtRest(volume: string = paths.volume): Promise<Readable> {

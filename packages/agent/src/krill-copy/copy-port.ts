@@ -1,10 +1,10 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { messageOf } from '@krillmanager/core';
+import { writeCopy } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../supervisor/krill-process.ts';
 import type { Supervision } from '../supervisor/supervise.ts';
 import { standStillOf } from './stand-still.ts';
-import { writeCopy } from './write-copy.ts';
 
 /**
  * Gives copies of Krill's data to this node's agent and to root, over a socket, while Krill runs.

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { StandStill } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../supervisor/krill-process.ts';
-import type { StandStill } from './write-copy.ts';
 
 /** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
 const atMostMs = 10_000;

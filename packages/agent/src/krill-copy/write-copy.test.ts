@@ -8,10 +8,15 @@ import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import {
+  type CopyList,
+  changedFiles,
+  copyList,
+  type StandStill,
+  writeCopy,
+} from '@krillmanager/krill-data';
 import { eventually } from '../supervisor/testing/eventually.ts';
-import { changedFiles } from './changed-files.ts';
 import { standStillOf } from './stand-still.ts';
-import { type CopyList, copyList, type StandStill, writeCopy } from './write-copy.ts';
 
 let root: string;
 let data: string;

@@ -19,7 +19,7 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
-import { hostFiles, recallJson, runCommand } from '@krillmanager/host';
+import { hostFiles, recallJson, runCommand, runTar } from '@krillmanager/host';
 import { httpAgents } from '../http/agents-client.ts';
 import { installedRelease } from '../installed-release.ts';
 import { imagesToLoad, loadImages } from '../load-images.ts';
@@ -164,7 +164,7 @@ export async function unpackRelease(archive: string, below: string): Promise<str
   const content = join(below, 'content');
   await mkdir(content);
   const options = ['--extract', '--gzip', '--no-same-owner', `--directory=${content}`];
-  await runCommand(['tar', ...options, `--file=${archive}`], { deadlineMs: installMs });
+  await runTar([...options, `--file=${archive}`], { deadlineMs: installMs });
   const [top, ...others] = await readdir(content);
   const directory = join(content, top ?? '');
   if (others.length === 0 && existsSync(join(directory, 'release.json'))) return directory;

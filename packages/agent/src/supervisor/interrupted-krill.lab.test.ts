@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { findEmptyFiles } from '@krillmanager/krill-data';
 import { isFull } from '../../../testkit/src/counts.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { type Finished, runProgram } from '../../../testkit/src/run-program.ts';
-import { findEmptyFiles } from './empty-files.ts';
 import { askForSerial, takeUpTasks } from './krill-tasks.ts';
 
 const cargoTool = fileURLToPath(new URL('../../../../scripts/cargo-tool', import.meta.url));

@@ -1,8 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { describeEmptyFiles, messageOf } from '@krillmanager/core';
+import { findEmptyFiles } from '@krillmanager/krill-data';
 import { openCopyPort } from '../krill-copy/copy-port.ts';
 import { unless } from './abortable.ts';
-import { findEmptyFiles } from './empty-files.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
 import { type KrillProcess, startKrill } from './krill-process.ts';

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import { findEmptyFiles } from '@krillmanager/krill-data';
 import { checkup } from './checkup.ts';
-import { findEmptyFiles } from './empty-files.ts';
 import { steadyLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
 import type { Supervision, Task } from './supervise.ts';

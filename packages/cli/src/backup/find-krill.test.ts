@@ -18,6 +18,8 @@ test.each([
   };
   const status = async () => (nowMs < silentMs ? null : (withKrill as NodeStatus));
   const clock = { now: () => nowMs, sleep };
-  expect(await findKrill({ nodes: [node], ...settings }, { status }, clock)).toBe(found);
+  expect(
+    await findKrill({ nodes: [node], ...settings }, { agents: { status }, clock }, () => undefined),
+  ).toBe(found);
   expect(nowMs).toBe(tookMs);
 });

@@ -2,13 +2,12 @@ import {
   type Agents,
   type Clock,
   type ClusterSettings,
-  giveTime,
   hasPart,
   type Ip,
   onChange,
   statusOfAll,
+  waitAWhile,
 } from '@krillmanager/core';
-import { say } from '../render/write-text.ts';
 
 /** Krill may be moving, or its server may be too busy for one answer. */
 const withinMs = 20_000;
@@ -16,8 +15,8 @@ const withinMs = 20_000;
 /** The node on which Krill answers; null if there is none. */
 export async function findKrill(
   { nodes, stopped }: Pick<ClusterSettings, 'nodes' | 'stopped'>,
-  agents: Pick<Agents, 'status'>,
-  clock: Clock,
+  { agents, clock }: { readonly agents: Pick<Agents, 'status'>; readonly clock: Clock },
+  say: (line: string) => void,
 ): Promise<Ip | null> {
   let found: Ip | null = null;
   const tell = onChange(say);
@@ -28,6 +27,6 @@ export async function findKrill(
     tell('Looking for Krill …');
     return false;
   };
-  await giveTime(isKnown, { clock, withinMs });
+  await waitAWhile(isKnown, { clock, withinMs });
   return found;
 }

@@ -1,16 +1,13 @@
-import { httpAgents } from '@krillmanager/agent';
 import { type Answers, type Ip, type ServedCertificate, statusOfAll } from '@krillmanager/core';
-import type { Options } from '../given-options.ts';
 import { table } from '../render/table.ts';
-import { print } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 
 /** Exits with 1 if a node presents no certificate, or does not answer. */
-export async function certsCommand({ json }: Options): Promise<number> {
-  const agents = httpAgents();
+export async function certsCommand({ machine: { agents }, print }: Context): Promise<number> {
   const { nodes } = await ownStatus(agents);
   const found = certificatesOf(nodes, await statusOfAll(nodes, agents));
-  print(json, found, certificatesText(found));
+  print(found, certificatesText(found));
   return found.every(({ notAfter }) => notAfter !== null) ? 0 : 1;
 }
 

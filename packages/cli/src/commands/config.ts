@@ -1,9 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { openMachine } from '@krillmanager/agent';
 import {
   allOrFaults,
-  type ClusterSettings,
   type Configuration,
   cachingView,
   configurationJsonSchema,
@@ -17,33 +15,32 @@ import {
   type FoundConfiguration,
   noConfiguration,
   readConfiguration,
-  surroundings,
+  surroundingsOf,
 } from '../configuration/read-configuration.ts';
-import type { Options } from '../given-options.ts';
 import { requireOneFamily, requireQuorum } from '../init/parse-options.ts';
-import { print } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 
 /** Shows the values in effect. Without a file, they are the settings of the cluster. */
-export async function configShow(options: Options): Promise<number> {
-  const { configuration } = await read(options);
-  print(options.json, configuration, configurationYaml(configuration));
+export async function configShow(context: Context): Promise<number> {
+  const { configuration } = await read(context);
+  context.print(configuration, configurationYaml(configuration));
   return 0;
 }
 
 /** Checks the file and the files it names; changes nothing. */
-export async function configCheck(options: Options): Promise<number> {
-  const { configuration } = await read(options);
+export async function configCheck(context: Context): Promise<number> {
+  const { configuration } = await read(context);
   const files = readGivenFiles(configuration);
   await allOrFaults<unknown>([
     (async () => checkNodes(configuration))(),
-    checkPresent(configuration),
+    checkPresent(configuration, context),
     files,
   ]);
   const warnings = (await files).certificate?.warnings ?? [];
   const isFine = warnings.length === 0;
   const lines = warnings.map((warning) => `  ! ${warning}\n`).join('');
   const text = `The configuration is valid${isFine ? '.' : ', but check this:'}\n${lines}`;
-  print(options.json, { valid: true, ...(!isFine && { warnings }) }, text);
+  context.print({ valid: true, ...(!isFine && { warnings }) }, text);
   return 0;
 }
 
@@ -55,15 +52,15 @@ function checkNodes({ nodes, storage, publication }: Configuration): void {
 }
 
 /** Only root can read the settings of this server's cluster. */
-async function checkPresent(configuration: Configuration): Promise<void> {
-  if (process.getuid?.() !== 0 || configuration.publication.mode === 'caching') return;
-  await refusePermanentChanges(serviceSettings(configuration), openMachine());
+async function checkPresent(configuration: Configuration, { machine }: Context): Promise<void> {
+  if (!machine.isRoot || configuration.publication.mode === 'caching') return;
+  await refusePermanentChanges(serviceSettings(configuration), machine);
 }
 
 /** Prints the configuration for NGINX as a cache in front of another publication server. */
-export async function configNginx(options: Options): Promise<number> {
-  const view = cachingView((await read(options)).configuration);
-  process.stdout.write(templateRenderer(await ownTemplates())('nginx-caching.conf', view));
+export async function configNginx(context: Context): Promise<number> {
+  const view = cachingView((await read(context)).configuration);
+  context.machine.stdout.write(templateRenderer(await ownTemplates())('nginx-caching.conf', view));
   return 0;
 }
 
@@ -71,17 +68,15 @@ export async function configNginx(options: Options): Promise<number> {
 const ownTemplates = async (): Promise<string> =>
   join(dirname(await realpath(process.execPath)), 'templates');
 
-export async function configSchema(): Promise<number> {
-  process.stdout.write(`${JSON.stringify(configurationJsonSchema(), null, 2)}\n`);
+export async function configSchema(context: Context): Promise<number> {
+  context.machine.stdout.write(`${JSON.stringify(configurationJsonSchema(), null, 2)}\n`);
   return 0;
 }
 
-async function read(options: Options): Promise<FoundConfiguration> {
-  const found = await readConfiguration(options, { ...surroundings(), present: presentHere });
+async function read({ machine, options }: Context): Promise<FoundConfiguration> {
+  // Only root can read the settings of this server's cluster.
+  const present = async () => (machine.isRoot ? (await presentSettings(machine)).settings : null);
+  const found = await readConfiguration(options, { ...surroundingsOf(machine), present });
   if (found === null) throw noConfiguration();
   return found;
 }
-
-/** Only root can read the settings of this server's cluster. */
-const presentHere = async (): Promise<ClusterSettings | null> =>
-  process.getuid?.() === 0 ? (await presentSettings(openMachine())).settings : null;

@@ -1,117 +1,105 @@
-import { httpAgents, installedRelease, type Machine, openMachine } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   checkSpare,
   type Desired,
   drainOnly,
   drainWaitsFor,
-  giveTime,
   type Ip,
   NodeErrors,
   observeSpare,
   onChange,
-  type Ports,
   type SpareCluster,
   UserError,
   until,
   usageError,
+  waitAWhile,
 } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
 import { settingsToChange } from '../configuration/present-settings.ts';
-import { confirm } from '../confirm.ts';
-import type { Options } from '../given-options.ts';
-import { changeCluster } from '../init/apply-plan.ts';
-import { desiredCluster } from '../init/desired-cluster.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
-import { print, say } from '../render/write-text.ts';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { desiredCluster } from '../run/desired-cluster.ts';
+import type { CommandMachine } from '../run/machine.ts';
 
 /** Prepares a server to be switched off, and waits until the cluster can do without it. */
-export async function drainCommand(options: Options, name?: string): Promise<number> {
-  requireRoot('krillmanager drain');
-  const machine = openMachine();
-  await awaitVolume(machine);
-  const node = await chosenNode(machine, name);
-  let losses: readonly string[] = [];
-  return changeCluster(
-    {
-      name: 'drain',
-      scope: drainOnly(node),
-      desired: async () => {
-        const { drained = [], ...present } = await settingsToChange(machine);
-        const desired = await desiredWith(machine, present, [...drained, node]);
-        // The end of the command waits for what a drained server still lacks.
-        losses = drained.includes(node)
-          ? []
-          : await requireSpare(node, { ...desired, settings: { drained } });
-        if (options.dryRun) for (const loss of losses) say(`! ${whileOff(loss, node)}`);
-        return desired;
-      },
-      before: awaitSwarm,
-      accept: async () => {
-        if (losses.length === 0) return;
-        const lost = losses.map((loss) => whileOff(loss, node));
-        await confirm({ what: `Draining ${node}`, lost, word: 'drain' }, options);
-      },
-      finish: async (desired, steps, ports) => {
-        await awaitSpare(node, desired, ports);
-        const result = { event: 'finished', ok: true, steps, node, drained: true };
-        const text = `${node} is drained: you may switch it off now.\nIt stays drained, also after a reboot, until "krillmanager undrain ${node}".\n`;
-        print(options.json, result, text);
-      },
+export async function drainCommand(context: Context, name?: string): Promise<number> {
+  const { machine, options, say, print } = context;
+  machine.requireRoot('krillmanager drain');
+  const node = await chosenNode(context, name);
+  let lost: readonly string[] = [];
+  return changeCluster(context, {
+    name: 'drain',
+    scope: drainOnly(node),
+    desired: async () => {
+      const { drained = [], ...present } = await settingsToChange(machine);
+      const desired = await desiredWith(machine, present, [...drained, node]);
+      // The end of the command waits for what a drained server still lacks.
+      const losses = drained.includes(node)
+        ? []
+        : await requireSpare(machine, node, { ...desired, settings: { drained } });
+      lost = losses.map((loss) => `${loss} while ${node} is off`);
+      if (options.dryRun) for (const line of lost) say(`! ${line}`);
+      return desired;
     },
-    options,
-  );
+    before: () => awaitSwarm(machine),
+    confirm: async () => {
+      if (lost.length > 0) await context.confirm({ what: `Draining ${node}`, lost, word: 'drain' });
+    },
+    finish: async (desired, steps) => {
+      await awaitSpare(context, node, desired);
+      print(
+        { event: 'finished', ok: true, steps, node, drained: true },
+        `${node} is drained: you may switch it off now.\nIt stays drained, also after a reboot, until "krillmanager undrain ${node}".\n`,
+      );
+    },
+  });
 }
 
 /** Lets a drained server take part again. It may still be off. */
-export async function undrainCommand(options: Options, name?: string): Promise<number> {
-  requireRoot('krillmanager undrain');
-  const machine = openMachine();
-  await awaitVolume(machine);
-  const node = await chosenNode(machine, name);
-  return changeCluster(
-    {
-      name: 'undrain',
-      scope: drainOnly(node),
-      desired: async () => {
-        const { drained = [], ...present } = await settingsToChange(machine);
-        return desiredWith(
-          machine,
-          present,
-          drained.filter((ip) => ip !== node),
-        );
-      },
-      before: awaitSwarm,
-      finish: (_desired, steps) => {
-        const result = { event: 'finished', ok: true, steps, node, drained: false };
-        print(options.json, result, `${node} is not drained any more.\n`);
-      },
+export async function undrainCommand(context: Context, name?: string): Promise<number> {
+  const { machine, print } = context;
+  machine.requireRoot('krillmanager undrain');
+  const node = await chosenNode(context, name);
+  return changeCluster(context, {
+    name: 'undrain',
+    scope: drainOnly(node),
+    desired: async () => {
+      const { drained = [], ...present } = await settingsToChange(machine);
+      const others = drained.filter((ip) => ip !== node);
+      return desiredWith(machine, present, others);
     },
-    options,
-  );
+    before: () => awaitSwarm(machine),
+    finish: (_desired, steps) =>
+      print(
+        { event: 'finished', ok: true, steps, node, drained: false },
+        `${node} is not drained any more.\n`,
+      ),
+  });
 }
 
 /** After a boot, a server needs some seconds to get back into its cluster. */
 const backMs = 60_000;
 
 /** Does not fail: if the volume is still away, the next access reports that. */
-async function awaitVolume({ mount, clock }: Pick<Machine, 'mount' | 'clock'>): Promise<void> {
+async function awaitVolume({ machine: { mount, clock }, say }: Context): Promise<void> {
   const answers = async (): Promise<boolean> => (await mount.state()).answering;
   if (await answers()) return;
   say('Waiting for the volume …');
-  await giveTime(answers, { clock, withinMs: backMs });
+  await waitAWhile(answers, { clock, withinMs: backMs });
 }
 
 /** The checks say if it is still away. */
-const awaitSwarm = (_desired: Desired, { swarm, clock }: Ports): Promise<void> =>
-  giveTime(async () => (await swarm.membership()).state === 'active', { clock, withinMs: backMs });
-
-const whileOff = (loss: string, node: Ip): string => `${loss} while ${node} is off`;
+const awaitSwarm = ({ swarm, clock }: CommandMachine): Promise<void> =>
+  waitAWhile(async () => (await swarm.membership()).state === 'active', {
+    clock,
+    withinMs: backMs,
+  });
 
 /** @throws UserError (usage) if the cluster has no such node */
-async function chosenNode(machine: Machine, name: string | undefined): Promise<Ip> {
-  const { nodes } = await settingsToChange(machine);
-  if (name === undefined) return ownAddressIn(nodes, machine.addresses());
+async function chosenNode(context: Context, name: string | undefined): Promise<Ip> {
+  await awaitVolume(context);
+  const { nodes } = await settingsToChange(context.machine);
+  if (name === undefined) return ownAddressIn(nodes, context.machine.addresses());
   const node = nodes.find((ip) => ip === name);
   if (node !== undefined) return node;
   throw usageError(`there is no node "${name}"`, `the nodes are ${nodes.join(', ')}`);
@@ -119,24 +107,24 @@ async function chosenNode(machine: Machine, name: string | undefined): Promise<I
 
 /** The present cluster, with these drained nodes. */
 async function desiredWith(
-  { addresses }: Pick<Machine, 'addresses'>,
+  machine: CommandMachine,
   present: ClusterSettings,
   drained: readonly Ip[],
 ): Promise<Desired> {
   const all = [...new Set(drained)].sort();
   const settings: ClusterSettings = { ...present, ...(all.length > 0 && { drained: all }) };
-  const self = ownAddressIn(settings.nodes, addresses());
+  const self = ownAddressIn(settings.nodes, machine.addresses());
   const given = { self, slaveDeadlineSeconds: 0 };
   // This command applies no release, also in the middle of an upgrade.
-  return { ...desiredCluster(settings, await installedRelease(), given), settings };
+  return { ...desiredCluster(settings, await machine.release(), given), settings };
 }
 
 /**
  * @returns what stops while the node is off
  * @throws NodeErrors if the cluster cannot do without it now
  */
-async function requireSpare(node: Ip, cluster: SpareCluster): Promise<readonly string[]> {
-  const seen = await observeSpare({ ...openMachine(), agents: httpAgents() }, cluster);
+async function requireSpare(machine: CommandMachine, node: Ip, cluster: SpareCluster) {
+  const seen = await observeSpare(machine, cluster);
   if (!seen.status.has(node)) {
     throw new UserError(`the agent on ${node} does not answer; nothing was changed`, {
       hint: 'see "krillmanager status"; a server that is off need not be drained',
@@ -150,15 +138,15 @@ async function requireSpare(node: Ip, cluster: SpareCluster): Promise<readonly s
 /** Without any change for this long, an operator has to act. */
 const waitMs = 300_000;
 
-async function awaitSpare(node: Ip, desired: Desired, ports: Ports) {
+async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired) {
   let why: string | null = null;
   const tell = onChange((line) => say(`  ${line} …`));
   const isSpare = async (): Promise<boolean> => {
-    why = drainWaitsFor(node, await observeSpare(ports, desired));
+    why = drainWaitsFor(node, await observeSpare(machine, desired));
     tell(why ?? undefined);
     return why === null;
   };
-  const patience = { clock: ports.clock, withinMs: waitMs, everyMs: 1000, progress: () => why };
+  const patience = { clock: machine.clock, withinMs: waitMs, everyMs: 1000, progress: () => why };
   await until(isSpare, { ...patience, what: `the cluster to do without ${node}` }).catch(() => {
     throw new UserError(`${node} is drained, but must not be switched off yet: ${why}`, {
       hint: 'see "krillmanager status", then run the same command again',

@@ -1,23 +1,21 @@
-import { existsSync } from 'node:fs';
-import { openMachine } from '@krillmanager/agent';
 import { parseConfiguration, paths, UserError } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { openText } from '../configuration/edit-text.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
-import type { Options } from '../given-options.ts';
 import { applyDraft } from '../init/apply-draft.ts';
-import { print, say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 
 const name = 'krillmanager.yaml';
 
 /** Opens the applied configuration in an editor, and applies the changed text as `init` does. */
-export async function editCommand(options: Options): Promise<number> {
-  requireRoot('krillmanager edit');
-  const before = await readApplied();
+export async function editCommand(context: Context): Promise<number> {
+  const { machine, say, print } = context;
+  machine.requireRoot('krillmanager edit');
+  const before = await readApplied(context);
   const applied = parseConfiguration({ file: { name, text: before } });
   // If this server has a file, the next `init` here applies it. So it has to change, too.
-  const file = existsSync(paths.configuration) ? paths.configuration : null;
+  const file =
+    (await machine.local.read(paths.configuration)) === null ? null : paths.configuration;
   const opened = await openText(name, before);
   let text = before;
   try {
@@ -25,9 +23,9 @@ export async function editCommand(options: Options): Promise<number> {
       text = await opened.edit();
       if (text === before) {
         const result = { event: 'finished', ok: true, steps: 0 };
-        print(options.json, result, 'Nothing changed.\n');
+        print(result, 'Nothing changed.\n');
         code = 0;
-      } else code = await applyDraft({ name, text }, { file, applied }, options);
+      } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
       await opened.remove();
       return code;
@@ -39,8 +37,7 @@ export async function editCommand(options: Options): Promise<number> {
   }
 }
 
-async function readApplied(): Promise<string> {
-  const machine = openMachine();
+async function readApplied({ machine }: Context): Promise<string> {
   const { settings, readable } = await presentSettings(machine);
   if (settings === null) {
     throw new UserError('this server is in no cluster', { hint: 'form one: krillmanager init' });

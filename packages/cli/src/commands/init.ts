@@ -1,17 +1,18 @@
 import { usageError } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
 import { initMaster } from '../init/init-master.ts';
 import { initSlave, parseMaster } from '../init/init-slave.ts';
 import { parseSeconds, parseSlaveIps, requireOneFamily } from '../init/parse-options.ts';
+import type { Context } from '../run/context.ts';
 import { needsWizard, runWizard } from '../wizard/run-wizard.ts';
 
-export async function initCommand(options: Options): Promise<number> {
+export async function initCommand(context: Context): Promise<number> {
+  const { machine, options } = context;
   checkUsage(options);
-  requireRoot('krillmanager init');
-  if (options.slave !== undefined) return initSlave(options);
-  if (options.wizard || (await needsWizard(options))) return runWizard(options);
-  return initMaster(options);
+  machine.requireRoot('krillmanager init');
+  if (options.slave !== undefined) return initSlave(context);
+  if (options.wizard || (await needsWizard(context))) return runWizard(context);
+  return initMaster(context);
 }
 
 const ofSlaves = ['master', 'wait'] as const;

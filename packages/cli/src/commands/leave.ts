@@ -1,46 +1,42 @@
-import { httpAgents, localStore, openMachine } from '@krillmanager/agent';
-import { type Agents, type Ip, paths, statusOfAll, UserError } from '@krillmanager/core';
-import { brickState, requireRoot } from '@krillmanager/host';
-import { confirm } from '../confirm.ts';
-import type { Options } from '../given-options.ts';
-import { takeHere } from '../init/take-lock.ts';
+import { localStore } from '@krillmanager/agent';
+import { type Agents, type Ip, statusOfAll, UserError } from '@krillmanager/core';
 import { copyLeft, leaveSteps, poolExit, severity, staysInPool } from '../leave/leave-steps.ts';
-import { print, say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
+import { takeLocalLock } from '../run/take-lock.ts';
 
 /** Takes this server out of its cluster and its Swarm, even if it has joined only in part. */
-export async function leaveCommand(options: Options): Promise<number> {
-  requireRoot('krillmanager leave');
-  const machine = openMachine();
+export async function leaveCommand(context: Context): Promise<number> {
+  const { machine, options, say, print } = context;
+  machine.requireRoot('krillmanager leave');
   const { settings, outlived } = await localStore(machine.local).recall();
   const nodes = settings?.nodes ?? [];
   const self = nodes.find((ip) => machine.addresses().includes(ip)) ?? null;
   if (options.force !== true && self !== null) {
-    await requireUnwanted({ self, nodes }, httpAgents());
+    await requireUnwanted({ self, nodes }, machine.agents);
   }
-  const { json } = options;
   const exit = await poolExit(machine, outlived);
-  const hasCopy = !['absent', 'empty'].includes(await brickState(paths.brick));
+  const hasCopy = !['absent', 'empty'].includes(await machine.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.
   const tellPool = (): void => (staysInPool(exit) ? say(`! ${exit.told}`) : undefined);
   if (options.dryRun) {
     const plan = { version: 1, steps: steps.map(({ kind }) => ({ kind })) };
-    print(json, plan, steps.map(({ what }) => `${what}\n`).join(''));
+    print(plan, steps.map(({ what }) => `${what}\n`).join(''));
     tellPool();
     return 0;
   }
-  await confirm(severity(self, exit, hasCopy), options);
-  const lock = await takeHere('krillmanager leave');
+  await context.confirm(severity(self, exit, hasCopy));
+  const lock = await takeLocalLock('krillmanager leave', machine);
   try {
     for (const { what, run } of steps) {
-      if (!json) say(`${what} …`);
+      if (!options.json) say(`${what} …`);
       await run();
     }
   } finally {
     await lock.release();
   }
   const left = 'This server belongs to no cluster any more.\n';
-  print(json, { left: true }, hasCopy && !staysInPool(exit) ? `${left}${copyLeft}` : left);
+  print({ left: true }, hasCopy && !staysInPool(exit) ? `${left}${copyLeft}` : left);
   tellPool();
   return 0;
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { LogEntry, NodeLog } from '@krillmanager/agent';
 import { parseIp } from '@krillmanager/core';
+import { contextHere } from '../testing/this-machine.ts';
 import { showLogs } from './logs.ts';
 
 /** The log of a node, as seconds of the minute. "lost" breaks the connection. */
@@ -42,32 +43,34 @@ const all = `10.0.0.1  | 2026-11-21T20:10:01.000Z line 1
 
 describe('the logs of several nodes', () => {
   test('are merged in the order of time', async () => {
-    expect(await showLogs(two(), query)).toBe(0);
+    expect(await showLogs(contextHere(), two(), query)).toBe(0);
     expect(shown).toBe(all);
   });
 
   test('--tail counts the lines of all nodes together', async () => {
-    expect(await showLogs(two(), { ...query, tail: 2 })).toBe(0);
+    expect(await showLogs(contextHere(), two(), { ...query, tail: 2 })).toBe(0);
     expect(shown).toBe(
       '10.0.0.1  | 2026-11-21T20:10:05.000Z line 5\n10.0.0.22 | 2026-11-21T20:10:06.000Z line 6\n',
     );
-    expect(await showLogs(two(), { ...query, tail: 0 })).toBe(0);
+    expect(await showLogs(contextHere(), two(), { ...query, tail: 0 })).toBe(0);
   });
 
   test('-f shows the lines of each node, with --tail the last ones of each', async () => {
-    expect(await showLogs(two(), { ...query, follow: true, tail: 3 })).toBe(0);
+    expect(await showLogs(contextHere(), two(), { ...query, follow: true, tail: 3 })).toBe(0);
     expect(shown).toBe(all);
   });
 
   test('have one object per line with --json', async () => {
-    expect(await showLogs([log('10.0.0.1', [1])], query, { json: true })).toBe(0);
+    expect(await showLogs(contextHere({ json: true }), [log('10.0.0.1', [1])], query)).toBe(0);
     const at = '2026-11-21T20:10:01.000000000Z';
     expect(JSON.parse(shown)).toEqual({ at, node: '10.0.0.1', stream: 'stdout', line: 'line 1' });
   });
 
   test('a missing or interrupted log is reported, and the others are shown', async () => {
-    expect(await showLogs([log('10.0.0.1', [1]), silent], query)).toBe(1);
-    expect(await showLogs([log('10.0.0.1', [2, 'lost']), log('10.0.0.2', [3])], query)).toBe(1);
+    expect(await showLogs(contextHere(), [log('10.0.0.1', [1]), silent], query)).toBe(1);
+    expect(
+      await showLogs(contextHere(), [log('10.0.0.1', [2, 'lost']), log('10.0.0.2', [3])], query),
+    ).toBe(1);
     expect(shown).toContain(
       '✗ 10.0.0.3: no answer; its log is missing\n10.0.0.1 | 2026-11-21T20:10:01.000Z line 1\n',
     );
@@ -76,12 +79,12 @@ describe('the logs of several nodes', () => {
   });
 
   test('a missing log is an object too, with --json', async () => {
-    expect(await showLogs([silent], query, { json: true })).toBe(1);
+    expect(await showLogs(contextHere({ json: true }), [silent], query)).toBe(1);
     expect(shown).toContain('{"node":"10.0.0.3","problem":"no answer; its log is missing"}\n');
   });
 
   test('of a service that has never run are an error', async () => {
-    await expect(showLogs([log('10.0.0.1', null)], query)).rejects.toThrow(
+    await expect(showLogs(contextHere(), [log('10.0.0.1', null)], query)).rejects.toThrow(
       'has not run on any server',
     );
   });

@@ -7,13 +7,12 @@ import {
   logSources,
   mergeByTime,
   type NodeLog,
-  openMachine,
   withinTime,
 } from '@krillmanager/agent';
 import { type Ip, messageOf, UserError, usageError } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
-import { say, writeText } from '../render/write-text.ts';
+import { writeText } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 
 /** With --follow, how long a line waits for an older line of another node. */
 const patienceMs = 300;
@@ -22,7 +21,8 @@ const patienceMs = 300;
  * Prints the log of a service from all nodes in the order of time. Each line begins with its node.
  * @returns 1 if the log of a node is missing
  */
-export async function logsCommand(options: Options, source?: string): Promise<number> {
+export async function logsCommand(context: Context, source?: string): Promise<number> {
+  const { machine, options } = context;
   if (source === undefined || !isLogSource(source)) {
     throw usageError(
       `there is no service "${source}"`,
@@ -30,9 +30,9 @@ export async function logsCommand(options: Options, source?: string): Promise<nu
     );
   }
   const query = queryOf(source, options);
-  requireRoot('krillmanager logs');
-  const logs = await clusterLogs(openMachine(), query, new AbortController().signal);
-  return showLogs(logs, query, options);
+  machine.requireRoot('krillmanager logs');
+  const logs = await clusterLogs(machine, query, new AbortController().signal);
+  return showLogs(context, logs, query);
 }
 
 /** @throws UserError (usage) for options that are invalid or exclude each other. */
@@ -65,14 +65,14 @@ interface NodeEntry extends LogEntry {
 
 /** @returns 1 if the log of a node is missing or breaks off */
 export async function showLogs(
+  { machine, options: { json }, say, print }: Context,
   logs: readonly NodeLog[],
   query: LogQuery,
-  { json = false }: Options = {},
 ): Promise<number> {
   const problems = logs.filter(({ problem }) => problem !== null);
   const complain = (node: Ip | null, problem: string): void => {
     say(`✗ ${node ?? 'this server'}: ${problem}`);
-    if (json) process.stdout.write(`${JSON.stringify({ node, problem })}\n`);
+    print({ node, problem }, '');
   };
   for (const { ip, problem } of problems) complain(ip, `${problem}; its log is missing`);
   const having = logs.filter(({ entries }) => entries !== null);
@@ -97,7 +97,7 @@ export async function showLogs(
   const textOf = json ? forPrograms : forPeople(logs);
   for await (const entries of last === null ? merged : keepLast(merged, last)) {
     // All lines go to standard output, so that `| less` and `| grep` get them.
-    await writeText(process.stdout, entries.map(textOf).join(''));
+    await writeText(machine.stdout, entries.map(textOf).join(''));
   }
   return failures > 0 ? 1 : 0;
 }

@@ -1,12 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { httpAgents } from '@krillmanager/agent';
 import { type Agents, decodeText, type Ip, messageOf, paths, usageError } from '@krillmanager/core';
 import { inspectCertificate, knownAuthorities } from '@krillmanager/host';
-import type { Options } from '../given-options.ts';
 import { probeText } from '../probe/print-probe.ts';
 import { probe, type RrdpReader } from '../probe/probe.ts';
 import { probeMetrics, requireTextfile, writeTextfile } from '../probe/textfile.ts';
-import { print, say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 
 export type LoadRrdp = () => Promise<RrdpReader>;
@@ -15,13 +13,14 @@ const slowMs = 2000;
 
 /** Exits with 1 if relying parties do not get the same from every address. */
 export async function probeCommand(
-  { json, caFile, rsync, textfile }: Options,
+  { machine, options, say, print }: Context,
   url: string | undefined,
   loadRrdp: LoadRrdp,
 ): Promise<number> {
+  const { caFile, rsync, textfile } = options;
   if (textfile !== undefined) requireTextfile(textfile);
   const { uri, own, nodes, authority } =
-    url === undefined ? await ownRepository(httpAgents()) : { ...elsewhere, uri: url };
+    url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
   const reader = await loadRrdp();
   requireUris(uri, rsync, reader);
   const authorities = caFile ?? authority;
@@ -33,7 +32,7 @@ export async function probeCommand(
     textfile ?? setTimeout(say, slowMs, 'waiting for slow addresses, for 30 s at most …');
   const result = await probe({ uri, rsync: rsync ?? own, nodes, trust }, reader);
   clearTimeout(slow);
-  if (textfile === undefined) print(json, result, probeText(result));
+  if (textfile === undefined) print(result, probeText(result));
   else await writeTextfile(textfile, await probeMetrics(result));
   return result.ok ? 0 : 1;
 }

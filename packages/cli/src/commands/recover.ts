@@ -1,18 +1,10 @@
-import { httpAgents, installedRelease, openMachine, tcpReaches } from '@krillmanager/agent';
 import {
   type CommandScope,
   type Desired,
-  giveTime,
-  type Ports,
   recovery,
   refuseNeedless,
-  requireReadable,
+  waitAWhile,
 } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
-import { confirm, type SevereAct } from '../confirm.ts';
-import type { Options } from '../given-options.ts';
-import { changeCluster } from '../init/apply-plan.ts';
-import { desiredCluster } from '../init/desired-cluster.ts';
 import {
   findSurvivors,
   forgetBegun,
@@ -20,48 +12,47 @@ import {
   type Survivors,
   survivingSettings,
 } from '../recover/find-survivors.ts';
-import { print, say } from '../render/write-text.ts';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { SevereAct } from '../run/confirm.ts';
+import type { Context } from '../run/context.ts';
+import { desiredCluster } from '../run/desired-cluster.ts';
 
 /** Time for the other survivors to enter the new Swarm. */
 const joinSeconds = 180;
 
 /** Lets the cluster go on without servers that are lost for good, although it lost its quorum. */
-export async function recoverCommand(options: Options): Promise<number> {
-  requireRoot('krillmanager recover');
-  const machine = requireReadable(openMachine());
-  const { local } = machine;
-  const survivors = await findSurvivors(machine, httpAgents(), tcpReaches);
-  await awaitSwarm(machine, survivors);
+export async function recoverCommand(context: Context): Promise<number> {
+  const { machine, options, say, print } = context;
+  machine.requireRoot('krillmanager recover');
+  const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
+  await awaitSwarm(context, survivors);
   const { living, lost, epoch } = survivors;
   const act = severity(survivors);
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.lost]) say(line);
-  let { isBegun, isConfirmed } = survivors;
+  let { isBegun } = survivors;
   const scope = recovery(survivors);
   const check: CommandScope['check'] = (observed, desired) => {
     const faults = scope.check(observed, desired);
     return faults.length > 0 || isBegun ? faults : refuseNeedless(observed, desired);
   };
-  const accept = async (): Promise<void> => {
-    if (isConfirmed) return;
-    await confirm(act, options);
-    await recordBegun(local, survivors);
-    isBegun = true;
-    isConfirmed = true;
-  };
   const outcome = { nodes: living, lost, epoch };
-  return changeCluster(
-    {
-      ...{ name: 'recover', scope: { ...scope, check }, accept, foreseen: outcome },
-      desired: () => survivingCluster(survivors),
-      isAgreed: (step) => 'node' in step && lost.includes(step.node),
-      finish: async (_desired, steps) => {
-        await forgetBegun(local);
-        const result = { event: 'finished', ok: true, steps, ...outcome };
-        print(options.json, result, summaryText(survivors));
-      },
+  return changeCluster(context, {
+    name: 'recover',
+    scope: { ...scope, check },
+    desired: () => survivingCluster(context, survivors),
+    planFields: outcome,
+    confirm: async () => {
+      if (survivors.isConfirmed) return;
+      await context.confirm(act);
+      await recordBegun(machine.local, survivors);
+      isBegun = true;
     },
-    options,
-  );
+    isConfirmed: (step) => 'node' in step && lost.includes(step.node),
+    finish: async (_desired, steps) => {
+      await forgetBegun(machine.local);
+      print({ event: 'finished', ok: true, steps, ...outcome }, summaryText(survivors));
+    },
+  });
 }
 
 const settledMs = 60_000;
@@ -71,7 +62,7 @@ const settledMs = 60_000;
  * answers mislead.
  */
 async function awaitSwarm(
-  { swarm, clock }: Pick<Ports, 'swarm' | 'clock'>,
+  { machine: { swarm, clock }, say }: Context,
   { living, nodes, isBegun }: Survivors,
 ): Promise<void> {
   if (isBegun) return;
@@ -81,13 +72,13 @@ async function awaitSwarm(
     return !manager || (problem === null) === isMajority;
   };
   say('Asking Docker whether the Swarm has a leader …');
-  await giveTime(isSettled, { clock, withinMs: settledMs });
+  await waitAWhile(isSettled, { clock, withinMs: settledMs });
 }
 
-async function survivingCluster(survivors: Survivors): Promise<Desired> {
+async function survivingCluster({ machine }: Context, survivors: Survivors): Promise<Desired> {
   const { self } = survivors;
   const wanted = survivingSettings(survivors);
-  const release = await installedRelease();
+  const release = await machine.release();
   return desiredCluster(wanted, release, { self, slaveDeadlineSeconds: joinSeconds });
 }
 

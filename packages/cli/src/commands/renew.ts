@@ -1,4 +1,3 @@
-import { httpAgents, type Machine, openMachine } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   certificateDays,
@@ -7,39 +6,36 @@ import {
   onVolume,
   UserError,
 } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
-import type { Options } from '../given-options.ts';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
-import { takeLock } from '../init/take-lock.ts';
-import { print, say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
+import { takeLock } from '../run/take-lock.ts';
 
 /** Renews the certificate that the nodes present, if that is due or forced. All nodes take it up. */
-export async function renewCommand({ force = false, json }: Options): Promise<number> {
-  requireRoot('krillmanager renew');
-  const machine = openMachine();
+export async function renewCommand(context: Context): Promise<number> {
+  const { machine, print } = context;
+  machine.requireRoot('krillmanager renew');
   const { settings, readable } = await presentSettings(machine);
   if (settings === null || !readable) {
     throw new UserError('the volume with the certificate cannot be read here', {
       hint: 'run the command on a node of the cluster, and see "krillmanager status"',
     });
   }
-  const renewed = await renew(settings, machine, force);
-  if (renewed) await awaitCertificate(settings.nodes, { ...machine, agents: httpAgents() });
+  const renewed = await renew(context, settings);
+  if (renewed) await awaitCertificate(settings.nodes, machine);
   const pem = (await machine.files.read(onVolume.certificate)) ?? '';
   const notAfter = new Date((await machine.certificates.inspect(pem)).notAfterMs).toISOString();
   const text = renewed
     ? `Renewed. It is valid until ${notAfter}.`
     : `Not due: it is valid until ${notAfter}. "krillmanager renew --force" renews it now.`;
-  print(json, { renewed, notAfter }, `${text}\n`);
+  print({ renewed, notAfter }, `${text}\n`);
   return 0;
 }
 
 async function renew(
+  { machine, options: { force = false }, say }: Context,
   { tls, domains }: ClusterSettings,
-  machine: Machine,
-  force: boolean,
 ): Promise<boolean> {
   if (tls.mode === 'own') {
     throw new UserError('the certificate is from your own files, which the agents follow', {

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type Agents, type NodeStatus, parseIp } from '@krillmanager/core';
+import { contextHere } from '../testing/this-machine.ts';
 import { forPeople, forPrograms, statusEvery, type Words } from './status.ts';
 
 const own = { nodes: [parseIp('10.0.0.1')], parts: [], problems: [], domains: null, cluster: null };
@@ -15,7 +16,8 @@ async function watched(words: Words): Promise<readonly string[]> {
   const rest = async (): Promise<void> => {
     rests += 1;
   };
-  for await (const text of statusEvery(agents, words, rest)) {
+  const { machine } = contextHere({}, { agents, clock: { now: Date.now, sleep: rest } });
+  for await (const text of statusEvery(machine, words)) {
     if (seen.push(text.split('\n')[0] ?? '') === 3) break;
   }
   expect(rests).toBe(2);

@@ -1,8 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import { httpAgents } from '@krillmanager/agent';
-import type { Agents } from '@krillmanager/core';
-import type { Options } from '../given-options.ts';
 import { errorJson, errorText } from '../render/report-error.ts';
+import type { Context } from '../run/context.ts';
+import type { CommandMachine } from '../run/machine.ts';
 import { type ClusterStatus, clusterStatus, ownStatus } from '../status/cluster-status.ts';
 import { configurationDrift } from '../status/configuration-drift.ts';
 import { statusText } from '../status/print-status.ts';
@@ -23,36 +21,38 @@ export const forPrograms: Words = {
 };
 
 /** Exits with 0 if there is no problem. With --watch it runs until it is interrupted. */
-export async function statusCommand({ json, watch }: Options): Promise<number> {
-  const agents = httpAgents();
+export async function statusCommand({
+  machine,
+  options: { json, watch },
+}: Context): Promise<number> {
   const { show, fail } = json === true ? forPrograms : forPeople;
   if (watch === true) {
-    const before = process.stdout.isTTY && json !== true ? clearScreen : '';
-    for await (const text of statusEvery(agents, { show, fail }, () => pause(watchEveryMs))) {
-      process.stdout.write(`${before}${text}`);
+    const before = machine.stdout.isTTY && json !== true ? clearScreen : '';
+    for await (const text of statusEvery(machine, { show, fail })) {
+      machine.stdout.write(`${before}${text}`);
     }
   }
-  const status = await statusNow(agents);
-  process.stdout.write(show(status));
+  const status = await statusNow(machine);
+  machine.stdout.write(show(status));
   return status.ok ? 0 : 1;
 }
 
 /** Yields the status again and again, also if the agent does not answer for a while. */
 export async function* statusEvery(
-  agents: Agents,
+  machine: CommandMachine,
   { show, fail }: Words,
-  rest: () => Promise<unknown>,
 ): AsyncIterable<string> {
   for (;;) {
-    yield await statusNow(agents).then(show, fail);
-    await rest();
+    yield await statusNow(machine).then(show, fail);
+    await machine.clock.sleep(watchEveryMs);
   }
 }
 
-async function statusNow(agents: Agents): Promise<ClusterStatus> {
+async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
+  const { agents, network } = machine;
   const [status, configuration] = await Promise.all([
-    ownStatus(agents).then((own) => clusterStatus(own, agents)),
-    configurationDrift(),
+    ownStatus(agents).then((own) => clusterStatus(own, agents, network.resolve)),
+    configurationDrift(machine),
   ]);
   return configuration === null ? status : { ...status, configuration };
 }

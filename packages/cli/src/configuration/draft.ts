@@ -1,6 +1,11 @@
-import { copyFile } from 'node:fs/promises';
-import { type Configuration, type NamedText, readableToAll } from '@krillmanager/core';
-import { hostFiles, runCommand } from '@krillmanager/host';
+import {
+  type Configuration,
+  type HostFiles,
+  type NamedText,
+  readableToAll,
+  rootOnly,
+} from '@krillmanager/core';
+import { runCommand } from '@krillmanager/host';
 
 /** A configuration that takes the place of this server's file, and is saved before the first change. */
 export interface Draft extends NamedText {
@@ -22,15 +27,17 @@ export interface Draft extends NamedText {
  * Writes a configuration file, all of it or nothing. Another file of this name is kept.
  * @returns the name of the kept file; null if there was none, or the same
  */
-export async function saveConfiguration(name: string, text: string): Promise<string | null> {
-  const files = hostFiles();
-  const present = await files.read(name);
-  if (present === text) return null;
+export async function saveConfiguration(
+  files: HostFiles,
+  { name, text }: NamedText,
+): Promise<string | null> {
+  const present = await files.read(name, 'base64');
+  if (present === Buffer.from(text).toString('base64')) return null;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
-  const kept = present === null ? null : `${name}.${stamp}`;
-  if (kept !== null) await copyFile(name, kept);
+  const kept = `${name}.${stamp}`;
+  if (present !== null) await files.write(kept, present, rootOnly, 'base64');
   await files.write(name, text, readableToAll);
-  return kept;
+  return present === null ? null : kept;
 }
 
 /** How a text differs from a file, as `diff -u` shows it. */

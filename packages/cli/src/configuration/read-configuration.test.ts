@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -8,6 +8,7 @@ import { noConfiguration, readConfiguration, type Surroundings } from './read-co
 
 const surroundings = (environment: Record<string, string> = {}) => ({
   environment,
+  readFile,
   hostName: async () => 'host.example.net',
 });
 
@@ -61,7 +62,9 @@ describe('without a file', () => {
     'a server called "%s" needs a public name',
     async (name) => {
       const hostName = async () => name;
-      await expect(read({ private: true }, { environment: {}, hostName })).rejects.toMatchObject({
+      await expect(
+        read({ private: true }, { environment: {}, readFile, hostName }),
+      ).rejects.toMatchObject({
         message: expect.stringMatching(/hostname -f` (has no answer|.* is not a public name)$/),
         hint: expect.stringContaining('domains: rpki.example.net'),
         exitCode: 2,
@@ -74,10 +77,10 @@ describe('without a file', () => {
       throw new Error('hostname: Name or service not known');
     };
     const environment = { KRILLMANAGER_DOMAINS: 'a.example' };
-    expect((await read({ private: true }, { environment, hostName }))?.domains.rsync).toBe(
-      'a.example',
-    );
-    await expect(read({ private: true }, { environment: {}, hostName })).rejects.toThrow(
+    expect(
+      (await read({ private: true }, { environment, readFile, hostName }))?.domains.rsync,
+    ).toBe('a.example');
+    await expect(read({ private: true }, { environment: {}, readFile, hostName })).rejects.toThrow(
       '`hostname -f` has no answer',
     );
   });

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import {
   type ClusterSettings,
   type Configuration,
@@ -12,11 +11,13 @@ import {
   type UserError,
   usageError,
 } from '@krillmanager/core';
-import { errorCode, runCommand } from '@krillmanager/host';
+import { errorCode } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
+import type { CommandMachine } from '../run/machine.ts';
 
 export interface Surroundings {
   readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly readFile: (path: string) => Promise<Uint8Array>;
   /** `hostname -f`. */
   readonly hostName: () => Promise<string>;
   /** The applied settings if a cluster exists. They apply if there is no file. */
@@ -49,7 +50,7 @@ export async function readConfiguration(
     const hint = `name it, as in --config=${paths.configuration}, or omit the option`;
     throw usageError('--config= names no file', hint);
   }
-  const text = draft?.text ?? (await read(name));
+  const text = draft?.text ?? (await read(name, surroundings));
   const flags = flagsOf(options, surroundings);
   if (text !== null) {
     const file = { name, text };
@@ -119,7 +120,7 @@ export const noConfiguration = (name: string = paths.configuration): UserError =
     ].join('\n  '),
   );
 
-async function read(file: string): Promise<string | null> {
+async function read(file: string, { readFile }: Surroundings): Promise<string | null> {
   try {
     return decodeText(await readFile(file));
   } catch (error) {
@@ -138,14 +139,14 @@ async function read(file: string): Promise<string | null> {
   }
 }
 
-const nameDeadlineMs = 10_000;
-
-export const surroundings = (): Surroundings => ({
-  environment: process.env,
-  hostName: async () => {
-    const { stdout } = await runCommand(['hostname', '-f'], { deadlineMs: nameDeadlineMs });
-    return stdout.trim();
-  },
+export const surroundingsOf = ({
+  environment,
+  readFile,
+  network,
+}: CommandMachine): Surroundings => ({
+  environment,
+  readFile,
+  hostName: network.hostName,
 });
 
 /**

@@ -1,5 +1,3 @@
-import { readFile } from 'node:fs/promises';
-import type { Machine } from '@krillmanager/agent';
 import {
   canonicalJson,
   decodeText,
@@ -14,7 +12,7 @@ import {
   servicesOf,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { readAppliedText } from './applied-text.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
 import { presentSettings } from './present-settings.ts';
@@ -50,9 +48,9 @@ export async function recordReplaced(
  * The applied configuration, if this server's file is older: `edit` on another server has replaced
  * its settings. Without this, the next `init` here would undo the edit.
  */
-export async function newerThanFile(machine: Machine): Promise<Draft | undefined> {
+export async function newerThanFile({ machine, say }: Context): Promise<Draft | undefined> {
   const name = paths.configuration;
-  const file = await readFile(name).then(decodeText, () => null);
+  const file = await machine.readFile(name).then(decodeText, () => null);
   if (file === null) return undefined;
   const { settings, readable } = await presentSettings(machine);
   if (settings === null || !readable) return undefined;
@@ -60,7 +58,8 @@ export async function newerThanFile(machine: Machine): Promise<Draft | undefined
   const text = await readAppliedText(settings, machine);
   say(`! "krillmanager edit" on another server has replaced the configuration in ${name}`);
   say(`  The new one is used. To go back to the file: krillmanager init --config=${name}`);
-  const accept = async (): Promise<void> => void (await saveConfiguration(name, text));
+  const accept = async (): Promise<void> =>
+    void (await saveConfiguration(machine.local, { name, text }));
   return { name, text, applied: parseConfiguration({ file: { name, text } }), accept };
 }
 

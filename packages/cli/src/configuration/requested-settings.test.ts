@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { type ClusterSettings, onVolume, parseIp, usualSettings } from '@krillmanager/core';
+import { contextHere } from '../testing/this-machine.ts';
 import { requestedSettings } from './requested-settings.ts';
 
 const files = { read: async () => null } as never;
@@ -13,7 +14,8 @@ const present: ClusterSettings = {
   nodes: ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp),
 };
 const { release: _, nodes: __, restarts: ___, ...services } = present;
-const wish = (settings: ClusterSettings) => requestedSettings({}, { files }, settings, null);
+const wish = (settings: ClusterSettings) =>
+  requestedSettings(contextHere({}, { files }), settings, null);
 
 // The machine that runs the tests has no configuration file.
 describe('without a file a formed cluster', () => {
@@ -53,6 +55,10 @@ test.each<readonly [string, readonly string[], number]>([
   ['does not run yet where it has no place', [], 0],
 ])('Krill %s', async (_what, lying, restarts) => {
   const volume = { read: async (path: string) => (lying.includes(path) ? 'content' : null) };
-  const wanted = await requestedSettings({}, { files: volume as never }, present, null);
+  const wanted = await requestedSettings(
+    contextHere({}, { files: volume as never }),
+    present,
+    null,
+  );
   expect(wanted.restarts?.krill ?? 0).toBe(restarts);
 });

@@ -11,10 +11,10 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
-import type { Options } from '../given-options.ts';
+import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
 import { readGivenFiles } from './given-files.ts';
-import { noConfiguration, readConfiguration, surroundings } from './read-configuration.ts';
+import { noConfiguration, readConfiguration, surroundingsOf } from './read-configuration.ts';
 
 /**
  * The settings that the configuration asks for. Without a file, a formed cluster keeps its
@@ -22,14 +22,13 @@ import { noConfiguration, readConfiguration, surroundings } from './read-configu
  * @param listed all nodes, if the command line names them
  */
 export async function requestedSettings(
-  options: Options,
-  machine: Pick<Machine, 'files'>,
+  { machine, options }: Context,
   present: ClusterSettings | null,
   listed: readonly Ip[] | null,
   draft?: Draft,
 ) {
   const found = await readConfiguration(options, {
-    ...surroundings(),
+    ...surroundingsOf(machine),
     present: async () => present,
     ...(listed && { nodes: listed }),
     ...(draft && { draft }),
@@ -56,7 +55,9 @@ export async function requestedSettings(
       : present?.restarts;
   return {
     services: kept ? { ...services, tls: present.tls } : services,
-    ...{ given, restarts, text },
+    given,
+    restarts,
+    text,
     nodes: configuration.nodes ?? null,
   };
 }

@@ -3,7 +3,7 @@ import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
 import type { Options } from '../given-options.ts';
 import { errorText } from '../render/report-error.ts';
-import { say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { initMaster } from './init-master.ts';
 
 interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData'> {
@@ -17,15 +17,17 @@ interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData'> {
  * @returns the exit code; null if the operator wants to change the draft, or has to
  */
 export async function applyDraft(
+  context: Context,
   draft: NamedText,
   { file, ...more }: DraftOptions,
-  options: Options,
 ): Promise<number | null> {
+  const { machine, options, say } = context;
   let isAccepted = false;
   const accept = async (isPlanned: boolean): Promise<void> => {
     if (isAccepted) return;
     await requireGoOn(isPlanned, options);
-    const kept = file === null ? null : await saveConfiguration(file, draft.text);
+    const kept =
+      file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
     if (kept !== null) say(`The file before is now ${kept}`);
     isAccepted = true;
     process.off('SIGINT', interrupt);
@@ -34,14 +36,14 @@ export async function applyDraft(
   const interrupt = (): void => reject(new Stopped());
   process.once('SIGINT', interrupt);
   try {
-    return await Promise.race([initMaster(options, { ...draft, ...more, accept }), interrupted]);
+    return await Promise.race([initMaster(context, { ...draft, ...more, accept }), interrupted]);
   } catch (error) {
     if (error instanceof WentBack) return null;
     const canChange = error instanceof UserError && !(error instanceof Stopped) && isTerminal();
     if (isAccepted || !canChange) throw error;
     say(errorText(error));
     const isAgain = await wantsRetry(error);
-    return isAgain ? applyDraft(draft, { file, ...more }, options) : null;
+    return isAgain ? applyDraft(context, draft, { file, ...more }) : null;
   } finally {
     process.off('SIGINT', interrupt);
   }

@@ -3,12 +3,12 @@ import {
   awaitPublished,
   awaitServed,
   type Desired,
-  giveTime,
   messageOf,
   onChange,
   onVolume,
   type Ports,
   statusOfAll,
+  waitAWhile,
 } from '@krillmanager/core';
 
 /**
@@ -54,5 +54,5 @@ export async function awaitCertificate(
       ({ certificate, copies }) =>
         !certificate || !copies || Date.parse(certificate.notAfter) === notAfterMs,
     );
-  await giveTime(isPresented, { clock, withinMs: presentedWithinMs });
+  await waitAWhile(isPresented, { clock, withinMs: presentedWithinMs });
 }

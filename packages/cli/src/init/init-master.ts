@@ -1,9 +1,8 @@
-import { installedRelease, type Machine, openMachine } from '@krillmanager/agent';
 import {
+  type Desired,
   everything,
   type Ip,
   preflightHere,
-  requireReadable,
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
@@ -13,12 +12,11 @@ import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { newerThanFile, recordReplaced } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
-import type { Options } from '../given-options.ts';
 import { forgetBegun } from '../recover/find-survivors.ts';
-import { print, say } from '../render/write-text.ts';
-import { changeCluster, refuse } from './apply-plan.ts';
+import { changeCluster, refuse } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { desiredCluster } from '../run/desired-cluster.ts';
 import { awaitCertificate, awaitRepository } from './await-clients.ts';
-import { desiredCluster } from './desired-cluster.ts';
 import {
   clusterNodes,
   otherNodes,
@@ -37,61 +35,64 @@ import { waitForSlaves } from './wait-for-slaves.ts';
  * Forms or changes the cluster. The given list has all nodes that it should have. Without a list, a
  * formed cluster keeps its nodes.
  */
-export async function initMaster(options: Options, given?: Draft): Promise<number> {
+export async function initMaster(context: Context, given?: Draft): Promise<number> {
+  const { machine, options, say } = context;
   const isUsual = given === undefined && options.config === undefined;
-  const draft = isUsual ? await newerThanFile(requireReadable(openMachine())) : given;
+  const draft = isUsual ? await newerThanFile(context) : given;
   let text: string | null = null;
-  return changeCluster(
-    {
-      name: 'init',
-      scope: everything,
-      desired: async (machine) => {
-        const requested = await requestedCluster(options, machine, draft);
-        text = requested.text;
-        return requested.desired;
-      },
-      ...(draft && { accept: () => draft.accept(true) }),
-      before: (desired, ports, look) => {
-        const before = async (): Promise<void> => {
-          const observed = await look();
-          const isReadyHere = preflightHere(observed, desired).length === 0;
-          if (!isReadyHere) refuse(everything.check(observed, desired));
-        };
-        return waitForSlaves(desired, ports, { say, before });
-      },
-      finish: async (desired, done, ports) => {
-        await draft?.accept(false);
-        // An interrupted recovery is complete now. A later one must ask, and begin another epoch.
-        await forgetBegun(openMachine().local);
-        if (text !== null) await keepAppliedText(text, ports.files);
-        const before = draft?.applied ? serviceSettings(draft.applied) : null;
-        await recordReplaced(ports.files, before, servicesOf(desired.settings));
-        if (draft?.awaitsData) return;
-        const certificateProblem =
-          desired.settings.tls.mode === 'acme'
-            ? await tryPublicCertificate(openMachine(), { say })
-            : null;
-        if (certificateProblem !== null) say(`! ${certificateProblem}`);
-        await awaitCertificate(desired.nodes, ports);
-        const servingProblem = await awaitRepository(desired, ports, say);
-        if (servingProblem !== null) say(`! ${servingProblem}`);
-        const ca = await readCa(desired, ports);
-        const requests = await readRequests(ports.files);
-        const result = {
-          ...{ event: 'finished', ok: true, steps: done },
-          ...(requests && { requests }),
-          ...(ca && { ca }),
-          ...(certificateProblem !== null && { certificateProblem }),
-          ...(servingProblem !== null && { servingProblem }),
-        };
-        print(options.json, result, summaryText({ desired, done, ca, requests }));
-      },
+  return changeCluster(context, {
+    name: 'init',
+    scope: everything,
+    desired: async () => {
+      const requested = await requestedCluster(context, draft);
+      text = requested.text;
+      return requested.desired;
     },
-    options,
-  );
+    before: (desired, look) => {
+      const before = async (): Promise<void> => {
+        const observed = await look();
+        const isReadyHere = preflightHere(observed, desired).length === 0;
+        if (!isReadyHere) refuse(everything.check(observed, desired));
+      };
+      return waitForSlaves(desired, machine, { ...machine.network, say, before });
+    },
+    confirm: async () => draft?.accept(true),
+    finish: async (desired, steps) => {
+      await draft?.accept(false);
+      // An interrupted recovery is complete now. A later one must ask, and begin another epoch.
+      await forgetBegun(machine.local);
+      if (text !== null) await keepAppliedText(text, machine.files);
+      const before = draft?.applied ? serviceSettings(draft.applied) : null;
+      await recordReplaced(machine.files, before, servicesOf(desired.settings));
+      if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
+    },
+  });
 }
 
-async function requestedCluster(options: Options, machine: Machine, draft?: Draft) {
+/** The command ends when clients get the certificate and the repository. */
+async function printWhenServed({ machine, say, print }: Context, desired: Desired, steps: number) {
+  const isPublic = desired.settings.tls.mode === 'acme';
+  const certificateProblem = isPublic ? await tryPublicCertificate(machine, { say }) : null;
+  if (certificateProblem !== null) say(`! ${certificateProblem}`);
+  await awaitCertificate(desired.nodes, machine);
+  const servingProblem = await awaitRepository(desired, machine, say);
+  if (servingProblem !== null) say(`! ${servingProblem}`);
+  const ca = await readCa(desired, machine);
+  const requests = await readRequests(machine.files);
+  const result = {
+    event: 'finished',
+    ok: true,
+    steps,
+    ...(requests && { requests }),
+    ...(ca && { ca }),
+    ...(certificateProblem !== null && { certificateProblem }),
+    ...(servingProblem !== null && { servingProblem }),
+  };
+  print(result, summaryText({ desired, done: steps, ca, requests }));
+}
+
+async function requestedCluster(context: Context, draft?: Draft) {
+  const { machine, options } = context;
   const slaveDeadlineSeconds = parseSeconds('--wait-slaves', options.waitSlaves ?? '600');
   const { settings: present } = await presentSettings(machine);
   const { slaveIps, advertise } = options;
@@ -104,16 +105,17 @@ async function requestedCluster(options: Options, machine: Machine, draft?: Draf
       advertise ?? ownListed([named, known], addresses),
       others.find((ip) => !addresses.includes(ip)),
       addresses,
+      machine.network,
     );
   const listed = told && [await selfFor(told), ...told];
-  const requested = await requestedSettings(options, machine, present, listed, draft);
+  const requested = await requestedSettings(context, present, listed, draft);
   const { services, given, restarts, text } = requested;
   const slaves = otherNodes(requested.nodes, addresses);
   const self = await selfFor(slaves ?? known, requested.nodes ?? []);
   const nodes = clusterNodes(self, slaves, present?.nodes ?? null);
   requireOneFamily(nodes);
   requireQuorum(nodes, services.storage);
-  const release = await installedRelease();
+  const release = await machine.release();
   const secretFile = options.joinSecretFile;
   const joinSecret = secretFile === undefined ? undefined : await readJoinSecret(secretFile);
   const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);

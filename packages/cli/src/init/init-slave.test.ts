@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
+import { contextHere } from '../testing/this-machine.ts';
 import { awaitMembership, initSlave } from './init-slave.ts';
 
 /** The server is healthy from second `servesAfter` on. Returns how long the wait took. */
@@ -19,7 +20,7 @@ async function waitFor(seconds: number, servesAfter: number): Promise<number> {
 
 // The machine that runs the tests has no release installed.
 test('a server without a release cannot become a slave, also not with --dry-run', async () => {
-  const asked = initSlave({ slave: '1', master: '10.0.0.1', dryRun: true });
+  const asked = initSlave(contextHere({ slave: '1', master: '10.0.0.1', dryRun: true }));
   await expect(asked).rejects.toThrow('no complete release is installed');
 });
 

@@ -1,11 +1,4 @@
-import {
-  httpAgents,
-  installedRelease,
-  localStore,
-  type Machine,
-  openMachine,
-  writeTerms,
-} from '@krillmanager/agent';
+import { localStore, type Machine, writeTerms } from '@krillmanager/agent';
 import {
   type Agents,
   agentUnit,
@@ -20,20 +13,17 @@ import {
   UserError,
   until,
   usageError,
-  usualSettings,
 } from '@krillmanager/core';
 import {
-  applyClusterPorts,
   type FirewallRecord,
   type FirewallScope,
   forgetFirewallRecord,
-  planClusterPorts,
   readFirewallRecord,
   readJoinSecret,
   writeFirewallRecord,
 } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
-import { print, say } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { parseSeconds } from './parse-options.ts';
 
 interface SlaveTerms {
@@ -44,29 +34,26 @@ interface SlaveTerms {
 }
 
 /** Makes this server ready to join a cluster: its agent runs, now and after every boot. */
-export async function initSlave(options: Options): Promise<number> {
-  const { json } = options;
-  const machine = openMachine();
+export async function initSlave({ machine, options, say, print }: Context): Promise<number> {
   const terms = await termsOf(options);
   await refuseMember(machine);
   // The release contains the agent. If it is missing, nothing is changed.
-  await installedRelease();
+  await machine.release();
   if (options.dryRun) {
     const steps = stepsOf(terms, await isClosedToOthers(machine.local));
     const plan = { version: 1, steps: steps.map(([kind]) => ({ kind })) };
-    print(json, plan, steps.map(([, line]) => `${line}\n`).join(''));
+    print(plan, steps.map(([, line]) => `${line}\n`).join(''));
     return 0;
   }
-  const firewall = { local: machine.local, apply: applyScope };
+  const firewall = { local: machine.local, apply: machine.network.openPorts };
   await (terms.master === null ? openAgain(firewall) : closeToOthers(terms.master, firewall));
   await writeTerms(machine.local, terms);
-  const ports = { ...machine, agents: httpAgents() };
-  await startAgent(ports, parseIp('127.0.0.1'), 'of this server');
-  print(json, { initialized: true }, 'Slave initialized\n');
+  await startAgent(machine, parseIp('127.0.0.1'), 'of this server');
+  print({ initialized: true }, 'Slave initialized\n');
   if (terms.waitSeconds === null) return 0;
-  if (!json) say('Waiting for the master to add this server …');
-  await awaitMembership(ports, terms.waitSeconds);
-  print(json, { member: true }, 'Member of the cluster\n');
+  if (!options.json) say('Waiting for the master to add this server …');
+  await awaitMembership(machine, terms.waitSeconds);
+  print({ member: true }, 'Member of the cluster\n');
   return 0;
 }
 
@@ -129,10 +116,6 @@ export interface SlavePorts {
    * @param scope null: remove our rules; @param gone former peers, to remove from firewalld and ufw
    */
   readonly apply: (scope: FirewallScope | null, gone: readonly Ip[]) => Promise<void>;
-}
-
-async function applyScope(scope: FirewallScope | null, gone: readonly Ip[]): Promise<void> {
-  await applyClusterPorts(await planClusterPorts(scope, { ports: usualSettings.ports, gone }));
 }
 
 /** Opens the cluster's ports to the master only, and remembers the previous rules. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
+import { addressTowards } from '@krillmanager/host';
 import { ownAddressIn, ownClusterAddress, ownListed } from './parse-options.ts';
 
 const [a, b, c] = ['192.0.2.1', 'fd55::1', '192.0.2.3'].map(parseIp) as [Ip, Ip, Ip];
@@ -9,13 +10,13 @@ describe('the address of this server in the cluster', () => {
     ['192.0.2.1', a],
     ['FD55:0::1', b],
   ])('is the one of --advertise=%s', async (told, ip) => {
-    expect(await ownClusterAddress(told, c, [a, b])).toBe(ip);
+    expect(await ownClusterAddress(told, c, [a, b], { addressTowards })).toBe(ip);
   });
 
   test.each(['192.0.2.3', 'server', ''])(
     'must be an address of this server: "%s"',
     async (told) => {
-      await expect(ownClusterAddress(told, c, [a, b])).rejects.toMatchObject({
+      await expect(ownClusterAddress(told, c, [a, b], { addressTowards })).rejects.toMatchObject({
         message: `--advertise=${told} is not an address of this server`,
         hint: 'give the address at which the other nodes reach it: --advertise=192.0.2.1 or fd55::1',
         exitCode: 2,
@@ -26,19 +27,23 @@ describe('the address of this server in the cluster', () => {
   test('is an error if no route leads to the others', async () => {
     // The kernel refuses a socket to the broadcast address, as it does without a route.
     const everybody = parseIp('255.255.255.255');
-    await expect(ownClusterAddress(undefined, everybody, [a, b])).rejects.toMatchObject({
+    await expect(
+      ownClusterAddress(undefined, everybody, [a, b], { addressTowards }),
+    ).rejects.toMatchObject({
       message: 'this server has no route to 255.255.255.255',
       exitCode: 2,
     });
   });
 
   test('is the first one, if there is no other server', async () => {
-    expect(await ownClusterAddress(undefined, undefined, [b, a])).toBe(b);
+    expect(await ownClusterAddress(undefined, undefined, [b, a], { addressTowards })).toBe(b);
   });
 
   test('is a loopback address, if the other server has one too', async () => {
     const loopback = parseIp('127.0.0.1');
-    expect(await ownClusterAddress(undefined, loopback, [a, loopback])).toBe(loopback);
+    expect(await ownClusterAddress(undefined, loopback, [a, loopback], { addressTowards })).toBe(
+      loopback,
+    );
   });
 
   test('is the one in the configuration, or else the one in the cluster', () => {

@@ -1,4 +1,3 @@
-import { createSocket } from 'node:dgram';
 import {
   familyOf,
   type Ip,
@@ -10,6 +9,7 @@ import {
   usageError,
   wordsOfList,
 } from '@krillmanager/core';
+import type { CommandMachine } from '../run/machine.ts';
 
 /** @throws UserError (usage) with every fault of the list. */
 export function parseSlaveIps(text: string, own: readonly Ip[]): readonly Ip[] {
@@ -115,13 +115,14 @@ export async function ownClusterAddress(
   told: string | undefined,
   slave: Ip | undefined,
   addresses: readonly Ip[],
+  { addressTowards }: Pick<CommandMachine['network'], 'addressTowards'>,
 ): Promise<Ip> {
   if (told !== undefined) {
     if (isIp(told) && addresses.includes(parseIp(told))) return parseIp(told);
     throw noAddress(`--advertise=${told} is not an address of this server`, addresses);
   }
   const [first] = addresses;
-  const ip = slave === undefined ? first : await towards(slave);
+  const ip = slave === undefined ? first : await addressTowards(slave);
   if (ip !== undefined && addresses.includes(ip)) return ip;
   throw noAddress(`this server has no route to ${slave ?? 'any other'}`, addresses);
 }
@@ -139,17 +140,6 @@ export const ownListed = (
   lists: readonly (readonly Ip[])[],
   addresses: readonly Ip[],
 ): Ip | undefined => lists.flat().find((ip) => addresses.includes(ip));
-
-/** Undefined: there is no route. */
-function towards(peer: Ip): Promise<Ip | undefined> {
-  return new Promise((resolve) => {
-    const socket = createSocket(peer.includes(':') ? 'udp6' : 'udp4');
-    socket.connect(9, peer, (error?: Error) => {
-      resolve(error === undefined ? parseIp(socket.address().address) : undefined);
-      socket.close();
-    });
-  });
-}
 
 /** This server's address among the nodes. @throws UserError if it is not among them. */
 export function ownAddressIn(nodes: readonly Ip[], addresses: readonly Ip[]): Ip {

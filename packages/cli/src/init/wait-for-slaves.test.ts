@@ -32,7 +32,7 @@ async function wait(
   };
   const say = (line: string): void => void said.push(line);
   const reaches = async () => machineAnswers;
-  await waitForSlaves(desired, ports, { say, before, reaches, foreign });
+  await waitForSlaves(desired, ports, { say, before, reaches, isForeign: foreign });
   return { said, left };
 }
 

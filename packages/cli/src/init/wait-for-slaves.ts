@@ -1,4 +1,3 @@
-import { isForeign, tcpReaches } from '@krillmanager/agent';
 import {
   type Desired,
   familyOf,
@@ -37,8 +36,9 @@ export interface Waiting {
   readonly say: (line: string) => void;
   /** Called once before the wait starts. @throws if the wait would be useless */
   readonly before: () => Promise<void>;
-  readonly reaches?: Probe;
-  readonly foreign?: Probe;
+  readonly reaches: (ip: Ip, port: number) => Promise<boolean>;
+  /** Whether the agent there belongs to another cluster. */
+  readonly isForeign: Probe;
 }
 
 async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip[]> {
@@ -50,12 +50,7 @@ async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip
 export async function waitForSlaves(
   { self, nodes, slaveDeadlineSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveDeadlineSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
-  {
-    say,
-    before,
-    reaches = (ip) => tcpReaches(ip, glusterdPort),
-    foreign = (ip) => isForeign(ip),
-  }: Waiting,
+  { say, before, reaches, isForeign }: Waiting,
 ): Promise<void> {
   // Only glusterd knows which nodes are new. If it does not answer, preflight reports this together
   // with all other findings.
@@ -81,7 +76,7 @@ export async function waitForSlaves(
   if (first.length === 0) return;
   await before();
   const unexplained = first.filter((ip) => !restarting.has(ip));
-  await requireJoinable(unexplained, reaches, foreign);
+  await requireJoinable(unexplained, (ip) => reaches(ip, glusterdPort), isForeign);
   let missing: readonly Ip[] = [];
   await until(
     async () => {

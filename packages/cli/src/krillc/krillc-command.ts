@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { httpAgents, installedRelease, localStore, openMachine } from '@krillmanager/agent';
+import { localStore } from '@krillmanager/agent';
 import {
   type ContainerSpec,
   limits,
@@ -14,19 +14,21 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
-import { requireRoot } from '@krillmanager/host';
-import { say, writeText } from '../render/write-text.ts';
+import { writeText } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
 
 /**
  * Runs krillc in a temporary container. krillc connects to our socket, which adds the
  * administrator's token and finds Krill's node. So the token is in no argument and no environment.
  */
-export async function krillcCommand(argv: readonly string[]): Promise<number> {
-  requireRoot('krillmanager krillc');
+export async function krillcCommand(
+  { machine, say }: Context,
+  ...argv: readonly string[]
+): Promise<number> {
+  machine.requireRoot('krillmanager krillc');
   refuseShownCalls(argv);
-  const machine = openMachine();
-  const release = await installedRelease();
+  const release = await machine.release();
   const { settings } = await localStore(machine.local).recall();
   if (settings === null) throw notMember();
   const [token, authority] = await Promise.all([
@@ -40,7 +42,7 @@ export async function krillcCommand(argv: readonly string[]): Promise<number> {
     });
   }
   await machine.local.directory(paths.run, openDirectory);
-  const search = { ...machine, agents: httpAgents(), stopped: settings.stopped === true };
+  const search = { ...machine, stopped: settings.stopped === true };
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,
     find: () => krillNode(settings.nodes, search, say),
@@ -53,8 +55,8 @@ export async function krillcCommand(argv: readonly string[]): Promise<number> {
     const spec = krillcSpec(release, proxy.socket, argv, { directory, files });
     return await machine.containers.runOnce(spec, {
       stdin: process.stdin.isTTY ? null : process.stdin,
-      stdout: (chunk) => writeText(process.stdout, chunk),
-      stderr: (chunk) => writeText(process.stderr, chunk),
+      stdout: (chunk) => writeText(machine.stdout, chunk),
+      stderr: (chunk) => writeText(machine.stderr, chunk),
     });
   } finally {
     proxy.close();

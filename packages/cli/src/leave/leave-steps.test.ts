@@ -1,16 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip, paths, volumeName } from '@krillmanager/core';
-import { addresses, freshWorld, release } from '../../../testkit/src/world/crash-scenarios.ts';
+import { addresses, freshWorld } from '../../../testkit/src/world/crash-scenarios.ts';
 import type { FakeWorld } from '../../../testkit/src/world/fake-world.ts';
-import { runInit, wishFor } from '../../../testkit/src/world/run-init.ts';
+import { initWith } from '../../../testkit/src/world/run-command.ts';
 import { leaveSteps, poolExit } from './leave-steps.ts';
 
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 
-const formCluster = (world: FakeWorld, nodes: readonly [Ip, ...Ip[]] = [h1, h2, h3]) => {
-  const desired = wishFor({ nodes, krill: { mode: 'own', ca: 'ca' }, release }, 'c1');
-  return runInit(world, desired, { ports: world.portsAt(h1) });
-};
+const formCluster = (world: FakeWorld, nodes: readonly [Ip, ...Ip[]] = [h1, h2, h3]) =>
+  initWith(world, nodes);
 
 const machineOf = (world: FakeWorld, ip: Ip) => {
   const { machine, local, glusterd } = world.at(ip);
@@ -42,7 +40,7 @@ test('a member that leaves keeps only its copy of the volume, and can leave agai
     expect(node.local.exists(`${paths.local}/settings.json`)).toBe(false);
     expect(await world.at(h1).machine.pool.onlineBricks(volumeName)).toHaveLength(3);
   }
-  expect((await formCluster(world, [h1, h2, h4])).left.steps).toEqual([]);
+  await formCluster(world, [h1, h2, h4]);
   expect(await leave(world, h3)).toBeNull();
   expect(await pool.peers()).toEqual([]);
   expect(await node.names.named()).toEqual([]);
@@ -53,12 +51,18 @@ test('servers with their own storage pool can join a cluster after they have lef
   for (const ip of [h2, h3]) await world.at(ip).names.assign([h2, h3]);
   await world.at(h2).machine.pool.probe(hostName(h3));
   await world.pass(5000);
-  await expect(formCluster(world)).rejects.toThrow('belongs to another storage pool');
+  await expect(formCluster(world)).rejects.toMatchObject({
+    findings: expect.arrayContaining([
+      expect.objectContaining({
+        message: expect.stringContaining('belongs to another storage pool'),
+      }),
+    ]),
+  });
   for (const ip of [h2, h3]) {
     expect(await leave(world, ip)).toContain('it leaves the storage pool of km-10-55-0-');
     expect(await world.at(ip).machine.pool.peers()).toEqual([]);
     expect(await leave(world, ip)).toBeNull();
     world.at(ip).agentActive = true;
   }
-  expect((await formCluster(world)).left.steps).toEqual([]);
+  await formCluster(world);
 });

@@ -9,7 +9,7 @@ import {
   paths,
   volumeName,
 } from '@krillmanager/core';
-import type { SevereAct } from '../confirm.ts';
+import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<
   Machine,

@@ -96,4 +96,6 @@ async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> 
 export const recordBegun = (local: Machine['local'], { nodes, epoch, lost }: BegunRecovery) =>
   local.write(file, JSON.stringify({ nodes, epoch, lost }), rootOnly);
 
-export const forgetBegun = (local: Machine['local']): Promise<void> => local.remove(file);
+export async function forgetBegun(local: Machine['local']): Promise<void> {
+  if ((await local.read(file)) !== null) await local.remove(file);
+}

@@ -6,13 +6,10 @@ export interface Output {
   write(text: string): unknown;
 }
 
-/** A line for people. Data goes to standard output. */
-export const say = (line: string): void => void process.stderr.write(`${line}\n`);
-
 const rarelyMs = 2000;
 
-/** For progress: says a line unless it said another one a moment ago. */
-export function sayRarely(): typeof say {
+/** For progress: passes a line on unless it passed another one a moment ago. */
+export function rarely(say: (line: string) => void): typeof say {
   let saidAt = performance.now();
   return (line) => {
     if (performance.now() - saidAt < rarelyMs) return;
@@ -20,10 +17,6 @@ export function sayRarely(): typeof say {
     say(line);
   };
 }
-
-/** Prints a result: one JSON object for programs, text for people. */
-export const print = (json: boolean | undefined, result: unknown, text: string): void =>
-  void process.stdout.write(json ? `${JSON.stringify(result)}\n` : text);
 
 /** Writes text and waits until the reader can take more. */
 export async function writeText(stream: Writable, text: string | Uint8Array): Promise<void> {

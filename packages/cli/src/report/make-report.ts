@@ -2,8 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ourselves } from '@krillmanager/agent';
 import { messageOf } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
-import { type Archive, writeArchive } from '../backup/write-archive.ts';
+import { type Archive, runCommand, writeArchive } from '@krillmanager/host';
 import { removeSecrets } from './remove-secrets.ts';
 import { type Argv, program, type ReportPart } from './report-parts.ts';
 

@@ -1,7 +1,7 @@
 import { type Domains, familyOf, type Ip, isIp, parseIp } from '@krillmanager/core';
 import { resolveName } from '@krillmanager/host';
 
-type Resolve = (name: string) => Promise<readonly string[]>;
+export type Resolve = (name: string) => Promise<readonly string[]>;
 
 /**
  * Checks the names that clients use, as far as this server can. A name may lead to a load balancer,

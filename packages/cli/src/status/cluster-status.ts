@@ -7,7 +7,7 @@ import {
   summarise,
   UserError,
 } from '@krillmanager/core';
-import { checkNames } from './check-names.ts';
+import { checkNames, type Resolve } from './check-names.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
 
 export interface ClusterStatus extends ClusterSummary {
@@ -16,10 +16,14 @@ export interface ClusterStatus extends ClusterSummary {
 }
 
 /** Asks the agents of all nodes. It works on every member and needs no manager. */
-export async function clusterStatus(own: NodeStatus, agents: Agents): Promise<ClusterStatus> {
+export async function clusterStatus(
+  own: NodeStatus,
+  agents: Agents,
+  resolve?: Resolve,
+): Promise<ClusterStatus> {
   const [answers, notes] = await Promise.all([
     statusOfAll(own.nodes, agents),
-    own.domains === null ? [] : checkNames(own.domains, own.nodes),
+    own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
   ]);
   return { ...summarise(own, answers), notes };
 }

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { localStore } from '@krillmanager/agent';
 import {
   type ClusterSettings,
@@ -9,7 +8,7 @@ import {
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
-import { hostFiles } from '@krillmanager/host';
+import type { CommandMachine } from '../run/machine.ts';
 
 export interface ConfigurationDrift {
   readonly file: string;
@@ -18,11 +17,14 @@ export interface ConfigurationDrift {
 }
 
 /** How this server's file differs from the applied settings; null if it does not or is unknown. */
-export async function configurationDrift(): Promise<ConfigurationDrift | null> {
+export async function configurationDrift({
+  readFile,
+  local,
+}: CommandMachine): Promise<ConfigurationDrift | null> {
   const file = paths.configuration;
   // Only root can read both, and most nodes have no file.
   const text = await readFile(file).then(decodeText, () => null);
-  const memory = await localStore(hostFiles())
+  const memory = await localStore(local)
     .recall()
     .catch(() => null);
   const applied = memory?.settings ?? null;

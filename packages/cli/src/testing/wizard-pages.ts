@@ -1,6 +1,6 @@
 import { parseConfiguration, parseIp, UserError } from '@krillmanager/core';
-import type { BackupOrigin } from '../backup/read-origin.ts';
 import { reportError } from '../render/report-error.ts';
+import type { BackupOrigin } from '../restore/read-origin.ts';
 import { fileOf, firstAnswers } from '../wizard/answers.ts';
 import { askPages } from '../wizard/ask-pages.ts';
 import { pagesFor } from '../wizard/pages.ts';

@@ -6,8 +6,7 @@ import {
   unpackRelease,
 } from '@krillmanager/agent';
 import { messageOf, UserError, usageError } from '@krillmanager/core';
-import { orWhenMissing } from '@krillmanager/host';
-import { sha256 } from '../backup/backup-list.ts';
+import { hashFile, orWhenMissing } from '@krillmanager/host';
 
 /** A release archive whose format, processor and hashes fit. */
 export interface ReleaseArchive {
@@ -36,7 +35,7 @@ export async function openRelease(file: string, work: string): Promise<ReleaseAr
   await runInstall(directory, '--dry-run').catch((cause: unknown) => {
     throw unusable(file, cause, 'take another copy of the archive, or the one for this server');
   });
-  return { file, sha256: await sha256(file), release: await installedRelease(directory) };
+  return { file, sha256: await hashFile(file), release: await installedRelease(directory) };
 }
 
 const unusable = (file: string, cause: unknown, hint: string): UserError =>

@@ -2,9 +2,10 @@ import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { letServicesFollow } from './let-services-follow.ts';
+import { applyRelease } from './apply-release.ts';
 import { openRelease } from './open-release.ts';
 import { releaseBefore } from './release-before.ts';
+import { knowsCommand, runInstalled } from './run-installed.ts';
 
 let dir: string;
 beforeEach(async () => {
@@ -36,7 +37,11 @@ describe('the services follow', () => {
     const script = `#!/bin/sh\n[ "$1" != help ] || exit ${isOld ? 2 : 0}\necho "$@" >"$0.said"; exit ${code}\n`;
     await writeFile(program, script);
     await chmod(program, 0o755);
-    const error = await letServicesFollow({ json: true, stopped: false }, program).then(
+    const installed = {
+      knowsCommand: (name: string) => knowsCommand(name, program),
+      run: (argv: readonly string[]) => runInstalled(argv, program),
+    };
+    const error = await applyRelease(installed, { json: true, stopped: false }).then(
       () => null,
       ({ name, message }: Error) => `${name}: ${message}`,
     );

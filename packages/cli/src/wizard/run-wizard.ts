@@ -1,6 +1,5 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { httpAgents, type Machine, openMachine } from '@krillmanager/agent';
 import {
   type Configuration,
   decodeText,
@@ -11,20 +10,19 @@ import {
   readKrillState,
   usageError,
 } from '@krillmanager/core';
-import { orWhenMissing, readPair, resolveName } from '@krillmanager/host';
+import { orWhenMissing, readPair } from '@krillmanager/host';
 import { isTerminal } from '../ask.ts';
-import { type BackupOrigin, readOrigin } from '../backup/read-origin.ts';
-import { restoreCommand } from '../commands/restore.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
-import { isPublicName, surroundings } from '../configuration/read-configuration.ts';
-import type { Options } from '../given-options.ts';
+import { isPublicName } from '../configuration/read-configuration.ts';
 import { applyDraft } from '../init/apply-draft.ts';
 import { ownClusterAddress } from '../init/parse-options.ts';
 import { fitTerminal } from '../render/fit-terminal.ts';
-import { say } from '../render/write-text.ts';
-import { withWorkDirectory } from '../work-directory.ts';
+import { type BackupOrigin, readOrigin } from '../restore/read-origin.ts';
+import { restoreData } from '../restore/restore-data.ts';
+import { type Context, contextOf } from '../run/context.ts';
+import type { CommandMachine } from '../run/machine.ts';
 import { type Answers, fileOf, firstAnswers } from './answers.ts';
 import { askPages } from './ask-pages.ts';
 import type { Surroundings } from './pages/surroundings.ts';
@@ -34,13 +32,15 @@ import { pagesFor } from './pages.ts';
  * Whether `init` has to ask, because nothing says what to do: no option, no variable, no file and
  * no cluster. Without a terminal it never asks.
  */
-export async function needsWizard(options: Options): Promise<boolean> {
+export async function needsWizard({ machine, options }: Context): Promise<boolean> {
   const isTold =
     Object.keys(options).length > 0 ||
-    Object.keys(process.env).some((name) => name.startsWith('KRILLMANAGER_'));
+    Object.keys(machine.environment).some((name) => name.startsWith('KRILLMANAGER_'));
   if (isTold || !isTerminal()) return false;
-  const text = await readFile(paths.configuration).catch((error) => error.code !== 'ENOENT');
-  return text === false && (await presentSettings(openMachine())).settings === null;
+  const text = await machine
+    .readFile(paths.configuration)
+    .catch((error) => error.code !== 'ENOENT');
+  return text === false && (await presentSettings(machine)).settings === null;
 }
 
 const welcome = `
@@ -51,12 +51,11 @@ Enter takes the answer in brackets. Esc goes back. Ctrl-C stops, and nothing is 
 `;
 
 /** Asks for all that a configuration needs, shows file and plan, and applies them. */
-export async function runWizard(options: Options): Promise<number> {
+export async function runWizard({ machine, options, say }: Context): Promise<number> {
   if (!isTerminal()) {
     throw usageError('--wizard needs a terminal', `write ${paths.configuration} instead`);
   }
   const { wizard: _, config: file = paths.configuration, ...others } = options;
-  const machine = openMachine();
   const { settings } = await presentSettings(machine);
   const before = (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
   const present = before === null ? null : parse(file, before);
@@ -70,23 +69,23 @@ export async function runWizard(options: Options): Promise<number> {
     say(`\n${await shown(file, text)}`);
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
     const awaitsData = answers.backup !== null;
-    const code = await applyDraft(
-      { name: file, text },
-      { file, awaitsData },
-      { ...others, slaveIps },
-    );
+    const context = contextOf(machine, { ...others, slaveIps });
+    const code = await applyDraft(context, { name: file, text }, { file, awaitsData });
     if (code === null) continue;
-    if (answers.backup !== null) await bringData(answers.backup, options);
+    if (answers.backup !== null) await bringData(context, answers.backup);
     if (!options.dryRun) say(`\nThe same without questions:\n  ${repeating(file, answers)}`);
     return code;
   }
 }
 
 /** The cluster is stopped until then, so that clients never see it without its data. */
-async function bringData({ file }: BackupOrigin, options: Options): Promise<void> {
+async function bringData(
+  { machine, options, say }: Context,
+  { file }: BackupOrigin,
+): Promise<void> {
   if (options.dryRun) return;
   say(`\nThe cluster is ready for the data. If this stops, run "krillmanager restore ${file}".`);
-  await restoreCommand({ yes: true }, file);
+  await restoreData(contextOf(machine, { yes: true }), file);
 }
 
 /** The new file, or how it differs from the present one. */
@@ -121,25 +120,20 @@ async function newestBackups(): Promise<readonly string[]> {
     .toReversed();
 }
 
-const readBackup = (file: string): Promise<BackupOrigin> =>
-  withWorkDirectory(paths.state, (work) => readOrigin(resolve(file), work));
-
-async function look(machine: Machine, members: readonly Ip[]): Promise<Surroundings> {
+async function look(machine: CommandMachine, members: readonly Ip[]): Promise<Surroundings> {
   const addresses = machine.addresses();
-  const agents = httpAgents();
-  const name = await surroundings()
-    .hostName()
-    .catch(() => '');
+  const { agents, network } = machine;
+  const name = await network.hostName().catch(() => '');
   return {
     addresses,
     members,
     hostName: isPublicName(name) ? name : null,
     isInitialised: (await readKrillState(machine).catch(() => 'absent')) !== 'absent',
     backups: await newestBackups(),
-    readBackup,
-    resolve: resolveName,
+    readBackup: (file) => machine.withWorkDirectory((work) => readOrigin(resolve(file), work)),
+    resolve: network.resolve,
     isReady: async (ip: Ip) => (await agents.recruit(ip)) !== null,
-    addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses),
+    addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses, network),
     certificateFault: async ({ tls, domains }) => {
       if (tls.mode !== 'own') return null;
       const names = [...new Set(Object.values(domains))];

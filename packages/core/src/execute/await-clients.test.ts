@@ -17,10 +17,7 @@ function scene(
   const barrier = new Set(['barrier/awaited~old~1']);
   const written: string[] = [];
   const files = {
-    list: async (path: string) =>
-      path === 'barrier'
-        ? [...barrier].map((each) => each.slice('barrier/'.length))
-        : tasksAt(nowMs).filter(() => path.endsWith('pending')),
+    list: async () => [...barrier].map((each) => each.slice('barrier/'.length)),
     read: async () => `<notification session_id="${session}" serial="${nowMs}">`,
     write: async (path: string) => void (barrier.add(path) && written.push(path)),
     remove: async (path: string) => void barrier.delete(path),
@@ -32,7 +29,8 @@ function scene(
     },
   };
   const agents = { status: async (ip: string) => statusAt(nowMs, ip) as NodeStatus | null };
-  return { ports: { files, clock, agents }, barrier, written };
+  const krillData = { publishingTasks: async () => tasksAt(nowMs) } as never;
+  return { ports: { files, krillData, clock, agents }, barrier, written };
 }
 
 test('Krill has published when the task that follows a change is done, too', async () => {
@@ -43,11 +41,9 @@ test('Krill has published when the task that follows a change is done, too', asy
   expect(await awaitPublished(ports, ignore)).toEqual({ session, serial: 3000 });
 });
 
-test.each([
-  ['failed tasks and others', () => ['300000-sync_repo_ca', '0-update_stored_snapshots'], 0],
-  ['changes that come all the time', (ms: number) => [`${ms}-sync_repo_ca`], 1500],
-])('%s are not waited for', async (_, tasksAt, serial) => {
-  expect(await awaitPublished(scene(tasksAt).ports, ignore)).toEqual({ session, serial });
+test('changes that come all the time are not waited for', async () => {
+  const { ports } = scene((ms) => [`${ms}-sync_repo_ca`]);
+  expect(await awaitPublished(ports, ignore)).toEqual({ session, serial: 1500 });
 });
 
 test('a task that stays ends the wait with an error', async () => {

@@ -5,7 +5,7 @@ import { sessionAndSerial } from '../model/notification.ts';
 import { onVolume } from '../paths.ts';
 import { patienceMs } from '../policy.ts';
 import { readableToAll, type VolumeFiles } from '../ports/files.ts';
-import type { Agents, Clock } from '../ports/ports.ts';
+import type { Agents, Clock, Ports } from '../ports/ports.ts';
 import { until } from './until.ts';
 
 interface ClientPorts {
@@ -16,10 +16,6 @@ interface ClientPorts {
 
 type Progress = (what: string) => void;
 
-/** Tasks of Krill 0.16 that publish. A task's file name contains its due time and its kind. */
-const publishing = /^(\d+)-(?:sync_repo_.+|update_rrdp_if_needed)$/;
-/** A task that is due later has failed. Krill repeats it after 5 minutes or an hour. */
-const soonMs = 120_000;
 /** A change passes two tasks. Each has one name while it waits, and another one while it runs. */
 const mostRounds = 6;
 
@@ -30,22 +26,14 @@ const mostRounds = 6;
  * @throws UserError (exit 5) if Krill makes no progress
  */
 export async function awaitPublished(
-  { files, clock }: Pick<ClientPorts, 'files' | 'clock'>,
+  { files, krillData, clock }: Pick<Ports, 'files' | 'krillData' | 'clock'>,
   progress: Progress,
 ): Promise<RepositoryVersion> {
-  const listTasks = async (): Promise<readonly string[]> => {
-    const names: string[] = [];
-    // A running task makes the next one before it ends. So one of the three looks finds a task.
-    for (const state of ['pending', 'running', 'pending']) {
-      names.push(...(await files.list(`${onVolume.krillData}/tasks/${state}`)));
-    }
-    return names.filter((name) => Number(publishing.exec(name)?.[1]) < clock.now() + soonMs);
-  };
   let awaited: readonly string[] = [];
   let rounds = 0;
   let version: RepositoryVersion | undefined;
   const isPublished = async (): Promise<boolean> => {
-    const present = new Set(await listTasks());
+    const present = new Set(await krillData.publishingTasks(clock.now()));
     awaited = awaited.filter((name) => present.has(name));
     if (awaited.length === 0 && rounds < mostRounds) {
       awaited = [...present];

@@ -23,7 +23,7 @@ export interface Execution {
   readonly ports: Ports;
   readonly desired: Desired;
   readonly emit: (event: StepEvent) => void;
-  /** Called before each step. If it returns true, the run ends cleanly between two steps. */
+  /** If it returns true, the run ends before the next step, or when a step waits. */
   readonly interrupted: () => boolean;
   /** Awaited before each step. If it throws, the run ends there. */
   readonly ready?: () => Promise<void>;
@@ -63,13 +63,29 @@ function groupsOf(steps: readonly StepNumber[]): readonly (readonly StepNumber[]
   return groups;
 }
 
-async function perform(at: StepNumber, { ports, desired, emit }: Execution): Promise<void> {
+async function perform(at: StepNumber, execution: Execution): Promise<void> {
+  const { ports, desired, emit, interrupted } = execution;
   const startedMs = ports.clock.now();
   const tookMs = (): number => ports.clock.now() - startedMs;
+  const endIfInterrupted = (): void => {
+    if (!interrupted()) return;
+    throw new UserError(`interrupted in step ${at.number} of ${at.of}`, { hint: goOn });
+  };
+  const sleep = async (ms: number): Promise<void> => {
+    endIfInterrupted();
+    await ports.clock.sleep(ms);
+  };
+  const tell = onChange((what) => emit({ event: 'progress', what, ...at }));
   emit({ event: 'started', ...at });
   try {
-    const progress = onChange((what) => emit({ event: 'progress', what, ...at }));
-    await handlerOf(at.step).apply(at.step, { ports, desired, progress });
+    await handlerOf(at.step).apply(at.step, {
+      ports: { ...ports, clock: { now: () => ports.clock.now(), sleep } },
+      desired,
+      progress: (what) => {
+        endIfInterrupted();
+        tell(what);
+      },
+    });
   } catch (cause) {
     const message = messageOf(cause);
     emit({ event: 'failed', message, tookMs: tookMs(), ...at });

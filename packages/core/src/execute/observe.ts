@@ -1,6 +1,12 @@
 import { openSettings } from '../config/service-settings.ts';
 import { answersOf } from '../model/answers-of.ts';
-import type { AcmeAccount, MemberRecord, Observed, VolumeContents } from '../model/cluster.ts';
+import type {
+  AcmeAccount,
+  MemberRecord,
+  Observed,
+  RestoreRecord,
+  VolumeContents,
+} from '../model/cluster.ts';
 import { type Ip, isIp, parseIp } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import { Secret } from '../model/secret.ts';
@@ -178,6 +184,9 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
     evicted: [...(await answersOf(recorded, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // Includes the partial file of an interrupted write, because it may hold a token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
+    // A damaged record must not stop a restore, which writes another one.
+    restore: await json<RestoreRecord>(onVolume.restore).catch(() => null),
+    releases: await files.list(onVolume.releases),
     certificate:
       certificate === null
         ? null

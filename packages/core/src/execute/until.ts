@@ -34,15 +34,14 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
   }
 }
 
-/** Gives a daemon time to get ready. If the time is too short, the next request reports it. */
-export const giveTime = (
+/** Waits as `until` does, but the time limit is no error. If the time is too short, the next request reports it. */
+export async function waitAWhile(
   ask: () => Promise<boolean>,
-  { clock, withinMs }: Pick<Patience, 'clock' | 'withinMs'>,
-): Promise<void> => {
-  const ignore = (): void => undefined;
-  const patience = { clock, withinMs, everyMs: 1000, what: 'a daemon', failing: ignore };
-  return until(ask, patience).catch(ignore);
-};
+  { clock, withinMs, everyMs = 1000 }: Pick<Patience, 'clock' | 'withinMs' | 'everyMs'>,
+): Promise<void> {
+  const endMs = clock.now() + withinMs;
+  while (!(await ask().catch(() => false)) && clock.now() < endMs) await clock.sleep(everyMs);
+}
 
 /** The answer, or the error if errors count as "not yet". */
 async function answerTo(ask: () => Promise<boolean>, { failing }: Patience) {

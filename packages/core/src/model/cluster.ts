@@ -92,6 +92,16 @@ export interface MemberRecord {
 
 export type KrillState = 'absent' | 'initialising' | 'initialised';
 
+/** How far a run of `restore` came. */
+export interface RestoreRecord {
+  readonly id: string;
+  readonly done: 'data.stage' | 'data.replace' | 'session.await';
+  /** When the copy began, milliseconds since the epoch. */
+  readonly stagedAtMs: number;
+  /** Where the replaced data is on the volume; null if there is none. */
+  readonly before: string | null;
+}
+
 /** The contents of the volume; null in {@link Observed} while it is not mounted here. */
 export interface VolumeContents {
   readonly cluster: ClusterRecord | null;
@@ -101,6 +111,9 @@ export interface VolumeContents {
   /** Nodes that were told to leave, and whose records still exist. */
   readonly evicted: readonly Ip[];
   readonly joinOpen: boolean;
+  readonly restore: RestoreRecord | null;
+  /** The files that an `upgrade` has put on the volume. */
+  readonly releases: readonly string[];
   readonly certificate: (CertificateFacts & { readonly pem: string }) | null;
   /** Null without an account at a public certificate authority. */
   readonly acmeFiles: AcmeFiles | null;

@@ -1,10 +1,10 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import type { DiskFacts, GlusterFacts } from '../model/node-facts.ts';
+import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
 import { clusterPort, krillPort, nginxHealthPort, swarmPorts } from '../port-numbers.ts';
-import { mebibyte } from '../services/limits.ts';
 import { type CheckNode, checkBelonging, checkFounder, tellsPool } from './check-membership.ts';
 import { copyMoves, idleCopies } from './copies.ts';
 

@@ -2,15 +2,18 @@ import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { hasPart, isWell, type NodeStatus } from '../model/node-status.ts';
 import { isUnderWay, type ReleaseOrder } from '../model/release-change.ts';
+import { mebibyte } from '../model/units.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
-import { mebibyte } from '../services/limits.ts';
 import type { CommandScope } from './command-scope.ts';
-import type { Plan } from './step.ts';
+import type { Plan, Step } from './step.ts';
 import { hasRelease } from './steps/release.ts';
 
 /** The release that all servers have to get. */
-export type WantedRelease = Omit<ReleaseOrder, 'from'>;
+export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
+  /** Its archive on this server, unless all servers still have the release. */
+  readonly file?: string;
+}
 
 /** The part of `upgrade` before the services follow: another release on each server. */
 export const releaseOnly = (wanted: WantedRelease): CommandScope => ({
@@ -19,18 +22,32 @@ export const releaseOnly = (wanted: WantedRelease): CommandScope => ({
   asks: [],
 });
 
-/** One server after the other. The one with Krill is the last. */
-function planRelease({ status }: Observed, { nodes }: Desired, wanted: WantedRelease): Plan {
-  const runsKrill = (ip: Ip): number => Number(hasPart(status.get(ip), 'krill'));
-  const steps = nodes
-    .toSorted((a, b) => runsKrill(a) - runsKrill(b))
-    .flatMap((node) => {
-      const found = status.get(node);
-      if (found !== undefined && hasRelease(found, wanted.to)) return [];
-      const order = { ...wanted, from: stableRelease(found) };
-      return [{ kind: 'release.change', node, order } as const];
-    });
+function planRelease(observed: Observed, desired: Desired, wanted: WantedRelease): Plan {
+  const { file, sha256 } = wanted;
+  const changes = planChanges(observed, desired, wanted);
+  const staged = observed.contents?.releases ?? [];
+  const isNew = file !== undefined && changes.length > 0;
+  const name = `${sha256}.tar.gz`;
+  const steps: Step[] = [];
+  if (isNew) steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
+  if (isNew && !staged.includes(name)) steps.push({ kind: 'release.stage', file, name });
+  steps.push(...changes);
+  if (isNew || staged.length > 0) steps.push({ kind: 'release.clear' });
   return { version: 1, steps };
+}
+
+/** One server after the other. The one with Krill is the last. */
+function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 }: WantedRelease) {
+  const runsKrill = (ip: Ip): number => Number(hasPart(status.get(ip), 'krill'));
+  return nodes
+    .toSorted((a, b) => runsKrill(a) - runsKrill(b))
+    .flatMap((node): readonly Step[] => {
+      const found = status.get(node);
+      if (found !== undefined && hasRelease(found, to)) return [];
+      return [
+        { kind: 'release.change', node, order: { id, to, sha256, from: stableRelease(found) } },
+      ];
+    });
 }
 
 /** A server that tries a release may go back to the one before. */

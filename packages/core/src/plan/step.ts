@@ -2,6 +2,7 @@ import type { Desired } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { ClusterStep } from './steps/cluster.ts';
+import type { DataStep } from './steps/data.ts';
 import type { JoinStep } from './steps/join.ts';
 import type { KrillStep } from './steps/krill.ts';
 import type { LeaveStep } from './steps/leave.ts';
@@ -12,6 +13,7 @@ import type { VolumeStep } from './steps/volume.ts';
 
 export type Step =
   | ClusterStep
+  | DataStep
   | JoinStep
   | KrillStep
   | LeaveStep

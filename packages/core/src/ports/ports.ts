@@ -3,6 +3,7 @@ import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus } from '../model/node-status.ts';
 import type { Secret } from '../model/secret.ts';
 import type { HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
+import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -61,6 +62,13 @@ export interface Ports {
   readonly units: Units;
   readonly agents: Agents;
   readonly certificates: Certificates;
+  readonly krillData: KrillData;
+  /** Takes the locks of a Krill that has stopped, or that stops within this time. */
+  readonly holdKrill: (withinMs: number) => Promise<KrillLocks>;
+  /** Makes a backup in a directory of this server, unless another one is being made. */
+  readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
+  /** Copies a large file of this server to the volume, for root only. */
+  readonly copyToVolume: (file: string, path: string) => Promise<void>;
   readonly clock: Clock;
   /** 32 random bytes in hex. */
   readonly randomToken: () => Secret;

@@ -1,7 +1,8 @@
 import type { ClusterSettings } from '../model/cluster.ts';
+import { mebibyte } from '../model/units.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../paths.ts';
 import { contentHash, readable, type SingletonSpec, tmpfs, writable } from './container-spec.ts';
-import { limits, mebibyte } from './limits.ts';
+import { limits } from './limits.ts';
 import { executable, type Release, releaseDir, restartsOf } from './services.ts';
 
 export const krillLabel = 'krill';

@@ -1,4 +1,4 @@
-export const mebibyte = 1024 * 1024;
+import { mebibyte } from '../model/units.ts';
 
 /** What a service may use by default. The size of a tmpfs counts against its container's memory. */
 export const limits = {

@@ -1,10 +1,11 @@
 import type { ClusterSettings } from '../model/cluster.ts';
+import { mebibyte } from '../model/units.ts';
 import { krillsyncUid, onVolume, paths } from '../paths.ts';
 import { krillPort, krillTlsName, nginxHealthPort } from '../port-numbers.ts';
 import type { FileEncoding } from '../ports/files.ts';
 import { servingAccess } from './access.ts';
 import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
-import { limits, mebibyte } from './limits.ts';
+import { limits } from './limits.ts';
 import {
   executable,
   type Release,

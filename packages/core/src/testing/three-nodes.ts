@@ -136,6 +136,8 @@ export const contents: VolumeContents = {
   wanted: new Map(nodes.map((ip) => [ip, hash])),
   evicted: [],
   joinOpen: false,
+  restore: null,
+  releases: [],
   certificate: {
     pem: 'pem',
     names: ['krill.lab', 'rrdp.lab', 'rsync.lab'],

@@ -1,7 +1,9 @@
+import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type Ip, parseIp } from '@krillmanager/core';
 import { errorCode } from '../files/read-text.ts';
 
 /** False if the kernel was booted with "ipv6.disable=1", which forbids IPv6 sockets. */
@@ -32,3 +34,14 @@ export const resolveName = (name: string): Promise<readonly string[]> =>
     lookup(name, { all: true }).then((found) => found.map(({ address }) => address)),
     sleep(deadlineMs, [], { ref: false }),
   ]);
+
+/** This server's address on its route to another one; undefined if there is no route. */
+export function addressTowards(peer: Ip): Promise<Ip | undefined> {
+  return new Promise((resolve) => {
+    const socket = createSocket(peer.includes(':') ? 'udp6' : 'udp4');
+    socket.connect(9, peer, (error?: Error) => {
+      resolve(error === undefined ? parseIp(socket.address().address) : undefined);
+      socket.close();
+    });
+  });
+}

@@ -7,9 +7,8 @@ import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { makeBackup, writeCopy } from '@krillmanager/krill-data';
 import { standStillOf } from '../../../agent/src/krill-copy/stand-still.ts';
-import { writeCopy } from '../../../agent/src/krill-copy/write-copy.ts';
-import { makeBackup } from '../../../cli/src/backup/make-backup.ts';
 import { eventually } from './until.ts';
 
 const run = promisify(execFile);

@@ -3,7 +3,8 @@ import { hostName, type Ip } from '@krillmanager/core';
 import fc from 'fast-check';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { initWith, seenFrom } from './listed-nodes.ts';
+import { seenFrom } from './listed-nodes.ts';
+import { initWith } from './run-command.ts';
 
 const all = addresses(6);
 
@@ -27,19 +28,16 @@ const change: fc.Arbitrary<Change> = fc.record({
 });
 
 /** The expected messages of an `init` that ends early. Any other failure is a fault. */
-const stopped = /^(interrupted before step|not ready: )/;
+const stopped = /^(interrupted (before|in) step|the servers are not ready)/;
 
-async function initOrStop(world: FakeWorld, list: readonly [Ip, ...Ip[]], after?: number) {
-  const run = initWith(world, list, after);
-  const left = await run.then(
-    (end) => end.left.steps,
-    (error: Error) => {
-      if (!stopped.test(error.message)) throw error;
-      return [];
-    },
-  );
-  expect(left).toEqual([]);
-}
+const initOrStop = (
+  world: FakeWorld,
+  list: readonly [Ip, ...Ip[]],
+  interruptedAfter = Number.NaN,
+) =>
+  initWith(world, list, { interruptedAfter }).catch((error: Error) => {
+    if (!stopped.test(error.message)) throw error;
+  });
 
 /** @returns the nodes afterwards. `lost` gets the nodes that stay off. */
 async function undergo(world: FakeWorld, present: readonly Ip[], lost: Set<Ip>, lot: Change) {
@@ -55,7 +53,7 @@ async function undergo(world: FakeWorld, present: readonly Ip[], lost: Set<Ip>, 
   if (dead !== null && list.includes(dead)) world.at(dead).machine.host.powerOn();
   else if (dead !== null) lost.add(dead);
   await world.settle();
-  expect((await initWith(world, list)).left.steps).toEqual([]);
+  await initWith(world, list);
   await requireOnly(world, list);
   return list;
 }

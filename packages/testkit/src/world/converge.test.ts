@@ -15,7 +15,6 @@ import type { FakeWorld } from './fake-world.ts';
 import { snapshot } from './snapshot.ts';
 
 const [master] = addresses(1);
-const calm: Crossing = (_call, through) => through();
 const own: KrillSettings = { mode: 'own', ca: 'ca' };
 const modes: readonly KrillSettings[] = [
   own,
@@ -26,7 +25,7 @@ const modes: readonly KrillSettings[] = [
 /** The result of a run without faults. */
 async function undisturbed(wish: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
   const world = freshWorld(wish);
-  await initOnce(world, wish, { run: 0, crossing: calm });
+  await initOnce(world, wish);
   await world.settle();
   return snapshot(world, master);
 }
@@ -41,7 +40,7 @@ async function initAgain(world: FakeWorld, wish: Pick<Crash, 'nodes' | 'krill'>)
     if (changes(call)) changed.push(call);
     return through();
   };
-  const { done } = await initOnce(world, wish, { run: 99, crossing });
+  const done = await initOnce(world, wish, { crossing });
   await world.pass(1000);
   const busy = world.nodes.map(({ action }) => action?.do).filter((doing) => doing !== 'rest');
   return { done, changed, busy };
@@ -52,8 +51,7 @@ const atRest = { done: 0, changed: [], busy: [] };
 describe.each([1, 3, 4, 5])('init on %i fresh servers', (nodes) => {
   test.each(modes)('forms the cluster, with Krill in mode $mode', async (krill) => {
     const world = freshWorld({ nodes });
-    const { left } = await initOnce(world, { nodes, krill }, { run: 0, crossing: calm });
-    expect(left.steps).toEqual([]);
+    await initOnce(world, { nodes, krill });
     expect(world.krill.initialised).toBe(1);
     await world.settle();
     expect(await initAgain(world, { nodes, krill })).toEqual(atRest);
@@ -82,7 +80,7 @@ describe('init on a formed cluster', () => {
   const wish = { nodes: 3, krill: own };
   const formed = async () => {
     const world = freshWorld(wish);
-    await initOnce(world, wish, { run: 0, crossing: calm });
+    await initOnce(world, wish);
     await world.settle();
     const tree = world.at(master).mount.tree;
     if (tree === null) throw new Error('the volume is not mounted');
@@ -157,8 +155,7 @@ function undisturbedEnd(wish: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
 async function requireSameEnd(lot: Crash): Promise<void> {
   const world = freshWorld(lot);
   await runUntilCrash(world, lot);
-  const { left } = await initOnce(world, lot, { run: 98, crossing: calm });
-  expect(left.steps).toEqual([]);
+  await initOnce(world, lot);
   requireWhole(world);
   await world.settle();
   const [before, ids] = [await snapshot(world, master), await containerIds(world)];
@@ -177,7 +174,7 @@ describe('init that dies comes to the same end when it is run again, and then ch
       if (changes(call)) calls.push(call);
       return through();
     };
-    await initOnce(freshWorld(wish), wish, { run: 0, crossing });
+    await initOnce(freshWorld(wish), wish, { crossing });
     expect(calls.length).toBeGreaterThan(40);
     for (const at of calls.keys()) {
       const end = { dies: 'after', change: at + 1 } as const;
@@ -210,7 +207,6 @@ test('a permit that Krill uses while init looks is not given again', async () =>
     await runUntilCrash(world, { ...wish, troubles, agentsActEvery: 1000, agentDeaths: [] });
     let reads = 0;
     await initOnce(world, wish, {
-      run: 1,
       crossing: async (call, through) => {
         const answer = await through();
         if (call === 'files.read') reads += 1;

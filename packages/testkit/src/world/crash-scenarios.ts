@@ -8,7 +8,8 @@ import {
 } from '@krillmanager/core';
 import { across, type Crossing, changes } from './crossing.ts';
 import { FakeWorld } from './fake-world.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { initWith } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 export const release: Release = {
   version: '1.0.0',
@@ -61,10 +62,10 @@ export const addresses = (nodes: number): readonly [Ip, ...Ip[]] => [
 /** Runs `init` once per fault. @throws Error if it fails for another reason. */
 export async function runUntilCrash(world: FakeWorld, fate: Crash): Promise<void> {
   world.interposed = dyingAgents(fate.agentDeaths);
-  for (const [run, { end, restMs, reboots }] of fate.troubles.entries()) {
+  for (const { end, restMs, reboots } of fate.troubles) {
     const crossing = mortal(world, 'dies' in end ? end : null, fate.agentsActEvery);
     const interruptedAfter = 'dies' in end ? Number.POSITIVE_INFINITY : end.interruptedAfter;
-    await initOnce(world, fate, { run, crossing, interruptedAfter }).catch(expected);
+    await initOnce(world, fate, { crossing, interruptedAfter }).catch(expected);
     await world.pass(restMs);
     if (reboots !== null) await reboot(world, reboots);
   }
@@ -82,20 +83,51 @@ async function reboot(world: FakeWorld, at: number): Promise<void> {
   node.machine.host.powerOn();
 }
 
-export interface Run {
-  readonly run: number;
-  readonly crossing: Crossing;
-  readonly interruptedAfter?: number;
-}
-
-export function initOnce(
+/** @returns the number of its steps */
+export const initOnce = (
   world: FakeWorld,
   { nodes, krill }: Pick<Crash, 'nodes' | 'krill'>,
-  { run, crossing, interruptedAfter = Number.POSITIVE_INFINITY }: Run,
-) {
-  const wish = { nodes: addresses(nodes), krill, release };
-  const ports = across(world.portsAt(wish.nodes[0]), crossing);
-  return runInit(world, wishFor(wish, `drawn-by-run-${run}`), { ports, interruptedAfter });
+  conditions: Conditions = {},
+): Promise<number> => initWith(world, addresses(nodes), { krill, ...conditions });
+
+/** A cluster of the first servers, at rest. The others wait for a master. */
+export async function formedWorld(nodes: number, spare = 0): Promise<FakeWorld> {
+  const world = freshWorld({ nodes: nodes + spare });
+  await initWith(world, addresses(nodes));
+  await world.settle();
+  return world;
+}
+
+interface CrashTest {
+  readonly prepare: () => Promise<FakeWorld>;
+  readonly command: (world: FakeWorld, conditions: Conditions) => Promise<unknown>;
+  /** Sees the world after the command has died and was run again. */
+  readonly check: (world: FakeWorld) => Promise<void> | void;
+}
+
+/** Lets a command die after each of its changes, and runs it again. @returns how many there are */
+export async function crashAnywhere({ prepare, command, check }: CrashTest): Promise<number> {
+  for (let change = 1; ; change += 1) {
+    const world = await prepare();
+    let hasDied = false;
+    const dying = mortal(world, { dies: 'after', change }, Number.POSITIVE_INFINITY);
+    const crossing: Crossing = (call, through) =>
+      dying(call, through).catch((error: unknown) => {
+        hasDied ||= error instanceof Death;
+        throw error;
+      });
+    await command(world, { crossing }).catch((error: unknown) => {
+      if (!hasDied) throw error;
+    });
+    if (!hasDied) return change - 1;
+    try {
+      await world.pass(1000);
+      await command(world, {});
+      await check(world);
+    } catch (cause) {
+      throw new Error(`after a crash at change ${change}`, { cause });
+    }
+  }
 }
 
 /** From that call on, every call fails, as in a dead process. */
@@ -144,7 +176,7 @@ function dyingAgents(distances: readonly number[]): FakeWorld['interposed'] {
 function expected(error: unknown): void {
   if (error instanceof Death) return;
   if (!(error instanceof Error)) throw error;
-  if (error.message.startsWith('interrupted before step')) return;
+  if (/^interrupted (before|in) step/.test(error.message)) return;
   if (error.cause === undefined) throw error;
   expected(error.cause);
 }

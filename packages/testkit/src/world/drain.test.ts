@@ -1,67 +1,39 @@
 import { expect, test } from '@jest/globals';
-import {
-  type ClusterSettings,
-  type Desired,
-  drainOnly,
-  type Ip,
-  onVolume,
-  paths,
-} from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { type Ip, onVolume, paths } from '@krillmanager/core';
+import { addresses, crashAnywhere, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { initWith, krillmanager } from './run-command.ts';
 
 const nodes = addresses(3);
 const [h1, h2, h3] = nodes as unknown as [Ip, Ip, Ip];
-const wish = wishFor({ nodes, krill: { mode: 'own', ca: 'ca' }, release }, 'c1');
 
-async function formed(): Promise<FakeWorld> {
-  const world = freshWorld({ nodes: 3 });
-  await runInit(world, wish, { ports: world.portsAt(h1) });
-  await world.settle();
-  return world;
-}
-
-const withDrained = (drained: readonly Ip[]): Desired => {
-  const settings: ClusterSettings = { ...wish.settings, ...(drained.length > 0 && { drained }) };
-  return { ...wish, settings };
-};
-
-const change = (world: FakeWorld, drained: readonly Ip[], node: Ip, interruptedAfter?: number) =>
-  runInit(world, withDrained(drained), {
-    ...{ ports: world.portsAt(h1), scope: drainOnly(node) },
-    ...(interruptedAfter !== undefined && { interruptedAfter }),
-  });
-
-const krillAt = (world: FakeWorld): Ip | undefined =>
-  nodes.find((ip) => world.cluster.swarms.runningOn(ip).some(({ spec }) => spec.name === 'krill'));
+const steps = async (world: FakeWorld, line: string): Promise<number> =>
+  (await krillmanager(world, h1, `${line} --json`)).json.steps;
 
 const statusAt = (world: FakeWorld, ip: Ip) => world.portsAt(h1).agents.status(ip);
 
 test('drain moves Krill, and undrain lets it come back; both have nothing to do then', async () => {
-  const world = await formed();
-  const node = krillAt(world) as Ip;
-  expect((await change(world, [node], node)).left.steps).toEqual([]);
-  expect(krillAt(world)).not.toBe(node);
+  const world = await formedWorld(3);
+  const node = world.krillAt() as Ip;
+  await steps(world, `drain ${node}`);
+  expect(world.krillAt()).not.toBe(node);
   expect(await statusAt(world, node)).toMatchObject({
     drained: true,
     serving: { ready: true },
     notes: [expect.stringContaining('drained')],
     problems: [],
   });
-  expect(await change(world, [node], node)).toMatchObject({ done: 0, left: { steps: [] } });
+  expect(await steps(world, `drain ${node}`)).toBe(0);
   // `init` respects it.
-  const again = await runInit(world, withDrained([node]), { ports: world.portsAt(h1) });
-  expect(again).toMatchObject({ done: 0, left: { steps: [] } });
-  expect((await change(world, [], node)).left.steps).toEqual([]);
+  expect(await initWith(world, nodes)).toBe(0);
+  await steps(world, `undrain ${node}`);
   expect((await statusAt(world, node))?.drained).toBeUndefined();
-  const present = await runInit(world, wish, { ports: world.portsAt(h1) });
-  expect(present).toMatchObject({ done: 0, left: { steps: [] } });
+  expect(await initWith(world, nodes)).toBe(0);
 });
 
 test('a drained server stays drained after a boot, also without the volume', async () => {
-  const world = await formed();
-  await change(world, [h3], h3);
+  const world = await formedWorld(3);
+  await steps(world, `drain ${h3}`);
   const { host } = world.at(h3).machine;
   host.powerOff();
   await world.pass(1000);
@@ -72,26 +44,32 @@ test('a drained server stays drained after a boot, also without the volume', asy
   expect(await statusAt(world, h3)).toMatchObject({ drained: true });
 });
 
-test.each([1, 2])('drain goes on after it was killed behind step %i', async (steps) => {
-  const world = await formed();
-  const node = krillAt(world) as Ip;
-  await expect(change(world, [node], node, steps)).rejects.toThrow('interrupted');
-  // `init` completes it, too.
-  const ended =
-    steps === 1
-      ? change(world, [node], node)
-      : runInit(world, withDrained([node]), { ports: world.portsAt(h1) });
-  expect((await ended).left.steps).toEqual([]);
-  expect(krillAt(world)).not.toBe(node);
+test('drain can die anywhere', async () => {
+  const node = (await formedWorld(3)).krillAt();
+  const changes = await crashAnywhere({
+    prepare: () => formedWorld(3),
+    command: (world, conditions) => krillmanager(world, h1, `drain ${node}`, conditions),
+    check: (world) => expect(world.krillAt()).not.toBe(node),
+  });
+  expect(changes).toBeGreaterThan(1);
+});
+
+test('init completes a drain that was interrupted', async () => {
+  const world = await formedWorld(3);
+  const node = world.krillAt();
+  const drain = krillmanager(world, h1, `drain ${node}`, { interruptedAfter: 2 });
+  await expect(drain).rejects.toThrow('interrupted');
+  await initWith(world, nodes);
+  expect(world.krillAt()).not.toBe(node);
 });
 
 test('undrain of a server that is off holds when it is back', async () => {
-  const world = await formed();
-  await change(world, [h2], h2);
+  const world = await formedWorld(3);
+  await steps(world, `drain ${h2}`);
   const { host } = world.at(h2).machine;
   host.powerOff();
   await world.pass(1000);
-  expect((await change(world, [], h2)).left.steps).toEqual([]);
+  await steps(world, `undrain ${h2}`);
   expect(await world.at(h1).files.read(onVolume.settings)).not.toContain('drained');
   host.powerOn();
   await world.settle();

@@ -1,5 +1,6 @@
 import { judge } from '@krillmanager/agent/logic';
 import { type ClusterSettings, krillUid, onVolume } from '@krillmanager/core';
+import { caObjects, repository } from '@krillmanager/krill-data/testing/sample-data';
 import type { FakeService } from '../fakes/swarm-world.ts';
 import type { VolumeTree } from './volume-tree.ts';
 
@@ -31,6 +32,7 @@ export class FakeKrill {
     const since = this.#process.initialisingSinceMs;
     if (since === null) this.#start(tree, { of, initialisingSinceMs: nowMs });
     else if (nowMs >= since + initialisationMs) this.#complete(tree, of);
+    publish(tree);
   }
 
   #start(tree: VolumeTree, begun: Process): void {
@@ -43,9 +45,13 @@ export class FakeKrill {
 
   #complete(tree: VolumeTree, of: string): void {
     const settings = tree.json<ClusterSettings>(onVolume.krillSettings);
-    tree.put(`${onVolume.krillData}/cas/ca`, 'a certificate authority', access);
-    if (settings?.krill.mode !== 'third-party') {
-      tree.put(`${onVolume.krillData}/repo/rrdp/notification.xml`, 'a notification', access);
+    const put = (path: string, value: object): void =>
+      tree.put(`${onVolume.krillData}/${path}`, JSON.stringify(value), access);
+    put('cas/ca/command-0.json', {});
+    put('ca_objects/ca.json', caObjects());
+    put('properties/main/snapshot.json', { krill_version: '0.16.1' });
+    if (settings && settings.krill.mode !== 'third-party') {
+      put(content, repository({ 'ca.mft': '' }, settings.domains.rrdp, settings.domains.rsync));
     }
     if (settings?.krill.mode === 'testbed') {
       tree.put(`${onVolume.trustAnchor}/ta.cer.b64`, Buffer.from('ta').toString('base64'), access);
@@ -55,6 +61,16 @@ export class FakeKrill {
     this.initialised += 1;
     this.#process = { of, initialisingSinceMs: null };
   }
+}
+
+const content = 'pubd_objects/0/snapshot.json';
+
+/** Writes the notification of the session that its data records. */
+function publish(tree: VolumeTree): void {
+  const stored = tree.json<ReturnType<typeof repository>>(`${onVolume.krillData}/${content}`);
+  if (stored === null) return;
+  const notification = `<notification session_id="${stored.rrdp.session}" serial="1">`;
+  tree.put(`${onVolume.krillData}/repo/rrdp/notification.xml`, notification, access);
 }
 
 const modeOf = (tree: VolumeTree) => tree.json<ClusterSettings>(onVolume.krillSettings)?.krill.mode;

@@ -6,12 +6,13 @@ import {
   type Ip,
   type NodeFacts,
   type Ports,
-  type Release,
   Secret,
   type Units,
 } from '@krillmanager/core';
+import type { LockHolder } from '@krillmanager/host';
 import { FakeCluster } from '../fakes/fake-cluster.ts';
 import { fakeCertificates } from './fake-certificates.ts';
+import type { FakeRelease } from './fake-installation.ts';
 import { FakeKrill } from './fake-krill.ts';
 import { VolumeTrees } from './fake-mount.ts';
 import { SimulatedNode } from './simulated-node.ts';
@@ -20,24 +21,29 @@ import { SimulatedNode } from './simulated-node.ts';
 const longestRestMs = 10_000;
 
 /**
- * Everything that `init` needs, in memory: machines with our package, whose agents act whenever
+ * Everything that a command needs, in memory: machines with our package, whose agents act whenever
  * time passes, and a Krill on the node that Swarm chooses.
  */
 export class FakeWorld {
   readonly cluster: FakeCluster;
   readonly nodes: readonly SimulatedNode[];
   readonly krill = new FakeKrill();
+  /** All releases that exist, by their name. */
+  readonly releases = new Map<string, FakeRelease>();
+  /** The locks that commands hold, by their name. */
+  readonly locks = new Map<string, LockHolder>();
   readonly #certificates: Certificates;
   /** Wraps the ports between an agent and its machine. By default it changes nothing. */
   interposed: (ports: NodePorts) => NodePorts = (ports) => ports;
   #tokens = 0;
 
-  constructor(ips: readonly Ip[], release: Release) {
+  constructor(ips: readonly Ip[], release: FakeRelease) {
+    this.releases.set(release.release, release);
     this.cluster = new FakeCluster(ips);
     this.#certificates = fakeCertificates(this.cluster.clock);
-    const { cluster } = this;
-    const agents = { status: (ip: Ip) => this.#agents.status(ip) };
-    const around = { cluster, trees: new VolumeTrees(), release, agents };
+    const { cluster, releases } = this;
+    const agents = { status: (ip: Ip) => this.#agentsSeenFrom(this.at(ip)).status(ip) };
+    const around = { cluster, trees: new VolumeTrees(), release, releases, agents };
     this.nodes = cluster.machines.map((machine) => new SimulatedNode(machine, around));
   }
 
@@ -51,6 +57,7 @@ export class FakeWorld {
   async pass(ms: number): Promise<void> {
     await this.cluster.clock.sleep(ms);
     for (const node of this.nodes) await node.act(this.interposed);
+    if (this.locks.has('krill')) return;
     for (const { machine, mount } of this.nodes) {
       for (const service of this.cluster.swarms.runningOn(machine.ip)) {
         this.krill.run(service, mount.tree, this.cluster.clock.now());
@@ -65,8 +72,14 @@ export class FakeWorld {
     for (let looks = 0; looks < 10; looks += 1) await this.pass(longestRestMs);
   }
 
-  /** The ports of a program on a node. */
-  portsAt(ip: Ip): Ports {
+  /** The node on which Krill's container runs. */
+  krillAt(): Ip | undefined {
+    const ips = this.nodes.map(({ machine }) => machine.ip);
+    return ips.find((ip) => this.cluster.swarms.runningOn(ip).length > 0);
+  }
+
+  /** The ports to the daemons and files of a node. simulated-machine.ts adds those of a command. */
+  portsAt(ip: Ip): Omit<Ports, 'krillData' | 'holdKrill' | 'backUp' | 'copyToVolume'> {
     const node = this.at(ip);
     const { swarm, pool } = node.machine;
     const { clock } = this.cluster;
@@ -77,7 +90,7 @@ export class FakeWorld {
       files: node.files,
       names: node.names,
       units: this.#unitsOf(node),
-      agents: this.#agents,
+      agents: this.#agentsSeenFrom(node),
       certificates: this.#certificates,
       clock: { now: () => clock.now(), sleep: (ms) => this.pass(ms) },
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
@@ -104,9 +117,9 @@ export class FakeWorld {
     };
   }
 
-  get #agents(): Agents {
+  #agentsSeenFrom(own: SimulatedNode): Agents {
     const running = (ip: Ip): SimulatedNode | null => {
-      const node = this.at(ip);
+      const node = ip === '127.0.0.1' ? own : this.at(ip);
       return node.machine.host.up && node.agentActive ? node : null;
     };
     return {

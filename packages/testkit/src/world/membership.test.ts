@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { hostName, type Ip, volumeName } from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { hostName, type Ip, type NodeErrors, volumeName } from '@krillmanager/core';
+import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { initWith, seenFrom } from './listed-nodes.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { seenFrom } from './listed-nodes.ts';
+import { initWith } from './run-command.ts';
 
 const [h1, h2, h3, h4, h5] = addresses(5) as unknown as [Ip, Ip, Ip, Ip, Ip];
 
@@ -23,7 +23,7 @@ describe('another list of nodes', () => {
   test('makes a cluster of three out of one server, and one server out of three', async () => {
     const world = freshWorld({ nodes: 3 });
     for (const nodes of [[h1], [h1, h2, h3], [h1]] as const) {
-      expect((await initWith(world, nodes)).left.steps).toEqual([]);
+      await initWith(world, nodes);
       expect(await bricks(world)).toEqual(nodes.map(hostName));
       expect(await swarmAddresses(world)).toEqual(nodes);
       await world.settle();
@@ -33,7 +33,7 @@ describe('another list of nodes', () => {
 
   test('with more of them adds them, and leaves the copies where they are', async () => {
     const world = await formed();
-    expect((await initWith(world, [h1, h2, h3, h4, h5])).left.steps).toEqual([]);
+    await initWith(world, [h1, h2, h3, h4, h5]);
     expect(await bricks(world)).toEqual([h1, h2, h3].map(hostName));
     expect(await swarmAddresses(world)).toEqual([h1, h2, h3, h4, h5]);
     expect(await containersOf(world, h5)).toContain('nginx');
@@ -42,7 +42,7 @@ describe('another list of nodes', () => {
   test('without one of them moves its copy, evicts it and closes the door', async () => {
     const world = await formed();
     await initWith(world, [h1, h2, h3, h4]);
-    expect((await initWith(world, [h1, h3, h4])).left.steps).toEqual([]);
+    await initWith(world, [h1, h3, h4]);
     expect(await bricks(world)).toEqual([h1, h3, h4].map(hostName));
     expect(await swarmAddresses(world)).toEqual([h1, h3, h4]);
     expect((await world.at(h1).machine.pool.peers()).length).toBe(2);
@@ -58,7 +58,7 @@ describe('another list of nodes', () => {
     async (lives) => {
       const world = await formed();
       if (!lives) world.at(h3).machine.host.powerOff();
-      expect((await initWith(world, [h1, h2, h4])).left.steps).toEqual([]);
+      await initWith(world, [h1, h2, h4]);
       expect(await bricks(world)).toEqual([h1, h2, h4].map(hostName));
       expect(await swarmAddresses(world)).toEqual([h1, h2, h4]);
     },
@@ -68,7 +68,7 @@ describe('another list of nodes', () => {
     const world = await formed();
     await initWith(world, [h1, h2, h3, h4]);
     world.at(h3).machine.host.powerOff();
-    expect((await initWith(world, [h1, h2, h4])).left.steps).toEqual([]);
+    await initWith(world, [h1, h2, h4]);
     expect(await bricks(world)).toEqual([h1, h2, h4].map(hostName));
     expect(await swarmAddresses(world)).toEqual([h1, h2, h4]);
     const volume = await world.at(h1).machine.pool.volume(volumeName);
@@ -78,13 +78,15 @@ describe('another list of nodes', () => {
   test('without a node that is late to answer lets it leave all the same', async () => {
     const world = await formed();
     await initWith(world, [h1, h2, h3, h4]);
-    const ports = world.portsAt(h1);
     let late = 2;
-    const facts = async (ip: Ip) => (ip === h3 && late-- > 0 ? null : ports.agents.facts(ip));
-    const krill = { mode: 'own', ca: 'ca' } as const;
-    const desired = wishFor({ nodes: [h1, h2, h4], krill, release }, 'c1');
-    const busy = { ...ports, agents: { ...ports.agents, facts } };
-    expect((await runInit(world, desired, { ports: busy })).left.steps).toEqual([]);
+    await initWith(world, [h1, h2, h4], {
+      replace: ({ agents }) => ({
+        agents: {
+          ...agents,
+          facts: async (ip) => (ip === h3 && late-- > 0 ? null : agents.facts(ip)),
+        },
+      }),
+    });
     await world.settle();
     expect(await containersOf(world, h3)).toEqual([]);
   });
@@ -93,11 +95,8 @@ describe('another list of nodes', () => {
     for (let at = 0; at <= 24; at += 1) {
       const world = await formed();
       await initWith(world, [h1, h2, h3, h4]);
-      await initWith(world, [h1, h3, h4], at).catch(() => undefined);
-      expect({ at, left: (await initWith(world, [h1, h3, h4])).left.steps }).toEqual({
-        at,
-        left: [],
-      });
+      await initWith(world, [h1, h3, h4], { interruptedAfter: at }).catch(() => undefined);
+      await initWith(world, [h1, h3, h4]);
       expect(await bricks(world)).toEqual([h1, h3, h4].map(hostName));
       expect(await swarmAddresses(world)).toEqual([h1, h3, h4]);
     }
@@ -108,12 +107,9 @@ describe('another list of nodes', () => {
     async (lives) => {
       for (let at = 1; at <= 24; at += 1) {
         const world = await formed();
-        await initWith(world, [h1, h2, h4], at).catch(() => undefined);
+        await initWith(world, [h1, h2, h4], { interruptedAfter: at }).catch(() => undefined);
         if (!lives) world.at(h4).machine.host.powerOff();
-        expect({ at, left: (await initWith(world, [h1, h2, h5])).left.steps }).toEqual({
-          at,
-          left: [],
-        });
+        await initWith(world, [h1, h2, h5]);
         expect(await bricks(world)).toEqual([h1, h2, h5].map(hostName));
         expect(await swarmAddresses(world)).toEqual([h1, h2, h5]);
       }
@@ -124,12 +120,12 @@ describe('another list of nodes', () => {
   test('is completed while a server that stays is down, whether one comes or goes', async () => {
     const world = await formed();
     world.at(h3).machine.host.powerOff();
-    expect((await initWith(world, [h1, h2, h3, h4, h5])).left.steps).toEqual([]);
-    expect((await initWith(world, [h1, h2, h3, h4])).left.steps).toEqual([]);
+    await initWith(world, [h1, h2, h3, h4, h5]);
+    await initWith(world, [h1, h2, h3, h4]);
     expect(await swarmAddresses(world)).toEqual([h1, h2, h3, h4]);
     world.at(h3).machine.host.powerOn();
     await world.settle();
-    expect((await initWith(world, [h1, h2, h3, h4])).done).toBe(0);
+    expect(await initWith(world, [h1, h2, h3, h4])).toBe(0);
   });
 
   test('that takes back a removal is refused once the node was told to go', async () => {
@@ -137,17 +133,16 @@ describe('another list of nodes', () => {
     for (let at = 10; at <= 16; at += 1) {
       const world = await formed();
       await initWith(world, [h1, h2, h3, h4]);
-      await initWith(world, [h1, h3, h4], at).catch(() => undefined);
+      await initWith(world, [h1, h3, h4], { interruptedAfter: at }).catch(() => undefined);
       await world.settle();
       const back = initWith(world, [h1, h2, h3, h4]);
-      const { left } = await back.catch(async ({ message }: Error) => {
-        expect(message).toContain(`the removal of ${h2} has begun and is not finished`);
+      await back.catch(async ({ findings }: NodeErrors) => {
+        expect(findings.join()).toContain(`the removal of ${h2} has begun and is not finished`);
         refused.push(at);
         await initWith(world, [h1, h3, h4]);
         await world.settle();
         return initWith(world, [h1, h2, h3, h4]);
       });
-      expect({ at, left: left.steps }).toEqual({ at, left: [] });
     }
     expect(refused.length).toBeGreaterThan(0);
   }, 60_000);
@@ -167,10 +162,7 @@ describe('a server that does not see the volume', () => {
         };
         return { ...ports, volume: { ...ports.volume, read } };
       };
-      expect({ at, left: (await initWith(world, [h1, h2, h3, h4])).left.steps }).toEqual({
-        at,
-        left: [],
-      });
+      await initWith(world, [h1, h2, h3, h4]);
       await world.settle();
       expect(await containersOf(world, h4)).toContain('nginx');
     }
@@ -192,7 +184,7 @@ describe('a server that does not see the volume', () => {
     for (let at = 4; at <= 12; at += 2) {
       const world = await formed();
       await initWith(world, [h1, h2, h3, h4]);
-      await initWith(world, [h1, h2, h4], at).catch(() => undefined);
+      await initWith(world, [h1, h2, h4], { interruptedAfter: at }).catch(() => undefined);
       await world.settle();
       const { host } = world.at(h3).machine;
       host.powerOff();

@@ -1,16 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip, paths, volumeName } from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { initWith } from './run-command.ts';
 
 const nodes = addresses(3);
 const [h1, h2, h3] = nodes as unknown as [Ip, Ip, Ip];
 
-const init = (world: FakeWorld) => {
-  const desired = wishFor({ nodes, krill: { mode: 'own', ca: 'ca' }, release }, 'c1');
-  return runInit(world, desired, { ports: world.portsAt(h1) });
-};
+const init = (world: FakeWorld) => initWith(world, nodes);
 
 test.each<readonly [string, readonly Ip[], { readonly lost: boolean }]>([
   ['whose process has ended', [h3], { lost: false }],
@@ -23,9 +20,7 @@ test.each<readonly [string, readonly Ip[], { readonly lost: boolean }]>([
   for (const ip of ended) {
     world.cluster.pools.endBrick({ host: hostName(ip), path: paths.brick }, damage);
   }
-  const { done, left } = await init(world);
-  expect(done).toBeGreaterThan(0);
-  expect(left.steps).toEqual([]);
+  expect(await init(world)).toBeGreaterThan(0);
   expect(await world.at(h1).machine.pool.onlineBricks(volumeName)).toHaveLength(3);
-  expect(await init(world)).toMatchObject({ done: 0, left: { steps: [] } });
+  expect(await init(world)).toBe(0);
 });

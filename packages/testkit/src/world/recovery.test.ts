@@ -1,12 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { hostName, type Ip, onVolume, recovery } from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { hostName, type Ip, type NodeErrors, onVolume } from '@krillmanager/core';
+import { addresses, crashAnywhere, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { initWith, seenFrom } from './listed-nodes.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { seenFrom } from './listed-nodes.ts';
+import { initWith, krillmanager } from './run-command.ts';
 
 const [h1, h2, h3, h4, h5] = addresses(5) as unknown as [Ip, Ip, Ip, Ip, Ip];
-const krill = { mode: 'own', ca: 'ca' } as const;
 
 async function formed(nodes: readonly [Ip, ...Ip[]]): Promise<FakeWorld> {
   const world = freshWorld({ nodes: 5 });
@@ -18,17 +17,8 @@ const lose = (world: FakeWorld, lost: readonly Ip[]): void => {
   for (const ip of lost) world.at(ip).machine.host.powerOff();
 };
 
-function recover(
-  world: FakeWorld,
-  nodes: readonly [Ip, ...Ip[]],
-  lost: readonly Ip[],
-  interruptedAfter = Number.POSITIVE_INFINITY,
-) {
-  const desired = wishFor({ nodes, krill, release }, 'unused');
-  const scope = recovery({ lost, epoch: 2 });
-  const ports = world.portsAt(nodes[0]);
-  return runInit(world, desired, { ports, scope, interruptedAfter });
-}
+const recover = (world: FakeWorld, conditions = {}) =>
+  krillmanager(world, h1, 'recover --yes --json', conditions);
 
 const epochAt = async (world: FakeWorld, ip: Ip) => (await world.factsAt(ip)).cluster?.epoch;
 
@@ -49,9 +39,9 @@ describe('recover', () => {
     const world = await formed([h1, h2, h3]);
     lose(world, [h2, h3]);
     await world.settle();
-    expect((await recover(world, [h1], [h2, h3])).left.steps).toEqual([]);
+    await recover(world);
     await expectRecovered(world, [h1]);
-    expect((await initWith(world, [h1, h4, h5])).left.steps).toEqual([]);
+    await initWith(world, [h1, h4, h5]);
     await expectRecovered(world, [h1, h4, h5]);
   });
 
@@ -59,27 +49,32 @@ describe('recover', () => {
     const world = await formed([h1, h2, h3, h4, h5]);
     lose(world, [h2, h3]);
     await world.settle();
-    expect((await recover(world, [h1, h4, h5], [h2, h3])).left.steps).toEqual([]);
+    await recover(world);
     await expectRecovered(world, [h1, h4, h5]);
   });
 
-  test('comes to the same end wherever it is interrupted', async () => {
-    for (let at = 0; at <= 24; at += 2) {
-      const world = await formed([h1, h2, h3, h4]);
-      lose(world, [h2, h3]);
-      await recover(world, [h1, h4], [h2, h3], at).catch(() => undefined);
-      await world.pass(10_000);
-      const { left } = await recover(world, [h1, h4], [h2, h3]);
-      expect({ at, left: left.steps }).toEqual({ at, left: [] });
-      await expectRecovered(world, [h1, h4]);
-    }
-  }, 60_000);
+  test('can die anywhere', async () => {
+    const changes = await crashAnywhere({
+      prepare: async () => {
+        const world = await formed([h1, h2, h3, h4]);
+        lose(world, [h2, h3]);
+        return world;
+      },
+      // After its last change, there is nothing left to recover.
+      command: (world, conditions) =>
+        recover(world, conditions).catch((error: NodeErrors) => {
+          if (!String(error.findings).includes('nothing to recover')) throw error;
+        }),
+      check: (world) => expectRecovered(world, [h1, h4]),
+    });
+    expect(changes).toBeGreaterThan(20);
+  }, 120_000);
 });
 
 test('a server that was lost and boots again stops serving, and says why', async () => {
   const world = await formed([h1, h2, h3]);
   lose(world, [h2, h3]);
-  await recover(world, [h1], [h2, h3]);
+  await recover(world);
   world.at(h2).machine.host.powerOn();
   await world.settle();
   expect(await world.at(h2).containers()).toEqual([]);

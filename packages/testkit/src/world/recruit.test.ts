@@ -1,12 +1,16 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { writeTerms } from '@krillmanager/agent/logic';
-import { type CommandScope, everything, type Ip, Secret } from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { type Ip, Secret } from '@krillmanager/core';
+import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { initWith } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 const [h1, h2, h3] = addresses(3) as unknown as [Ip, Ip, Ip];
-const [ours, another] = [new Secret('ours'), new Secret('another')];
+const [ours, another] = [new Secret('ours'.repeat(8)), new Secret('another'.repeat(8))];
 
 /** Three servers. Two of them accept only a master with our secret and this address. */
 async function guarded(master: Ip | null = h1): Promise<FakeWorld> {
@@ -15,14 +19,28 @@ async function guarded(master: Ip | null = h1): Promise<FakeWorld> {
   return world;
 }
 
-const init = (world: FakeWorld, joinSecret?: Secret, scope: CommandScope = everything) => {
-  const wish = wishFor({ nodes: [h1, h2, h3], krill: { mode: 'own', ca: 'ca' }, release }, 'c1');
-  const desired = { ...wish, ...(joinSecret && { joinSecret }) };
-  return runInit(world, desired, { ports: world.portsAt(h1), scope });
-};
+async function init(world: FakeWorld, secret?: Secret, conditions: Conditions = {}) {
+  const directory = await mkdtemp(join(tmpdir(), 'recruit-'));
+  const file = join(directory, 'secret');
+  await writeFile(file, secret?.reveal() ?? '', { mode: 0o600 });
+  const options = secret === undefined ? '--yes' : `--join-secret-file=${file}`;
+  await initWith(world, [h1, h2, h3], { options, ...conditions }).finally(() =>
+    rm(directory, { recursive: true }),
+  );
+}
 
-/** For a master that skips all checks of new servers. */
-const careless: CommandScope = { ...everything, check: () => [] };
+/** A master that does not look at the terms of new servers. */
+const careless: Conditions = {
+  replace: ({ agents }) => ({
+    agents: {
+      ...agents,
+      facts: async (ip) => {
+        const facts = await agents.facts(ip);
+        return facts && { ...facts, recruit: { master: null, proof: null } };
+      },
+    },
+  }),
+};
 
 const swarmOf = async (world: FakeWorld): Promise<readonly string[]> =>
   (await world.at(h1).machine.swarm.nodes()).map(({ address }) => address).sort();
@@ -30,7 +48,7 @@ const swarmOf = async (world: FakeWorld): Promise<readonly string[]> =>
 describe('a slave with a join secret', () => {
   test('is taken in by a master that knows it', async () => {
     const world = await guarded();
-    expect((await init(world, ours)).left.steps).toEqual([]);
+    await init(world, ours);
     expect(await swarmOf(world)).toEqual([h1, h2, h3]);
   });
 
@@ -49,14 +67,18 @@ describe('a slave with a join secret', () => {
     expect(world.at(h2).action).toEqual(action);
     expect((await world.factsAt(h2)).cluster).toBeNull();
     expect(await swarmOf(world)).toEqual([h1]);
-    expect((await init(world, ours)).left.steps).toEqual([]);
+    await init(world, ours);
     expect(await swarmOf(world)).toEqual([h1, h2, h3]);
   });
 });
 
 test('a slave that waits for another master refuses this one', async () => {
   const world = await guarded(h3);
-  await expect(init(world, ours)).rejects.toThrow(`accepts only the master ${h3}`);
+  await expect(init(world, ours)).rejects.toMatchObject({
+    findings: [h2, h3].map(() => ({
+      message: expect.stringContaining(`accepts only the master ${h3}`),
+    })),
+  });
   await expect(init(world, ours, careless)).rejects.toThrow();
   expect(await world.factsAt(h2)).toMatchObject({ cluster: null, swarm: { state: 'inactive' } });
 });

@@ -1,28 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { hostName, type Ip, onVolume, volumeName } from '@krillmanager/core';
-import { addresses, freshWorld, release } from './crash-scenarios.ts';
+import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { initWith, seenFrom } from './listed-nodes.ts';
-import { runInit, wishFor } from './run-init.ts';
+import { seenFrom } from './listed-nodes.ts';
+import { initWith } from './run-command.ts';
 
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 
-async function formed(): Promise<FakeWorld> {
-  const world = freshWorld({ nodes: 4 });
-  await initWith(world, [h1, h2, h3]);
-  await world.settle();
-  return world;
-}
+const formed = () => formedWorld(3, 1);
 
 /** Runs `init` with this list on the second server, which is not the first of the list. */
-function initOnSecond(world: FakeWorld, nodes: readonly [Ip, ...Ip[]], interruptedAfter?: number) {
-  const wish = { nodes, krill: { mode: 'own', ca: 'ca' }, release } as const;
-  const desired = { ...wishFor(wish, 'c1'), self: h2 };
-  return runInit(world, desired, {
-    ports: world.portsAt(h2),
-    ...(interruptedAfter !== undefined && { interruptedAfter }),
-  });
-}
+const initOnSecond = (world: FakeWorld, nodes: readonly Ip[], interruptedAfter = Number.NaN) =>
+  initWith(world, [h2, ...nodes.filter((ip) => ip !== h2)], { interruptedAfter });
 
 async function requireWhole(world: FakeWorld, nodes: readonly [Ip, ...Ip[]]): Promise<void> {
   const seen = await seenFrom(world, h2);
@@ -51,16 +40,16 @@ describe('a dead server is replaced by one init on another manager', () => {
     await world.pass(60_000);
     await world.at(dead).replaceMachine();
     await world.settle();
-    expect((await initOnSecond(world, [h1, h2, h3])).left.steps).toEqual([]);
+    await initOnSecond(world, [h1, h2, h3]);
     await requireWhole(world, [h1, h2, h3]);
-    expect((await initOnSecond(world, [h1, h2, h3])).done).toBe(0);
+    expect(await initOnSecond(world, [h1, h2, h3])).toBe(0);
   });
 
   test.each([h1, h3])('%s, by a new server with another address', async (dead) => {
     const world = await formed();
     const nodes = [h1, h2, h3].map((ip) => (ip === dead ? h4 : ip)) as [Ip, Ip, Ip];
     world.at(dead).machine.host.powerOff();
-    expect((await initOnSecond(world, nodes)).left.steps).toEqual([]);
+    await initOnSecond(world, nodes);
     await requireWhole(world, nodes);
   });
 
@@ -70,16 +59,12 @@ describe('a dead server is replaced by one init on another manager', () => {
       await same.at(h1).replaceMachine();
       await initOnSecond(same, [h1, h2, h3], at).catch(() => undefined);
       if (at % 2 === 0) await same.settle();
-      const { left } = await initOnSecond(same, [h1, h2, h3]);
-      expect({ at, left: left.steps }).toEqual({ at, left: [] });
+      await initOnSecond(same, [h1, h2, h3]);
       await requireWhole(same, [h1, h2, h3]);
       const other = await formed();
       other.at(h3).machine.host.powerOff();
       await initOnSecond(other, [h1, h2, h4], at).catch(() => undefined);
-      expect({ at, left: (await initOnSecond(other, [h1, h2, h4])).left.steps }).toEqual({
-        at,
-        left: [],
-      });
+      await initOnSecond(other, [h1, h2, h4]);
       await requireWhole(other, [h1, h2, h4]);
     }
   }, 120_000);

@@ -29,14 +29,16 @@ import {
   onVolume,
   type PoolRecord,
   paths,
-  type Release,
+  type RepositoryVersion,
   type StorageHealth,
+  sessionAndSerial,
   volumeName,
 } from '@krillmanager/core';
 import type { FakeCluster, FakeMachine } from '../fakes/fake-cluster.ts';
 import { type PoolWorld, uuidOf } from '../fakes/pool-world.ts';
 import { FakeHostFiles } from './fake-host-files.ts';
 import { FakeHostNames } from './fake-host-names.ts';
+import { FakeInstallation, type FakeRelease } from './fake-installation.ts';
 import { FakeMount, type VolumeTrees } from './fake-mount.ts';
 import { fakeVolumeFiles } from './volume-tree.ts';
 
@@ -47,7 +49,9 @@ const nothing = { session: null, serial: null, certificateProblem: null } as con
 export interface Surroundings {
   readonly cluster: FakeCluster;
   readonly trees: VolumeTrees;
-  readonly release: Release;
+  /** The one that all nodes have at first. */
+  readonly release: FakeRelease;
+  readonly releases: ReadonlyMap<string, FakeRelease>;
   readonly agents: Pick<Agents, 'status'>;
 }
 
@@ -61,25 +65,28 @@ export class SimulatedNode {
   agentActive = false;
   /** Whether NGINX goes on with its former files when it is to load new ones. */
   refusesFiles = false;
-  readonly #release: Release;
+  freeBytes = 20 * 2 ** 30;
+  readonly installation: FakeInstallation;
+  readonly #releases: Surroundings['releases'];
   readonly #pools: PoolWorld;
   readonly #ports: NodePorts;
   #tick: Tick | null = null;
   #storage: StorageHealth = 'absent';
-  #published = false;
+  #published: RepositoryVersion | null = null;
   #attempts: Attempts;
   #failures = 0;
   #restsUntilMs = 0;
   readonly #agents: Pick<Agents, 'status'>;
   #removal: RemovalWatch;
 
-  constructor(machine: FakeMachine, { cluster, trees, release, agents }: Surroundings) {
+  constructor(machine: FakeMachine, { cluster, trees, release, releases, agents }: Surroundings) {
     const { host, ip } = machine;
     this.machine = machine;
     this.#agents = agents;
     this.#attempts = this.#newAttempts();
     this.#removal = this.#newRemovalWatch();
-    this.#release = release;
+    this.installation = new FakeInstallation(release);
+    this.#releases = releases;
     this.#pools = cluster.pools;
     this.mount = new FakeMount(host, cluster.pools, trees);
     host.archives.set(archive, Object.values(release.images));
@@ -147,6 +154,7 @@ export class SimulatedNode {
       this.#forgetAttempts();
     }
     await this.#synchronise();
+    this.installation.follow(this.machine.ip, this.mount.tree, this.#releases);
   }
 
   #newAttempts(): Attempts {
@@ -171,7 +179,7 @@ export class SimulatedNode {
     this.#pools.endBrick({ host: hostName(ip), path: paths.brick }, { lost: true });
     this.#pools.forget(ip);
     this.#forgetAttempts();
-    this.#published = false;
+    this.#published = null;
     this.agentActive = true;
   }
 
@@ -199,14 +207,14 @@ export class SimulatedNode {
     const { ip, host } = this.machine;
     return nodeFacts({
       ports: this.#ports,
-      release: this.#release.release,
+      release: this.installation.present.release,
       listening: async () => [],
       machine: async () => ({
         hostname: `host-${ip}`,
         addresses: [ip],
         clockMs: host.clock.now(),
         brick: this.#brick(),
-        disks: [{ path: paths.state, freeBytes: 20 * 2 ** 30, totalBytes: 40 * 2 ** 30 }],
+        disks: [{ path: paths.state, freeBytes: this.freeBytes, totalBytes: 40 * 2 ** 30 }],
         memoryBytes: 8 * 2 ** 30,
         named: await this.names.named(),
       }),
@@ -220,7 +228,7 @@ export class SimulatedNode {
     const containers = await this.containers().catch(() => null);
     const { mounted, answering } = await this.mount.state();
     const status = nodeStatus({
-      release: this.#release.release,
+      release: this.installation.present.release,
       view: { ...last.view, containers },
       storage: this.#storage,
       copies: mounted && answering ? await this.mount.copies() : undefined,
@@ -230,7 +238,8 @@ export class SimulatedNode {
       held: null,
       doing: describeTick(last),
     });
-    return { ...status, ...nodesRead(last.view, this.machine.host.clock.now()) };
+    const installation = this.installation.state;
+    return { ...status, ...nodesRead(last.view, this.machine.host.clock.now()), installation };
   }
 
   async containers(): Promise<readonly ContainerState[]> {
@@ -251,7 +260,7 @@ export class SimulatedNode {
     }
     const found = this.#published ? null : 'NGINX: HTTP status 404 for the notification';
     const rsyncProblem = runs('rsyncd') ? null : 'rsyncd: connection refused';
-    return { ...nothing, session: 's', serial: 1, httpProblem: nginx ?? found, rsyncProblem };
+    return { ...nothing, ...this.#published, httpProblem: nginx ?? found, rsyncProblem };
   }
 
   /**
@@ -262,7 +271,8 @@ export class SimulatedNode {
     const source = `${onVolume.krillData}/repo/rrdp/notification.xml`;
     const running = await this.machine.containers.list();
     if (!running.some(({ name }) => name === 'krillsync')) return;
-    if (this.mount.tree?.files.has(source)) this.#published = true;
+    const notification = this.mount.tree?.files.get(source);
+    if (notification !== undefined) this.#published = sessionAndSerial(notification.content);
   }
 
   #brick(): NodeFacts['brick'] {

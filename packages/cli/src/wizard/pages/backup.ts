@@ -1,9 +1,8 @@
 import { basename } from 'node:path';
 import { messageOf } from '@krillmanager/core';
-import { AskAgain, askChoice, askText } from '../../ask.ts';
-import type { BackupOrigin } from '../../backup/read-origin.ts';
+import { AskAgain, askChoice, askText, say } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
-import { say } from '../../render/write-text.ts';
+import type { BackupOrigin } from '../../restore/read-origin.ts';
 import { describeName } from '../../status/check-names.ts';
 import { type Answers, firstAnswers } from '../answers.ts';
 import type { Ask, Surroundings } from './surroundings.ts';

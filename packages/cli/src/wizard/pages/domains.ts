@@ -1,7 +1,6 @@
 import { type Configuration, type Ip, keyFault } from '@krillmanager/core';
-import { AskAgain, askChoice, askText } from '../../ask.ts';
+import { AskAgain, askChoice, askText, say } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
-import { say } from '../../render/write-text.ts';
 import { describeName } from '../../status/check-names.ts';
 import type { Answers } from '../answers.ts';
 import type { Ask, Surroundings } from './surroundings.ts';

@@ -1,7 +1,6 @@
 import { type Ip, keyFault, messageOf, parseIp, wordsOfList } from '@krillmanager/core';
-import { askChoice, askText, WentBack } from '../../ask.ts';
+import { askChoice, askText, say, WentBack } from '../../ask.ts';
 import { parseSlaveIps, requireOneFamily } from '../../init/parse-options.ts';
-import { say } from '../../render/write-text.ts';
 import type { Answers } from '../answers.ts';
 import type { Ask } from './surroundings.ts';
 

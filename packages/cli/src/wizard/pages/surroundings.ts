@@ -1,5 +1,5 @@
 import type { Ip } from '@krillmanager/core';
-import type { BackupOrigin } from '../../backup/read-origin.ts';
+import type { BackupOrigin } from '../../restore/read-origin.ts';
 import type { Answers } from '../answers.ts';
 import type { Page } from '../ask-pages.ts';
 

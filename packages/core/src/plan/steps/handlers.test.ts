@@ -13,6 +13,8 @@ import {
 import type { Step } from '../step.ts';
 import { describe } from './handlers.ts';
 
+const from = { data: '/d', trustAnchor: '/t', madeAtMs: 0 };
+
 /** One step of each kind. A missing kind is a compile error. */
 const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }>, string] } = {
   'agent.enable': [
@@ -168,6 +170,21 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     'take 10.55.0.2 out of the storage pool by force: it does not answer',
   ],
   'member.forget': [{ kind: 'member.forget', node: h2 }, 'forget 10.55.0.2 on the volume'],
+  'backup.make': [{ kind: 'backup.make', directory: '/b' }, 'make a backup in /b'],
+  'data.stage': [
+    { kind: 'data.stage', id: 'r', from },
+    "copy the data to the volume, beside Krill's own",
+  ],
+  'data.replace': [
+    { kind: 'data.replace', id: 'r', from, destructive: true },
+    'stop Krill and replace its data; the present data stays on the volume',
+  ],
+  'session.await': [
+    { kind: 'session.await', id: 'r' },
+    'wait until all nodes serve the restored repository',
+  ],
+  'release.stage': [{ kind: 'release.stage', file: '/r', name: 'x' }, 'copy /r to the volume'],
+  'release.clear': [{ kind: 'release.clear' }, 'remove the archive from the volume'],
   'release.change': [
     { kind: 'release.change', node: h2, order: { id: 'o', from: '1', to: '2', sha256: null } },
     'install release 2 on 10.55.0.2, in place of 1',

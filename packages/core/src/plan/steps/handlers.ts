@@ -1,6 +1,7 @@
 import type { Ip } from '../../model/ip.ts';
 import type { Handler, Handlers, Question, Step } from '../step.ts';
 import { clusterHandlers } from './cluster.ts';
+import { dataHandlers } from './data.ts';
 import { joinHandlers } from './join.ts';
 import { krillHandlers } from './krill.ts';
 import { leaveHandlers } from './leave.ts';
@@ -11,6 +12,7 @@ import { volumeHandlers } from './volume.ts';
 
 const handlers: Handlers<Step> = {
   ...clusterHandlers,
+  ...dataHandlers,
   ...joinHandlers,
   ...krillHandlers,
   ...leaveHandlers,

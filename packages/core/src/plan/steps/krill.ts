@@ -44,15 +44,10 @@ export const krillHandlers: Handlers<KrillStep> = {
     describe: () =>
       'start Krill over: its initialisation was interrupted, and the keys, CAs and trust anchor that it made are moved aside on the volume',
     ask: () => ({ title: "Starting Krill's initialisation over", word: 'start over' }),
-    apply: async (_step, { ports: { files, clock } }) => {
-      // Removed first: without the sentinel, Krill counts as not prepared, so a crash during the
-      // next lines is found and repaired.
-      await files.remove(onVolume.krillSentinel);
+    apply: async (_step, { ports }) => {
+      const { files } = ports;
+      await moveDataAside(ports);
       await files.remove(onVolume.trustAnchor);
-      const stamp = new Date(clock.now()).toISOString().replace(/[-:]|\.\d+/g, '');
-      if ((await files.list(onVolume.krillData)).length > 0) {
-        await files.rename(onVolume.krillData, `data-${stamp}`);
-      }
       await files.remove(onVolume.krillPermit);
       await files.remove(onVolume.krillState);
     },
@@ -110,6 +105,29 @@ export const krillHandlers: Handlers<KrillStep> = {
     },
   },
 };
+
+/** What `krill.prepare` makes. A Krill that never ran has nothing else. */
+const preparedOnly: readonly string[] = ['repo', 'ssl', '.locks'];
+
+/** @returns where Krill's data is now; null if it had none */
+export async function moveDataAside({ files, clock }: Ports): Promise<string | null> {
+  // Without the sentinel, Krill's directories count as not prepared. So the next plan makes them
+  // again, also after a crash.
+  await files.remove(onVolume.krillSentinel);
+  if ((await files.list(onVolume.krillData)).every((name) => preparedOnly.includes(name))) {
+    await files.remove(onVolume.krillData);
+    return null;
+  }
+  const name = `data-${new Date(clock.now()).toISOString().replace(/[-:]|\.\d+/g, '')}`;
+  await files.rename(onVolume.krillData, name);
+  return `${onVolume.krill}/${name}`;
+}
+
+/** All data that was moved aside and is still on the volume. */
+export const listFormerData = async ({ files }: Pick<Ports, 'files'>) =>
+  (await files.list(onVolume.krill))
+    .filter((name) => /^data-\d/.test(name))
+    .map((name) => `${onVolume.krill}/${name}`);
 
 /** krillsync runs as another user. It must reach the repository and nothing else. */
 async function makeDirectories({ files }: Ports): Promise<void> {

@@ -10,12 +10,30 @@ import { rootOnly } from '../../ports/files.ts';
 import { checkSpare } from '../check-spare.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
-export type ReleaseStep = Readonly<{ kind: 'release.change'; node: Ip; order: ReleaseOrder }>;
+export type ReleaseStep = Readonly<
+  | { kind: 'release.stage'; file: string; name: string }
+  | { kind: 'release.change'; node: Ip; order: ReleaseOrder }
+  | { kind: 'release.clear' }
+>;
 
 /** The new release does not work on a server, or with the services. */
 export class UnfitRelease extends UserError {}
 
 export const releaseHandlers: Handlers<ReleaseStep> = {
+  'release.stage': {
+    describe: ({ file }) => `copy ${file} to the volume`,
+    apply: async ({ file, name }, { ports: { files, copyToVolume } }) => {
+      await files.remove(onVolume.releases);
+      await files.directory(onVolume.releases, { ...rootOnly, mode: 0o700 });
+      // An interrupted copy must never have the name of the whole archive.
+      await copyToVolume(file, `${onVolume.releases}/part`);
+      await files.rename(`${onVolume.releases}/part`, name);
+    },
+  },
+  'release.clear': {
+    describe: () => 'remove the archive from the volume',
+    apply: (_step, { ports }) => ports.files.remove(onVolume.releases),
+  },
   'release.change': {
     describe: ({ node, order: { from, to } }) =>
       `install release ${to} on ${node}, in place of ${from}`,

@@ -1,0 +1,3 @@
+// The commands, for the tests on the simulated cluster. The executable begins in main.ts.
+export { runProgram } from './program.ts';
+export type { CommandMachine } from './run/machine.ts';

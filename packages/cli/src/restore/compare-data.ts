@@ -1,0 +1,107 @@
+import { printable } from '@krillmanager/agent';
+import {
+  type ClusterSettings,
+  type KrillData,
+  messageOf,
+  type UnpackedData,
+  UserError,
+} from '@krillmanager/core';
+import { describeObject, readRepository } from '@krillmanager/krill-data';
+
+/** What a restore changes, for the operator and for programs. */
+export interface DataChange {
+  /** ISO 8601, UTC */
+  readonly madeAt: string;
+  /** Objects in the restored repository. */
+  readonly objects: number;
+  /** How many of them are not published now. */
+  readonly added: number;
+  /** How many published objects disappear. */
+  readonly removed: number;
+  /** The URIs of these objects, sorted. */
+  readonly addedObjects: readonly string[];
+  readonly removedObjects: readonly string[];
+  /** Why the present data cannot be read. Then it counts as empty. */
+  readonly unreadable?: string;
+}
+
+/**
+ * Compares restored data with the present data of the cluster.
+ * @throws UserError if this cluster cannot take the data
+ */
+export async function compareData(
+  { data, madeAtMs }: UnpackedData,
+  settings: ClusterSettings,
+  { publishedObjects }: Pick<KrillData, 'publishedObjects'>,
+): Promise<DataChange> {
+  const restored = await readRepository(data);
+  refuseOtherNames(restored, settings);
+  // A running Krill may replace its files at any moment, so a failed reading is repeated. Damaged data
+  // is a reason for a restore, so it must not prevent one.
+  const found = await publishedObjects().catch(publishedObjects).catch(messageOf);
+  const isUnreadable = typeof found === 'string';
+  const present = isUnreadable ? new Set<string>() : found;
+  const objects = restored?.objects ?? new Set<string>();
+  const [addedObjects, removedObjects] = [missing(objects, present), missing(present, objects)];
+  return {
+    madeAt: new Date(madeAtMs).toISOString(),
+    objects: objects.size,
+    added: addedObjects.length,
+    removed: removedObjects.length,
+    addedObjects,
+    removedObjects,
+    ...(isUnreadable && { unreadable: found }),
+  };
+}
+
+const missing = (from: ReadonlySet<string>, others: ReadonlySet<string>): string[] =>
+  [...from].filter((uri) => !others.has(uri)).sort();
+
+export function describeChange(change: DataChange): string[] {
+  const { madeAt, objects, added, removed, unreadable } = change;
+  const state = `Krill gets the state of ${madeAt.slice(0, 16).replace('T', ' ')} UTC; all later changes are lost`;
+  if (unreadable !== undefined) {
+    return [
+      state,
+      `it publishes ${objects} objects; others may disappear, but the present data cannot be read: ${unreadable}`,
+    ];
+  }
+  return [
+    state,
+    `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
+    ...listObjects('+', change.addedObjects),
+    ...listObjects('-', change.removedObjects),
+  ];
+}
+
+/** More would push the question off the screen. */
+const shownObjects = 8;
+
+function listObjects(sign: '+' | '-', uris: readonly string[]): string[] {
+  const lines = uris.slice(0, shownObjects).map((uri) => printable(describeObject(uri)));
+  const more = uris.length - lines.length;
+  if (more > 0) lines.push(`and ${more} more; --dry-run --json lists all`);
+  return lines.map((line) => `  ${sign} ${line}`);
+}
+
+/** Certificates contain the names of their repository, so it cannot move to others. */
+function refuseOtherNames(
+  restored: { readonly rrdp: string; readonly rsync: string } | null,
+  { krill, domains }: ClusterSettings,
+): void {
+  if ((restored === null) !== (krill.mode === 'third-party')) {
+    throw new UserError(
+      restored === null
+        ? 'this Krill publishes in the repository of a third party, and the cluster in its own'
+        : 'this Krill has its own repository, and the cluster publishes in that of a third party',
+      { hint: 'restore it in a cluster with the other krill.mode' },
+    );
+  }
+  if (restored === null) return;
+  const own = { rrdp: `https://${domains.rrdp}/rrdp/`, rsync: `rsync://${domains.rsync}/repo/` };
+  if (restored.rrdp === own.rrdp && restored.rsync === own.rsync) return;
+  throw new UserError(
+    `the data belongs to the repository ${restored.rrdp} and ${restored.rsync}, and this cluster serves ${own.rrdp} and ${own.rsync}`,
+    { hint: 'form the cluster with the domains of that repository' },
+  );
+}

@@ -1,0 +1,56 @@
+import { execFileSync } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { backupList, hashesOf } from '../../../krill-data/src/archive/backup-list.ts';
+import { openBackup } from '../../../krill-data/src/archive/open-backup.ts';
+import { readOrigin } from './read-origin.ts';
+
+let work: string;
+beforeEach(async () => {
+  work = await mkdtemp(join(tmpdir(), 'origin-test-'));
+});
+afterEach(() => rm(work, { recursive: true }));
+
+const dataOf = (version: string): string =>
+  fileURLToPath(
+    new URL(`../../../testkit/src/proof/fixtures/krill-${version}.tar.xz`, import.meta.url),
+  );
+
+test.each(['0.9.6', '0.13.1'])(
+  'data of Krill %s tells its version and its names',
+  async (version) => {
+    const { configuration, cas, text } = await readOrigin(dataOf(version), work);
+    const name = 'rpki.example.net';
+    expect(configuration.domains).toEqual({ krill: name, rrdp: name, rsync: name });
+    expect(configuration.krill).toEqual({ mode: 'own', ca: 'example' });
+    expect({ cas, text }).toEqual({ cas: ['example'], text: null });
+    await rm(work, { recursive: true });
+    work = await mkdtemp(join(tmpdir(), 'origin-test-'));
+    expect(await openBackup(dataOf(version), work)).toMatchObject({ krillVersion: version });
+  },
+);
+
+test("a backup brings its cluster's configuration, without its nodes and files", async () => {
+  const content = join(work, 'own');
+  for (const name of ['krill/data/cas/ca', 'config']) {
+    await mkdir(join(content, 'volume', name), { recursive: true });
+  }
+  const settings = {
+    domains: { krill: 'k.test', rrdp: 'r.test', rsync: 's.test' },
+    krill: { mode: 'own', ca: 'ca' },
+    ...{ tls: { mode: 'private' }, nodes: ['10.0.0.1'], release: '1' },
+  };
+  const file = '# ours\ndomains: old.test\ntls: { mode: private }\nkrill: { adminTokenFile: /t }\n';
+  await writeFile(join(content, 'volume/config/settings.json'), JSON.stringify(settings));
+  await writeFile(join(content, 'volume/config/krillmanager.yaml'), file);
+  const list = { format: 1, release: '1', madeAt: '2026-12-01', files: await hashesOf(content) };
+  await writeFile(join(content, backupList), JSON.stringify(list));
+  execFileSync('tar', ['-czf', join(work, 'b.tgz'), '-C', content, '.']);
+  const { text, configuration } = await readOrigin(join(work, 'b.tgz'), work);
+  expect(text).toContain('# ours');
+  expect(configuration.domains).toEqual(settings.domains);
+  expect(configuration.krill).toEqual(settings.krill);
+});

@@ -1,0 +1,187 @@
+import {
+  type CommandScope,
+  converge,
+  type Desired,
+  describe,
+  destructiveSteps,
+  execute,
+  NodeErrors,
+  type Observed,
+  observe,
+  type Plan,
+  questionsOf,
+  type Step,
+  type StepEvent,
+  UserError,
+} from '@krillmanager/core';
+import { fitItem } from '../render/fit-terminal.ts';
+import { progressView } from '../render/progress.ts';
+import { awaitLeader } from './await-leader.ts';
+import type { Context } from './context.ts';
+import type { Stream } from './machine.ts';
+import { type ClusterLock, takeLock } from './take-lock.ts';
+
+export interface ClusterCommand {
+  readonly name: string;
+  /** The part of the desired cluster to apply. */
+  readonly scope: CommandScope;
+  readonly desired: () => Promise<Desired>;
+  /** Waits for what the plan needs. It changes nothing: every change is a step of the plan. */
+  readonly before?: (desired: Desired, look: () => Promise<Observed>) => Promise<void>;
+  /** Fields that --dry-run --json prints beside the plan. */
+  readonly planFields?: object;
+  /** Asks the command's own question, once, after the first plan was printed. */
+  readonly confirm?: () => Promise<void>;
+  /** The destructive steps that this question covers. */
+  readonly isConfirmed?: (step: Step) => boolean;
+  /** Prints the result. @param steps how many were done */
+  readonly finish: (desired: Desired, steps: number) => Promise<void> | void;
+}
+
+/**
+ * Runs every command that changes the cluster. It observes, plans, prints, executes and observes
+ * again. The second plan must be empty. With --dry-run it only checks, and prints the plan.
+ * @throws NodeErrors with all findings if the servers are not ready
+ */
+export async function changeCluster(context: Context, command: ClusterCommand): Promise<number> {
+  const { machine, options, say } = context;
+  const { name, scope } = command;
+  machine.requireRoot(`krillmanager ${name}`);
+  // Wrong usage is reported without taking the lock.
+  const unlocked = await command.desired();
+  for (const warning of unlocked.certificate?.warnings ?? []) say(`! ${warning}`);
+  if (options.dryRun) {
+    const observed = await lookAt(context, unlocked, scope);
+    refuse(scope.check(observed, unlocked));
+    const plan = scope.plan(observed, unlocked);
+    context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
+    return 0;
+  }
+  const lock = await takeLock(`krillmanager ${name}`, machine);
+  try {
+    // Asked again under the lock, because another command may have changed the cluster before.
+    const desired = await command.desired();
+    const look = (): Promise<Observed> => lookAt(context, desired, scope);
+    await command.before?.(desired, look);
+    let confirmed: Promise<void> | undefined;
+    const { done, left } = await converge({
+      scope,
+      desired,
+      look,
+      check: (observed) => refuse(scope.check(observed, desired)),
+      run: async (plan) => {
+        if (!options.json) machine.stderr.write(planText(plan, machine.stderr));
+        confirmed ??= command.confirm?.();
+        await confirmed;
+        await requireConsent(
+          context,
+          plan.steps.filter((step) => !command.isConfirmed?.(step)),
+        );
+        await runPlan(context, plan, desired, lock);
+      },
+    });
+    requireEmpty(left, machine.stderr);
+    await command.finish(desired, done);
+    return 0;
+  } finally {
+    await lock.release();
+  }
+}
+
+const silentMs = 2000;
+
+/** Observes the whole cluster. Prints a notice if that takes long, e.g. if a server is down. */
+async function lookAt(
+  { machine, say }: Context,
+  { self, nodes, settings, joinSecret }: Desired,
+  { lost }: CommandScope,
+): Promise<Observed> {
+  const notice = setTimeout(() => {
+    if (machine.stderr.isTTY) say('looking at the servers …');
+  }, silentMs);
+  try {
+    await awaitLeader(machine, say);
+    return await observe({
+      ports: machine,
+      self,
+      nodes,
+      ...(joinSecret && { joinSecret }),
+      ...(lost && { lost }),
+      ownFacts: () => machine.facts(settings.release),
+    });
+  } finally {
+    clearTimeout(notice);
+  }
+}
+
+export function refuse(findings: readonly UserError[]): void {
+  if (findings.length === 0) return;
+  const asked = findings.some(({ exitCode }) => exitCode === 2);
+  const why = asked ? 'the cluster cannot take this configuration' : 'the servers are not ready';
+  throw new NodeErrors(`${why}; nothing was changed`, findings);
+}
+
+/**
+ * Writes events to a log, and to standard error for people. Programs get them on standard output,
+ * one JSON object per line.
+ */
+async function runPlan(context: Context, plan: Plan, desired: Desired, lock: ClusterLock) {
+  const { machine, options, say } = context;
+  const log = machine.openLog();
+  const view = options.json ? null : progressView(machine.stderr);
+  const emit = (event: StepEvent): void => {
+    log.write(event);
+    if (view === null) context.print(event, '');
+    else view.show(event);
+  };
+  let isInterrupted = false;
+  const stopListening = machine.onInterrupt(() => {
+    isInterrupted = true;
+  });
+  try {
+    await execute(plan, {
+      ports: { ...machine, mount: lock.mount },
+      desired,
+      emit,
+      interrupted: () => isInterrupted,
+      ready: lock.renew,
+    }).finally(() => view?.end());
+  } catch (error) {
+    say(`  details: ${log.file}`);
+    throw error;
+  } finally {
+    stopListening();
+  }
+}
+
+/** @throws UserError (exit 5) if steps are left, after it has printed them */
+export function requireEmpty(left: Plan, stderr: Stream): void {
+  if (left.steps.length === 0) return;
+  stderr.write(planText(left, stderr));
+  throw new UserError(`${left.steps.length} steps are still needed after all steps were done`, {
+    hint: 'run the same command again; if they stay, see "krillmanager status"',
+    exitCode: 5,
+  });
+}
+
+/**
+ * Shows what these steps remove and asks for a confirmation.
+ * @throws UserError (exit 3) if it is not confirmed, or if it cannot ask and --yes is missing
+ */
+export async function requireConsent(
+  { confirm }: Pick<Context, 'confirm'>,
+  steps: readonly Step[],
+): Promise<void> {
+  const severe = destructiveSteps(steps);
+  if (severe.length === 0) return;
+  const questions = questionsOf(severe);
+  await confirm({
+    what: questions.map(({ title }) => title).join('; '),
+    lost: severe.map(describe),
+    word: questions.map(({ word }) => word).join(', '),
+  });
+}
+
+const planText = ({ steps }: Plan, screen: Stream): string =>
+  steps.map((step, at) => `${fitItem(`${at + 1}. `, describe(step), screen)}\n`).join('') ||
+  'nothing to do\n';

@@ -1,0 +1,41 @@
+import { UserError } from '@krillmanager/core';
+import { askText } from '../ask.ts';
+import type { Options } from '../given-options.ts';
+import type { Stream } from './machine.ts';
+
+export interface SevereAct {
+  /** Completes "… needs a confirmation". */
+  readonly what: string;
+  readonly lost: readonly string[];
+  readonly word: string;
+}
+
+/** @throws UserError (exit 3) unless the operator types the word or gives --yes. */
+export async function confirm(
+  { what, lost, word }: SevereAct,
+  { yes = false, input = true }: Options,
+  stderr: Stream,
+): Promise<void> {
+  if (yes) return;
+  const losses = lost.map((line) => `  ${line}\n`).join('');
+  if (!input || !process.stdin.isTTY || !stderr.isTTY) {
+    throw new UserError(`${what} needs a confirmation:\n${losses.trimEnd()}`, {
+      hint: 'nothing was changed; add --yes to confirm',
+      exitCode: 3,
+    });
+  }
+  stderr.write(`${what}:\n${losses}`);
+  await requireWord({ what, word }, ask);
+}
+
+type Ask = (word: string) => Promise<string>;
+
+/** @throws UserError (exit 3) for another word and for no answer: Ctrl-C means no. */
+export async function requireWord({ what, word }: Pick<SevereAct, 'what' | 'word'>, ask: Ask) {
+  const answer = await ask(word).catch(() => null);
+  // Enter alone is never a confirmation.
+  if (word !== '' && answer?.trim() === word) return;
+  throw new UserError(`${what} was not confirmed`, { hint: 'nothing was changed', exitCode: 3 });
+}
+
+const ask: Ask = (word) => askText({ message: `Type ${word} to go on:` });

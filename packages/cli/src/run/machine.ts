@@ -1,0 +1,128 @@
+import { mkdirSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Writable } from 'node:stream';
+import {
+  collectFacts,
+  holdKrill,
+  httpAgents,
+  installedRelease,
+  isForeign,
+  krillCopy,
+  openMachine,
+  tcpReaches,
+} from '@krillmanager/agent';
+import {
+  type Ip,
+  type KrillLocks,
+  paths,
+  rootOnly,
+  type StepEvent,
+  usualSettings,
+} from '@krillmanager/core';
+import {
+  addressTowards,
+  applyClusterPorts,
+  brickState,
+  copyDurably,
+  type FirewallScope,
+  lockFile,
+  planClusterPorts,
+  requireRoot,
+  resolveName,
+  runCommand,
+  thisHolder,
+  timeInName,
+  withWorkDirectory,
+} from '@krillmanager/host';
+import { openKrillData } from '@krillmanager/krill-data';
+import { pino } from 'pino';
+import { openRelease } from '../upgrade/open-release.ts';
+import { knowsCommand, runInstalled } from '../upgrade/run-installed.ts';
+
+/** Standard output or standard error. Only a terminal has columns. */
+export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
+
+/**
+ * All that a command knows of its server and does to it. Opening it changes nothing.
+ * Tests give a command a server of the simulated cluster instead (testkit/src/world).
+ */
+export function openCommandMachine() {
+  const machine = openMachine();
+  return {
+    ...machine,
+    agents: httpAgents(),
+    facts: (release: string) => collectFacts(machine, release),
+    brickState: () => brickState(paths.brick),
+
+    stdout: process.stdout as Stream,
+    stderr: process.stderr as Stream,
+    environment: process.env as Readonly<Record<string, string | undefined>>,
+    isRoot: process.getuid?.() === 0,
+    requireRoot,
+    onInterrupt,
+    openLog,
+    /** Allows one changing command at a time on this server. */
+    localLock: (command: string) => lockFile(`${paths.run}/init.lock`, thisHolder(command)),
+
+    /** Reads a file that the operator has written. */
+    readFile: (path: string): Promise<Uint8Array> => readFile(path),
+    withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>
+      withWorkDirectory(paths.state, use),
+
+    network: {
+      /** `hostname -f`. */
+      hostName: async () =>
+        (await runCommand(['hostname', '-f'], { deadlineMs: 10_000 })).stdout.trim(),
+      resolve: resolveName,
+      addressTowards,
+      reaches: (ip: Ip, port: number) => tcpReaches(ip, port),
+      /** Whether the agent there belongs to another cluster. */
+      isForeign: (ip: Ip) => isForeign(ip),
+      /** @param scope null: remove our rules; @param gone former peers */
+      openPorts: async (scope: FirewallScope | null, gone: readonly Ip[]): Promise<void> => {
+        await applyClusterPorts(
+          await planClusterPorts(scope, { ports: usualSettings.ports, gone }),
+        );
+      },
+    },
+
+    krillData: openKrillData(paths.volume, machine.files),
+    holdKrill: async (withinMs: number): Promise<KrillLocks> => {
+      const { check, release } = await holdKrill(withinMs);
+      return { requireHeld: () => check().throwIfAborted(), release };
+    },
+    /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
+    backupSource: async (krill: Ip | null) => ({
+      krill: await krillCopy(machine, krill),
+      volume: paths.volume as string,
+    }),
+
+    /** The release that is installed here, or the one in a directory. */
+    release: installedRelease,
+    openRelease,
+    installed: { knowsCommand, run: runInstalled },
+    copyToVolume: (file: string, path: string) =>
+      copyDurably(file, join(paths.volume, path), rootOnly),
+  };
+}
+
+export type CommandMachine = ReturnType<typeof openCommandMachine>;
+
+/** A second signal ends the process at once. @returns a function that ends the listening */
+function onInterrupt(listener: () => void): () => void {
+  const signals = ['SIGINT', 'SIGTERM'] as const;
+  for (const signal of signals) process.once(signal, listener);
+  return () => {
+    for (const signal of signals) process.off(signal, listener);
+  };
+}
+
+/** One file for each plan, e.g. init-20261121-153012.jsonl. Plans and events contain no secrets. */
+function openLog() {
+  mkdirSync(paths.logs, { recursive: true, mode: 0o750 });
+  const file = `${paths.logs}/init-${timeInName(new Date())}.jsonl`;
+  const log = pino({ base: null }, pino.destination({ dest: file, sync: true, mode: 0o640 }));
+  const write = (event: StepEvent): void => log[event.event === 'failed' ? 'error' : 'info'](event);
+  return { file, write };
+}

@@ -1,0 +1,23 @@
+import { type ClusterSettings, type Desired, withRestarted } from '@krillmanager/core';
+import { settingsToChange } from '../configuration/present-settings.ts';
+import { getsOtherToken } from '../configuration/requested-settings.ts';
+import { ownAddressIn } from '../init/parse-options.ts';
+import { desiredCluster } from './desired-cluster.ts';
+import type { CommandMachine } from './machine.ts';
+
+/**
+ * The present cluster in this server's release, with changed settings.
+ * @throws UserError if this server does not know the present settings
+ */
+export async function presentCluster(
+  machine: CommandMachine,
+  change: (settings: ClusterSettings) => ClusterSettings = (settings) => settings,
+): Promise<Desired> {
+  const release = await machine.release();
+  const present = await settingsToChange(machine);
+  // A lost token is created again, and Krill reads it only at its start.
+  const lost = await getsOtherToken(undefined, machine);
+  const settings = change(lost ? withRestarted(present, ['krill']) : present);
+  const self = ownAddressIn(settings.nodes, machine.addresses());
+  return desiredCluster(settings, release, { self, slaveDeadlineSeconds: 0 });
+}

@@ -1,0 +1,39 @@
+import { expect, test } from '@jest/globals';
+import { type Brick, parseIp, type Step } from '@krillmanager/core';
+import { contextHere } from '../testing/this-machine.ts';
+import { requireConsent } from './change-cluster.ts';
+
+const node = parseIp('10.55.0.2');
+const brick: Brick = { host: 'a', path: '/b' };
+const dropped = { kind: 'volume.removeBrick', volume: 'v', brick, replica: 2 } as const;
+const evicted: Step = { kind: 'node.evict', node, destructive: true };
+
+const ask = (...steps: readonly Step[]) => requireConsent(contextHere({ input: false }), steps);
+
+test('the copy of a removed node needs no confirmation of its own', async () => {
+  await expect(ask(dropped)).resolves.toBeUndefined();
+});
+
+test.each<readonly [string, readonly Step[], string]>([
+  ['a node', [dropped, evicted], 'Removing 10.55.0.2 from the cluster needs a confirmation'],
+  [
+    'a copy whose node stays',
+    [{ ...dropped, destructive: true }],
+    'Removing copies of the volume needs a confirmation:\n  reduce volume v to 2 copies: remove the one on a:/b',
+  ],
+  [
+    'a copy whose disk may only not be mounted',
+    [{ kind: 'volume.resetBrick', volume: 'v', brick, destructive: true }],
+    'Filling empty copies of the volume needs a confirmation:\n  fill the copy of volume v on a:/b again',
+  ],
+  [
+    'more than one thing',
+    [{ ...dropped, destructive: true }, evicted, { kind: 'krill.startOver', destructive: true }],
+    "Removing copies of the volume; Removing 10.55.0.2 from the cluster; Starting Krill's initialisation over",
+  ],
+])('%s is not removed without a confirmation', async (_what, steps, message) => {
+  await expect(ask(...steps)).rejects.toMatchObject({
+    exitCode: 3,
+    message: expect.stringContaining(message),
+  });
+});

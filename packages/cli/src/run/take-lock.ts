@@ -1,0 +1,84 @@
+import { hostname } from 'node:os';
+import { type Clock, UserError, waitAWhile } from '@krillmanager/core';
+import type { HeldLock, HeldVolumeLock, LockHolder, RefusedLock } from '@krillmanager/host';
+import type { CommandMachine } from './machine.ts';
+
+export type ClusterLock = Awaited<ReturnType<typeof takeLock>>;
+
+/**
+ * Makes sure that only one command at a time changes the cluster. One lock is on this server. The
+ * other one is on the volume and counts for all nodes.
+ * @throws UserError (exit 4) that names the command that holds the lock
+ */
+export async function takeLock(command: string, machine: CommandMachine) {
+  const { mount, volumeLock, clock } = machine;
+  const here = await takeLocalLock(command, machine);
+  let there: HeldVolumeLock | null = null;
+  const release = async (): Promise<void> => {
+    await there?.release();
+    await here.release();
+  };
+  const onVolume = async (): Promise<void> => {
+    there ??= await take(volumeLock(command), clock);
+  };
+  try {
+    const { mounted, answering } = await mount.state();
+    if (mounted && answering) await onVolume();
+  } catch (error) {
+    await release();
+    throw error;
+  }
+  const mountAndLock = async (volume: string): Promise<void> => {
+    await mount.mount(volume);
+    await onVolume();
+  };
+  return {
+    /** It also takes the volume's lock as soon as the volume is mounted. */
+    mount: { ...mount, mount: mountAndLock },
+    /** Renews the volume's lock if it is held. @throws UserError if it was lost */
+    renew: async () => there?.renew(),
+    release,
+  };
+}
+
+/** Locks this server only. @throws UserError (exit 4) that names the command that holds the lock */
+export const takeLocalLock = (command: string, { localLock, clock }: CommandMachine) =>
+  take(localLock(command), clock);
+
+/** Other hosts see a new holder's name, and the end of a killed one, a moment later. */
+const signedWithinMs = 3000;
+
+interface Lock<Held extends HeldLock> {
+  tryLock(): Promise<Held | RefusedLock>;
+}
+
+async function take<Held extends HeldLock>(lock: Lock<Held>, clock: Clock): Promise<Held> {
+  let attempt = await lock.tryLock();
+  const isClear = (): boolean =>
+    attempt.held || (attempt.holder !== null && !isGone(attempt.holder));
+  const tryAgain = async (): Promise<boolean> => {
+    attempt = await lock.tryLock();
+    return isClear();
+  };
+  if (!isClear()) await waitAWhile(tryAgain, { clock, withinMs: signedWithinMs, everyMs: 250 });
+  if (attempt.held) return attempt;
+  const { holder } = attempt;
+  const who =
+    holder === null
+      ? 'another run'
+      : `"${holder.command}" (process ${holder.pid} on ${holder.host}, since ${new Date(holder.sinceMs).toISOString()})`;
+  throw new UserError(`${who} is changing the cluster`, {
+    hint: 'wait until it is done, then run this command again',
+    exitCode: 4,
+  });
+}
+
+/** A separate process holds the lock on the volume. It ends a moment after the command. */
+function isGone({ host, pid }: LockHolder): boolean {
+  if (host !== hostname()) return false;
+  try {
+    return !process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
+}

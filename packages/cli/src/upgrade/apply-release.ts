@@ -1,0 +1,28 @@
+import { UnfitRelease, UserError } from '@krillmanager/core';
+import type { CommandMachine } from '../run/machine.ts';
+
+/** Exit codes that say nothing about the release: usage, no confirmation, another run. */
+const refusals = [2, 3, 4];
+
+/**
+ * Lets the services change to the installed release. That release runs the command, because only it
+ * knows its services.
+ * @throws UnfitRelease if the services do not work with it
+ */
+export async function applyRelease(
+  installed: CommandMachine['installed'],
+  { json, stopped }: { readonly json: boolean; readonly stopped: boolean },
+): Promise<void> {
+  const isKnown = await installed.knowsCommand('upgrade');
+  // Nothing runs, and releases without `upgrade` follow with their next `start`.
+  if (!isKnown && stopped) return;
+  const code = await installed.run([isKnown ? 'upgrade' : 'start', ...(json ? ['--json'] : [])]);
+  if (code === 0) return;
+  if (code === null || refusals.includes(code)) {
+    throw new UserError('the services have not followed the release yet', {
+      hint: 'run "krillmanager upgrade" to go on',
+      exitCode: 5,
+    });
+  }
+  throw new UnfitRelease('the services do not work with the new release');
+}

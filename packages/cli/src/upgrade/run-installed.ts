@@ -1,0 +1,33 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { paths } from '@krillmanager/core';
+import { runCommand } from '@krillmanager/host';
+
+const installed = join(paths.release, 'krillmanager');
+const signals = ['SIGINT', 'SIGTERM'] as const;
+
+/** Whether the release that is installed now has this command. */
+export const knowsCommand = async (name: string, program = installed): Promise<boolean> =>
+  (await runCommand([program, 'help', name], { accept: [1, 2] })).exitCode === 0;
+
+/**
+ * Runs the release that is installed now, on this terminal.
+ * @returns its exit code; null if it was interrupted
+ */
+export async function runInstalled(
+  argv: readonly string[],
+  program = installed,
+): Promise<number | null> {
+  const running = spawn(program, argv, { stdio: 'inherit' });
+  let isInterrupted = false;
+  const interrupt = (signal: NodeJS.Signals): void => {
+    isInterrupted = true;
+    // A terminal sends its own signal to both.
+    if (signal === 'SIGTERM') running.kill(signal);
+  };
+  for (const signal of signals) process.on(signal, interrupt);
+  const [code] = (await once(running, 'close')) as [number | null];
+  for (const signal of signals) process.off(signal, interrupt);
+  return isInterrupted && code !== 0 ? null : code;
+}

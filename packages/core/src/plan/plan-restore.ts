@@ -1,0 +1,64 @@
+import type { Desired, Observed } from '../model/cluster.ts';
+import { mebibyte } from '../model/units.ts';
+import { finding, type UserError } from '../model/user-error.ts';
+import { onVolume, paths } from '../paths.ts';
+import type { UnpackedData } from '../ports/krill-data.ts';
+import { type CommandScope, checkRunning, planRunning } from './command-scope.ts';
+import type { Plan, Step } from './step.ts';
+
+export interface WantedRestore {
+  /** Of this run. So a backup can be restored twice. */
+  readonly id: string;
+  readonly from: UnpackedData;
+  /** What its files take on a disk. */
+  readonly bytes: number;
+}
+
+/** `restore`: other data for Krill, and all services run. */
+export const restoreOnly = (wanted: WantedRestore): CommandScope => ({
+  plan: (observed, desired) => planRestore(observed, desired, wanted),
+  check: (observed, desired) => [
+    ...checkRunning(observed, desired, { krill: true }),
+    ...checkRoom(observed, wanted),
+  ],
+  asks: ['docker'],
+});
+
+function planRestore(observed: Observed, desired: Desired, { id, from }: WantedRestore): Plan {
+  const record = observed.contents?.restore;
+  const done = record?.id === id ? record.done : null;
+  const isReplaced = done === 'data.replace' || done === 'session.await';
+  const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
+  const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
+  const steps: Step[] = [];
+  if (done === null) steps.push({ kind: 'data.stage', id, from });
+  if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
+  steps.push(...start.steps);
+  if (!isServed) steps.push({ kind: 'session.await', id });
+  return { version: 1, steps };
+}
+
+/** The cluster as `data.replace` leaves it. */
+const replaced = ({ services, contents, ...others }: Observed): Observed => ({
+  ...others,
+  services: services.filter(({ name }) => name !== 'krill'),
+  contents: contents && {
+    ...contents,
+    krill: { ...contents.krill, state: 'initialised', prepared: false },
+  },
+});
+
+/** A full volume would also stop the Krill that still runs. */
+function checkRoom({ facts }: Observed, { bytes }: WantedRestore): readonly UserError[] {
+  // Krill writes its objects again when it publishes them.
+  const neededMiB = Math.ceil((2 * bytes) / mebibyte);
+  return [...facts].flatMap(([ip, { brick, disks }]) => {
+    // The last disk is that of the brick.
+    const disk = disks.at(-1);
+    const freeMiB = Math.floor((disk?.freeBytes ?? Number.POSITIVE_INFINITY) / mebibyte);
+    if (brick !== 'used' || freeMiB >= neededMiB) return [];
+    return finding(`the restored data needs ${neededMiB} MiB, and ${ip} has ${freeMiB} MiB free`, {
+      hint: `make room for ${paths.brick} there, or remove former data: ${paths.volume}/${onVolume.krillData}-*`,
+    });
+  });
+}

@@ -1,0 +1,107 @@
+import { awaitPublished, awaitServed } from '../../execute/await-clients.ts';
+import { until } from '../../execute/until.ts';
+import type { RestoreRecord } from '../../model/cluster.ts';
+import { heldTogether } from '../../model/held-together.ts';
+import { krillUid, onVolume } from '../../paths.ts';
+import { patienceMs } from '../../policy.ts';
+import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import type { UnpackedData } from '../../ports/krill-data.ts';
+import type { Handlers, StepContext } from '../step.ts';
+import { moveDataAside } from './krill.ts';
+
+export type DataStep = Readonly<
+  | { kind: 'backup.make'; directory: string }
+  | { kind: 'data.stage'; id: string; from: UnpackedData }
+  | { kind: 'data.replace'; id: string; from: UnpackedData; destructive: true }
+  | { kind: 'session.await'; id: string }
+>;
+
+export const dataHandlers: Handlers<DataStep> = {
+  'backup.make': {
+    describe: ({ directory }) => `make a backup in ${directory}`,
+    apply: async ({ directory }, { ports, progress }) => {
+      const isMade = async (): Promise<boolean> => {
+        if ((await ports.backUp(directory)) === 'made') return true;
+        progress('another backup is being made');
+        return false;
+      };
+      await until(isMade, {
+        clock: ports.clock,
+        withinMs: patienceMs.otherBackup,
+        everyMs: 5000,
+        what: 'the end of another backup',
+      });
+    },
+  },
+  'data.stage': {
+    describe: () => "copy the data to the volume, beside Krill's own",
+    apply: async ({ id, from }, { ports: { krillData, files, clock }, progress }) => {
+      const stagedAtMs = clock.now();
+      let toldAtMs = stagedAtMs;
+      await krillData.stage(from, stagedAtMs, (copied, of) => {
+        if (clock.now() - toldAtMs < 2000) return;
+        toldAtMs = clock.now();
+        progress(`${copied} of ${of} files`);
+      });
+      await record(files, { id, done: 'data.stage', stagedAtMs, before: null });
+    },
+  },
+  'data.replace': {
+    describe: () => 'stop Krill and replace its data; the present data stays on the volume',
+    ask: () => ({ title: "Replacing Krill's data", word: 'restore' }),
+    apply: ({ id, from }, context) => replaceData(id, from, context),
+  },
+  'session.await': {
+    describe: () => 'wait until all nodes serve the restored repository',
+    apply: async ({ id }, context) => {
+      await awaitSession(context);
+      const { files } = context.ports;
+      await record(files, { ...(await recorded(files, id)), done: 'session.await' });
+    },
+  },
+};
+
+/** One step, because Krill's locks are held throughout. `init` and `start` start Krill again. */
+async function replaceData(id: string, from: UnpackedData, { ports }: StepContext): Promise<void> {
+  const { swarm, files, krillData } = ports;
+  const staged = await recorded(files, id);
+  await swarm.removeService('krill');
+  const locks = await ports.holdKrill(patienceMs.krillEnded);
+  try {
+    await krillData.outdateChanged(staged.stagedAtMs);
+    const before = await moveDataAside(ports);
+    locks.requireHeld();
+    await files.rename(onVolume.krillRestored, 'data');
+    await krillData.putTrustAnchor(from);
+    const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
+    await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krills);
+    await record(files, { ...staged, done: 'data.replace', before });
+  } finally {
+    await locks.release();
+  }
+}
+
+/** The nodes hold an update that removes much. The operator has already agreed to this one. */
+async function awaitSession({ ports, desired, progress }: StepContext): Promise<void> {
+  const version = await awaitPublished(ports, progress);
+  await awaitServed(version, ports, {
+    nodes: desired.nodes,
+    hint: 'Krill runs with the restored data; see "krillmanager status"',
+    progress,
+    onLook: async (answers) => {
+      const holding = [...answers].filter(([, { held }]) => held?.session === version.session);
+      const held = heldTogether(new Map(holding));
+      if (held === null) return;
+      await ports.files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
+    },
+  });
+}
+
+const record = (files: VolumeFiles, restore: RestoreRecord): Promise<void> =>
+  files.write(onVolume.restore, JSON.stringify(restore), rootOnly);
+
+async function recorded(files: VolumeFiles, id: string): Promise<RestoreRecord> {
+  const found = await readJson<RestoreRecord>(files, onVolume.restore);
+  if (found?.id === id) return found;
+  throw new Error('another restore has replaced the copied data');
+}

@@ -1,0 +1,36 @@
+/** Data of a Krill, unpacked on this server's disk. */
+export interface UnpackedData {
+  /** Krill's data directory. */
+  readonly data: string;
+  /** The directory with a test bed's trust anchor. It may be missing. */
+  readonly trustAnchor: string;
+  /** When it was current, milliseconds since the epoch. */
+  readonly madeAtMs: number;
+}
+
+/** What steps need to know of Krill's files on the volume. The package krill-data has their format. */
+export interface KrillData {
+  /** The names of the tasks by which Krill is about to publish. */
+  publishingTasks(nowMs: number): Promise<readonly string[]>;
+  /** The URIs in Krill's own repository. @throws if its data is damaged */
+  publishedObjects(): Promise<ReadonlySet<string>>;
+  /**
+   * Copies data to `onVolume.krillRestored`, while Krill runs. It gets another session and higher
+   * manifest numbers, so that relying parties take it. A failure leaves nothing on the volume.
+   */
+  stage(
+    from: UnpackedData,
+    nowMs: number,
+    progress: (copied: number, of: number) => void,
+  ): Promise<void>;
+  /** Marks the staged manifests that Krill has replaced since then. Call it when Krill has stopped. */
+  outdateChanged(sinceMs: number): Promise<void>;
+  putTrustAnchor(from: UnpackedData): Promise<void>;
+}
+
+/** While they are held, no Krill starts. */
+export interface KrillLocks {
+  /** @throws if the locks may be lost */
+  requireHeld(): void;
+  release(): Promise<void>;
+}

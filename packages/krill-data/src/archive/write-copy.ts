@@ -1,0 +1,102 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable, type Writable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { runTar } from '@krillmanager/host';
+import { changedFiles } from './changed-files.ts';
+
+/** The last file of a copy. It lists all files that belong to it. */
+export const copyList = 'copy.json';
+
+export interface CopyList {
+  /** Paths below Krill's data directory. Other files of the copy were removed meanwhile. */
+  readonly files: readonly string[];
+  /** How long Krill stood still. */
+  readonly stoodStillMs: number;
+}
+
+/** Krill stands still until `release`, which returns false if it went on earlier. */
+export type StandStill = () => Promise<{ readonly release: () => boolean }>;
+
+/**
+ * Writes a copy of Krill's data, as of one moment: tar archives, one after the other. A later file
+ * replaces an earlier one. Krill works while most of its files are read. It stands still only while
+ * the last changes are read.
+ */
+export async function writeCopy(
+  data: string,
+  standStill: StandStill,
+  to: Writable,
+): Promise<CopyList> {
+  const findChanged = changedFiles(data);
+  // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
+  let unread: ReadonlySet<string> = new Set();
+  const look: typeof findChanged = async () => {
+    const { files, changed } = await findChanged();
+    const again = files.filter((file) => unread.has(file));
+    return { files, changed: [...new Set([...changed, ...again])] };
+  };
+  // The second look finds what changed during the long first one.
+  for (const _ of ['all files', 'changed files']) {
+    const { changed } = await look();
+    unread = await archive(data, changed, (tar) => pipeline(tar, to, { end: false }), krillWorks);
+  }
+  const { last, ...list } = await readLastChanges(data, look, standStill);
+  await pipeline(last, to, { end: false });
+  await writeList(list, to);
+  return list;
+}
+
+/** They are kept in memory, because a slow reader must not keep Krill waiting. */
+async function readLastChanges(
+  data: string,
+  look: ReturnType<typeof changedFiles>,
+  standStill: StandStill,
+) {
+  const startedAt = performance.now();
+  const { release } = await standStill();
+  let stoodStill = false;
+  const last: Buffer[] = [];
+  const files = await (async () => {
+    try {
+      const found = await look();
+      await archive(data, found.changed, async (tar) => void last.push(...(await tar.toArray())));
+      return found.files;
+    } finally {
+      stoodStill = release();
+    }
+  })();
+  const stoodStillMs = Math.round(performance.now() - startedAt);
+  if (!stoodStill) {
+    throw new Error(`the volume is slow: the last changes were not read in ${stoodStillMs} ms`);
+  }
+  return { last, files, stoodStillMs };
+}
+
+async function writeList(list: CopyList, to: Writable): Promise<void> {
+  const directory = await mkdtemp(join(tmpdir(), 'copy-'));
+  try {
+    await writeFile(join(directory, copyList), JSON.stringify(list));
+    await archive(directory, [copyList], (tar) => pipeline(tar, to, { end: false }));
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
+/** Krill may remove or replace a file between a look and its reading. */
+const krillWorks = { options: ['--ignore-failed-read'], accept: [1] };
+
+/** @returns the files about which tar has warned */
+async function archive(
+  directory: string,
+  names: readonly string[],
+  take: (tar: Readable) => Promise<void>,
+  { options, accept }: typeof krillWorks = { options: [], accept: [] },
+): Promise<ReadonlySet<string>> {
+  const listed = ['--quoting-style=literal', '--null', '--verbatim-files-from', '--files-from=-'];
+  const input = Readable.from([names.map((name) => `${name}\0`).join('')]);
+  const argv = ['--create', `--directory=${directory}`, ...options, ...listed];
+  const said = await runTar(argv, { input, take, accept });
+  return new Set(said.match(/(?<=^tar: ).+?(?=: )/gm));
+}

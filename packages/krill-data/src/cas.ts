@@ -1,0 +1,17 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { orWhenMissing } from '@krillmanager/host';
+import { layout } from './layout.ts';
+
+/** The handles of all CAs. */
+export async function listCas(data: string): Promise<readonly string[]> {
+  const entries = await orWhenMissing([], readdir(join(data, layout.cas), { withFileTypes: true }));
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+/** Krill names the file of a single ROA by its prefix and AS, in hexadecimal. */
+export function describeObject(uri: string): string {
+  const [, directory, name = ''] = /^(.+\/)([\da-f]+)\.roa$/.exec(uri) ?? [];
+  const roa = Buffer.from(name, 'hex').toString('latin1');
+  return /^[\da-f.:/-]+ => \d+$/.test(roa) ? `ROA ${roa} in ${directory}` : uri;
+}

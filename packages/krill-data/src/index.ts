@@ -1,0 +1,13 @@
+export { backupList } from './archive/backup-list.ts';
+export { changedFiles } from './archive/changed-files.ts';
+export { type BackupSource, backupName, makeBackup } from './archive/make-backup.ts';
+export { type OpenedBackup, openBackup } from './archive/open-backup.ts';
+export { type CopyList, copyList, type StandStill, writeCopy } from './archive/write-copy.ts';
+export { describeObject, listCas } from './cas.ts';
+export { findEmptyFiles } from './empty-files.ts';
+export { readRepository, readRepositoryUris } from './repository.ts';
+export { convertData } from './restore/convert-data.ts';
+export { describeMove, moveService } from './restore/move-service.ts';
+export { openKrillData } from './restore/open-krill-data.ts';
+export { bytesToRestore } from './restore/put-data.ts';
+export { checkManifests } from './restore/raise-manifests.ts';

@@ -1,0 +1,118 @@
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type ClusterSettings,
+  type ContainerSpec,
+  type Containers,
+  limits,
+  mebibyte,
+  type Release,
+  readable,
+  tmpfs,
+  UserError,
+  writable,
+} from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
+import type { OpenedBackup } from '../archive/open-backup.ts';
+import { layout } from '../layout.ts';
+import { byVersion } from '../version.ts';
+
+interface Upgrading {
+  readonly release: Release;
+  readonly settings: ClusterSettings;
+  readonly containers: Pick<Containers, 'runOnce'>;
+}
+
+/**
+ * Lets this release's Krill convert data of an earlier version, as it does at its start. That
+ * happens on this server's disk, so a failure changes nothing else.
+ * @param work gets Krill's configuration
+ * @throws UserError with Krill's own words if it cannot read the data
+ */
+export async function convertData(
+  { data, krillVersion }: OpenedBackup,
+  work: string,
+  { release, settings, containers }: Upgrading,
+): Promise<void> {
+  if (krillVersion === release.krillVersion) return;
+  if (krillVersion !== null && byVersion(krillVersion, release.krillVersion) > 0) {
+    throw new UserError(
+      `the data is from Krill ${krillVersion}, and this release has ${release.krillVersion}`,
+      { hint: 'Krill cannot read the data of a later version: install a later release first' },
+    );
+  }
+  await keepFromMappingKeys(join(data, layout.signers));
+  const configuration = join(work, 'krill.conf');
+  await writeFile(configuration, krillConf(settings), { mode: 0o600 });
+  let said = '';
+  const take = (chunk: Uint8Array): void => {
+    said = (said + Buffer.from(chunk).toString('utf8')).slice(-mostSaid);
+  };
+  const spec = upgradeSpec(release, settings, { data, configuration });
+  const code = await containers.runOnce(spec, { stdin: null, stdout: take, stderr: take });
+  if (code === 0) return;
+  const from = krillVersion === null ? '' : ` ${krillVersion}`;
+  throw new UserError(
+    `Krill ${release.krillVersion} cannot take over the data of Krill${from}: ${reasonIn(said)}`,
+    { hint: 'nothing was changed; the old Krill can go on with its data' },
+  );
+}
+
+/**
+ * Before Krill 0.10 there was no list of keys. Krill 0.16.1 first writes one in its own format, then
+ * takes it for an old one and fails. If the directory is not empty, Krill writes the list later.
+ */
+async function keepFromMappingKeys(signers: string): Promise<void> {
+  if ((await orWhenMissing([], readdir(signers))).length > 0) return;
+  await mkdir(signers, { recursive: true });
+  await writeFile(join(signers, 'version'), '"0.9.0"');
+}
+
+const mostSaid = 100_000;
+const inside = '/etc/krill.conf';
+
+/** Krill needs a token, but it ends before it listens. */
+const krillConf = ({ domains }: ClusterSettings): string => `
+data_dir = "/var/krill/data/"
+log_type = "stderr"
+pid_file = "/tmp/krill.pid"
+service_uri = "https://${domains.krill}/"
+admin_token = "unused"
+bgp_riswhois_enabled = false
+unix_socket_enabled = false
+`;
+
+interface Places {
+  readonly data: string;
+  readonly configuration: string;
+}
+
+const upgradeSpec = (
+  release: Release,
+  settings: ClusterSettings,
+  { data, configuration }: Places,
+): ContainerSpec => ({
+  name: `krill-upgrade-${process.pid}`,
+  image: release.images.krill,
+  argv: ['krill', '--config', inside],
+  env: { HOME: '/tmp', KRILL_UPGRADE_ONLY: '1' },
+  // The unpacked files belong to root.
+  user: '0:0',
+  capabilities: [],
+  mounts: [writable(data, '/var/krill/data'), readable(configuration, inside), tmpfs('/tmp')],
+  memoryBytes: settings.limits.krillMiB * mebibyte,
+  pids: limits.krillPids,
+  nofile: limits.nofile,
+  stopSignal: 'SIGTERM',
+  stopGraceSeconds: 2,
+  health: null,
+});
+
+const usualBeginning =
+  /^(?:Krill failed to start: |Upgrade data migration failed with error: |Upgrade preparation failed because of: )+/;
+
+/** The last error in Krill's log, without what is said about every failure. */
+function reasonIn(log: string): string {
+  const errors = [...log.matchAll(/^\S+ \S+ \[ERROR\] (.+)$/gm)];
+  return errors.at(-1)?.[1]?.replace(usualBeginning, '') ?? (log.trim().split('\n').at(-1) || '?');
+}

@@ -1,0 +1,100 @@
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Domains } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
+import { layout } from '../layout.ts';
+
+/** Krill's CAs record here where they publish, and where their parents are. */
+const recorders = [layout.cas, layout.anchorProxy];
+
+/**
+ * A CA recognises by this address that its repository or parent is in the same Krill. So data of a
+ * Krill with another address gets that of this cluster. Otherwise its CAs would reach neither.
+ * @returns the former address, such as https://localhost:3000/; null if it is the same
+ */
+export async function moveService(data: string, domains: Domains): Promise<string | null> {
+  const address = `https://${domains.krill}/`;
+  const cas = await directoriesOf(data);
+  // Krill publishes to the address that it keeps beside a CA's objects.
+  const records = [...cas, join(data, layout.caObjects)];
+  const publishing = records.map((each) => serviceOf(each, `rsync://${domains.rsync}/repo/`));
+  const found = (await Promise.all(publishing)).filter((each) => each !== null);
+  // With a third party's repository, only the parents tell.
+  const known = found.length > 0 ? found : await parentServices(cas);
+  const former = new Set(known.filter((each) => each !== address));
+  if (former.size === 0) return null;
+  for (const directory of records) {
+    await changeFiles(directory, (text) =>
+      text.replaceAll(service, (whole, before: string, at: string) =>
+        former.has(at) ? `${before}${address}` : whole,
+      ),
+    );
+  }
+  return [...former][0] ?? null;
+}
+
+async function changeFiles(directory: string, by: (text: string) => string): Promise<void> {
+  for (const name of await orWhenMissing([], readdir(directory))) {
+    const before = await readFile(join(directory, name), 'latin1');
+    const after = by(before);
+    if (after !== before) await writeFile(join(directory, name), after, 'latin1');
+  }
+}
+
+/** Others may still use the former address. They cannot have used one of the old server only. */
+export function describeMove(former: string | null, { krill }: Domains): readonly string[] {
+  if (former === null || isLoopback(new URL(former).hostname)) return [];
+  return [
+    `CAs elsewhere that publish here, or have a parent here, know this Krill as ${former}: give them https://${krill}/, or form the cluster with the old name`,
+  ];
+}
+
+const isLoopback = (name: string): boolean => /^(?:localhost|127\..+|\[::1\])$/.test(name);
+
+async function directoriesOf(data: string): Promise<readonly string[]> {
+  const found = recorders.map(async (name) => {
+    const entries = await orWhenMissing([], readdir(join(data, name), { withFileTypes: true }));
+    return entries
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => join(data, name, entry.name));
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** The address of the Krill in whose repository a CA publishes, if that is this repository. */
+async function serviceOf(ca: string, rsync: string): Promise<string | null> {
+  for (const name of await orWhenMissing([], readdir(ca))) {
+    const text = await readFile(join(ca, name), 'latin1');
+    for (const [, base, address] of text.matchAll(contact)) {
+      if (base?.startsWith(rsync)) return address ?? null;
+    }
+  }
+  return null;
+}
+
+/** The addresses at which CAs know those parents that are in the same Krill. */
+async function parentServices(cas: readonly string[]): Promise<readonly string[]> {
+  const keys = new Set<string>();
+  const parents: { readonly key: string; readonly address: string }[] = [];
+  for (const ca of cas) {
+    for (const name of await readdir(ca)) {
+      const text = await readFile(join(ca, name), 'latin1');
+      for (const [, key = ''] of text.matchAll(identity)) keys.add(key);
+      for (const [, address = '', key = ''] of text.matchAll(parent))
+        parents.push({ key, address });
+    }
+  }
+  return parents.filter(({ key }) => keys.has(key)).map(({ address }) => address);
+}
+
+/** A CA's own key for messages, as Krill 0.16 stores it. */
+const identity = /"id":\s*\{\s*"cert":\s*\{\s*"public_key":\s*"([^"]+)"/g;
+/** A CA's record of a parent, with the address and the parent's key. */
+const parent =
+  /"service_uri":\s*"([^"]+?\/)rfc6492\/[^"]*",[^{}]*"id_cert":\s*\{\s*"public_key":\s*"([^"]+)"/g;
+
+/** A CA's record of its repository, as Krill 0.16 stores it. */
+const contact =
+  /"sia_base":\s*"([^"]+)"[^{}]*\},\s*"server_info":\s*\{[^{}]*"service_uri":\s*"([^"]+?\/)rfc8181\//g;
+
+const service = /("service_uri":\s*")([^"]+?\/)(?=rfc(?:8181|6492)\/)/g;

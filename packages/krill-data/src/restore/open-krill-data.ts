@@ -1,0 +1,40 @@
+import { join } from 'node:path';
+import {
+  type KrillData,
+  krillUid,
+  onVolume,
+  readableToAll,
+  type VolumeFiles,
+} from '@krillmanager/core';
+import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
+import { readRepository } from '../repository.ts';
+import { listPublishingTasks } from '../tasks.ts';
+import { beginSession } from './begin-session.ts';
+import { type Owner, putData } from './put-data.ts';
+import { outdateChanged, raiseManifests } from './raise-manifests.ts';
+
+/** @param volume the mount point of the volume that `files` reads and writes */
+export function openKrillData(
+  volume: string,
+  files: VolumeFiles,
+  owner: Owner = { uid: krillUid, gid: krillUid },
+): KrillData {
+  const present = join(volume, onVolume.krillData);
+  const restored = join(volume, onVolume.krillRestored);
+  return {
+    publishingTasks: (nowMs) => listPublishingTasks(files, nowMs),
+    publishedObjects: async () => (await readRepository(present))?.objects ?? new Set(),
+    stage: async ({ data, madeAtMs }, nowMs, progress) => {
+      await raiseManifests(data, present, { madeAtMs, nowMs });
+      await beginSession(data);
+      await putData(data, restored, owner, progress);
+    },
+    outdateChanged: (sinceMs) => outdateChanged(restored, present, sinceMs),
+    putTrustAnchor: async ({ trustAnchor }) => {
+      for (const name of await orWhenMissing([], filesBelow(trustAnchor))) {
+        const text = await readText(join(trustAnchor, name));
+        await files.write(`${onVolume.trustAnchor}/${name}`, text, readableToAll);
+      }
+    },
+  };
+}

@@ -1,0 +1,47 @@
+import { execFileSync } from 'node:child_process';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { data } from '../testing/sample-data.ts';
+import { put, root } from '../testing/test-directory.ts';
+import { putData } from './put-data.ts';
+
+const krill = { uid: 1012, gid: 1012 };
+const asRoot = process.getuid?.() === 0 ? test : test.skip;
+asRoot(
+  "Krill's user gets all directories and files, and nothing that Krill makes again",
+  async () => {
+    await put('old', {
+      ...data,
+      'repo/rrdp/notification.xml': {},
+      'archive_cas/old': {},
+      'krill.conf': {},
+    });
+    const to = join(root, 'volume');
+    await putData(join(root, 'old'), to, krill, () => undefined);
+    const found = execFileSync('find', [to, '-printf', '%U %m %P\n']).toString().trim().split('\n');
+    expect(found.toSorted()).toEqual(
+      [
+        '1012 711 ',
+        ...['ca_objects', 'cas', 'cas/ca', 'properties', 'properties/main', 'pubd_objects'].map(
+          (name) => `1012 700 ${name}`,
+        ),
+        ...['ta_signer', 'ta_signer/ta'].map((name) => `1012 700 ${name}`),
+        '1012 700 pubd_objects/0',
+        ...Object.keys(data).map((name) => `1012 600 ${name}`),
+      ].toSorted(),
+    );
+  },
+);
+
+asRoot('a failure ends the copying, and leaves nothing on the volume', async () => {
+  await put('old', Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`keys/${at}`, {}])));
+  let copied = 0;
+  const failing = putData(join(root, 'old'), join(root, 'volume'), krill, (done) => {
+    copied = done;
+    if (done === 1) throw new Error('no space');
+  });
+  await expect(failing).rejects.toThrow('no space');
+  expect(copied).toBeLessThan(100);
+  expect(await readdir(root)).not.toContain('volume');
+});

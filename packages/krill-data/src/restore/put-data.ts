@@ -1,0 +1,88 @@
+import { chmod, chown, mkdir, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { allEnded } from '@krillmanager/core';
+import { confinedFiles, copyDurably, filesBelow } from '@krillmanager/host';
+import { isRestored } from '../layout.ts';
+
+/** Many files at a time, because the volume needs some milliseconds for each. */
+const atATime = 16;
+
+export interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+type Progress = (done: number, of: number) => void;
+
+/**
+ * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
+ * @param progress gets the number of copied files
+ */
+export async function putData(
+  data: string,
+  to: string,
+  owner: Owner,
+  progress: Progress,
+): Promise<void> {
+  const remove = () => confinedFiles(dirname(to)).remove(basename(to));
+  await remove();
+  await copyFiles(data, to, owner, progress).catch(async (error: unknown) => {
+    await remove();
+    throw error;
+  });
+}
+
+/** Even the smallest file takes a block of the disk. */
+const blockBytes = 4096;
+
+/** What `putData` takes on a disk. */
+export async function bytesToRestore(data: string): Promise<number> {
+  let bytes = 0;
+  for (const file of await filesToRestore(data)) {
+    bytes += Math.max(blockBytes, (await stat(join(data, file))).size);
+  }
+  return bytes;
+}
+
+const filesToRestore = async (data: string) => (await filesBelow(data)).filter(isRestored);
+
+async function copyFiles(data: string, to: string, owner: Owner, progress: Progress) {
+  const files = await filesToRestore(data);
+  // krillsync runs as another user. It must reach the repository and nothing else.
+  await makeDirectory(to, 0o711, owner);
+  const haveDirectory = directoryMaker(to, owner);
+  let done = 0;
+  // If one loop fails, it ends the generator for all.
+  const left = (function* () {
+    yield* files;
+  })();
+  const work = async (): Promise<void> => {
+    for (const file of left) {
+      await haveDirectory(dirname(file));
+      await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
+      done += 1;
+      progress(done, files.length);
+    }
+  };
+  // After a failure the caller removes the directory, so no copy may still be under way.
+  await allEnded(Array.from({ length: atATime }, work));
+}
+
+/** Makes each directory below `root` once, when its first file needs it. So progress shows at once. */
+function directoryMaker(root: string, owner: Owner): (directory: string) => Promise<void> {
+  const made = new Map([['.', Promise.resolve()]]);
+  const have = (directory: string): Promise<void> => {
+    const making =
+      made.get(directory) ??
+      have(dirname(directory)).then(() => makeDirectory(join(root, directory), 0o700, owner));
+    made.set(directory, making);
+    return making;
+  };
+  return have;
+}
+
+async function makeDirectory(path: string, mode: number, { uid, gid }: Owner): Promise<void> {
+  await mkdir(path);
+  await chown(path, uid, gid);
+  await chmod(path, mode);
+}

@@ -1,0 +1,127 @@
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { orWhenMissing } from '@krillmanager/host';
+import { layout } from '../layout.ts';
+import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
+import { UnknownData } from '../stored-json.ts';
+import { isIssuing, parseTasks } from '../tasks.ts';
+
+/** A CA issues one manifest for each change. Krill needs more than 100 ms for a change. */
+const mostPerSecond = 10;
+/** Krill goes on issuing manifests while the data is copied to the volume. */
+const copiedWithinSeconds = 3600;
+const clocksDifferMs = 60_000;
+
+/** Every five minutes, Krill issues the manifests that end within eight hours. */
+const roundMs = 5 * 60_000;
+const issuedBeforeMs = 8 * 3_600_000;
+/** With many more, Krill would not answer for minutes. */
+const manifestsPerRound = 100;
+
+/** Milliseconds since the epoch. */
+interface Times {
+  /** When the data was current. */
+  readonly madeAtMs: number;
+  readonly nowMs: number;
+}
+
+/**
+ * Relying parties refuse a manifest whose number is not higher than the last one. So older data gets
+ * higher numbers. A manifest that relying parties have replaced seems to end, so Krill issues another.
+ * @param present Krill's data until now, which may be missing or damaged
+ * @throws UnknownData
+ */
+export async function raiseManifests(
+  data: string,
+  present: string,
+  { madeAtMs, nowMs }: Times,
+): Promise<void> {
+  const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
+  const raise = (revisions: readonly Revision[], least: number): void => {
+    for (const revision of revisions) {
+      // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
+      const jumped = revision.number + mostPerSecond * seconds;
+      revision.number = Math.max(jumped, Math.ceil(nowMs), least);
+    }
+  };
+  let outdated = 0;
+  for await (const { file, revisions, save } of manifestsOfCas(data)) {
+    const served = numbersOf(await readCa(present, file).catch(() => ({ revisions: [] })));
+    if (served.join() !== numbersOf({ revisions }).join()) {
+      const round = Math.floor(outdated / manifestsPerRound);
+      outdated += 1;
+      letEnd(revisions, nowMs + issuedBeforeMs + round * roundMs);
+    }
+    raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
+    await save();
+  }
+  for await (const { revisions, save } of manifestsOfAnchor(data)) {
+    raise(revisions, 0);
+    await save();
+  }
+  await askForManifests(join(data, layout.pendingTasks));
+}
+
+/** Reads all manifests, and changes nothing. @throws UnknownData */
+export async function checkManifests(data: string): Promise<void> {
+  for await (const _ of manifestsOfCas(data));
+  for await (const _ of manifestsOfAnchor(data));
+}
+
+/**
+ * Lets Krill issue manifests of the CAs that issued one while the data was copied.
+ * @param present Krill's data; Krill has stopped
+ */
+export async function outdateChanged(data: string, present: string, sinceMs: number) {
+  const restored = await filesIn(data, layout.caObjects);
+  for (const file of await filesIn(present, layout.caObjects).catch(() => [])) {
+    const changedMs = (await stat(join(present, file)).catch(() => null))?.mtimeMs ?? sinceMs;
+    if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
+    const { revisions, text } = await readCa(data, file);
+    letEnd(revisions, sinceMs);
+    await writeFile(join(data, file), text(), { flush: true });
+  }
+}
+
+const numbersOf = ({ revisions }: { readonly revisions: readonly Revision[] }): number[] =>
+  revisions.map(({ number }) => number).toSorted();
+
+function letEnd(revisions: readonly Revision[], atMs: number): void {
+  for (const revision of revisions) revision.next_update = new Date(atMs).toISOString();
+}
+
+const filesIn = async (data: string, directory: string): Promise<readonly string[]> =>
+  (await orWhenMissing([], readdir(join(data, directory))))
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => join(directory, name));
+
+const readCa = async (data: string, file: string) =>
+  parseCaManifests(await readFile(join(data, file), 'utf8'), file);
+
+/** One file at a time, because each may have many megabytes. */
+async function* manifestsOfCas(data: string) {
+  for (const file of await filesIn(data, layout.caObjects)) {
+    const { revisions, text } = await readCa(data, file);
+    yield { file, revisions, save: () => writeFile(join(data, file), text()) };
+  }
+}
+
+/** The trust anchor of a test bed has its own numbers. */
+async function* manifestsOfAnchor(data: string) {
+  const files = await filesIn(data, layout.anchorSigner);
+  let isFound = files.length === 0;
+  for (const file of files) {
+    const stored = await readFile(join(data, file), 'utf8');
+    const { revisions, text } = parseAnchorManifests(stored, file);
+    if (revisions.length === 0) continue;
+    isFound = true;
+    yield { revisions, save: () => writeFile(join(data, file), text()) };
+  }
+  if (!isFound) throw new UnknownData(layout.anchorSigner, 'it has no manifest');
+}
+
+/** Krill does these tasks at its start, unless a later time is recorded for them. */
+async function askForManifests(pending: string): Promise<void> {
+  const tasks = parseTasks(await orWhenMissing([], readdir(pending)));
+  for (const { name } of tasks.filter(isIssuing)) await rm(join(pending, name));
+}

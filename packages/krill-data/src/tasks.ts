@@ -1,0 +1,42 @@
+import { onVolume, type VolumeFiles } from '@krillmanager/core';
+import { layout } from './layout.ts';
+
+export interface Task {
+  readonly name: string;
+  /** Milliseconds since the epoch. */
+  readonly dueMs: number;
+  readonly kind: string;
+}
+
+/** The name of a task's file contains its due time and its kind. Other names are no tasks. */
+export const parseTasks = (names: readonly string[]): readonly Task[] =>
+  names.flatMap((name) => {
+    const [, due, kind] = /^(\d+)-(.+)$/.exec(name) ?? [];
+    return kind === undefined ? [] : [{ name, dueMs: Number(due), kind }];
+  });
+
+/** A change passes two tasks: the CA sends it to the repository, and that makes a serial. */
+export const isPublishing = ({ kind }: Task): boolean =>
+  kind.startsWith('sync_repo_') || kind === 'update_rrdp_if_needed';
+
+/** These tasks issue the manifests that are due. */
+export const isIssuing = ({ kind }: Task): boolean =>
+  kind === 'all_cas_republish_if_needed' || kind === 'renew_testbed_ta';
+
+/** A task that is due later has failed. Krill repeats it after 5 minutes or an hour. */
+const soonMs = 120_000;
+
+/** The tasks by which Krill is about to publish. A task gets another name when it begins. */
+export async function listPublishingTasks(
+  files: Pick<VolumeFiles, 'list'>,
+  nowMs: number,
+): Promise<readonly string[]> {
+  const names: string[] = [];
+  // A running task makes the next one before it ends. So one of the three looks finds a task.
+  for (const tasks of [layout.pendingTasks, layout.runningTasks, layout.pendingTasks]) {
+    names.push(...(await files.list(`${onVolume.krillData}/${tasks}`)));
+  }
+  return parseTasks(names)
+    .filter((task) => isPublishing(task) && task.dueMs < nowMs + soonMs)
+    .map(({ name }) => name);
+}

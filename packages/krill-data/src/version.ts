@@ -1,0 +1,26 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { orWhenMissing, readText } from '@krillmanager/host';
+import { layout } from './layout.ts';
+
+/**
+ * The version of the Krill that wrote the data; null if it is not recorded. Krill before 0.14 wrote
+ * it beside its CAs, and later versions write a record of their own.
+ */
+export async function readKrillVersion(data: string): Promise<string | null> {
+  const records = join(data, layout.properties);
+  const names = await orWhenMissing([], readdir(records));
+  const files = [
+    ...names.map((name) => join(records, name)),
+    ...['cas', 'pubd'].map((name) => join(data, name, 'version')),
+  ];
+  const found = await Promise.all(files.map((file) => orWhenMissing('', readText(file))));
+  const versions = found.flatMap((text) => text.match(recordedVersion) ?? []);
+  return versions.toSorted(byVersion).at(-1) ?? null;
+}
+
+/** Versions such as 0.16.1 or 0.16.0-rc1. */
+export const byVersion = (one: string, other: string): number =>
+  one.localeCompare(other, 'en', { numeric: true });
+
+const recordedVersion = /(?<=^"|"krill_version":\s*")[^"]+/g;

@@ -1,0 +1,164 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { Writable } from 'node:stream';
+import type { CommandMachine } from '@krillmanager/cli';
+import { type Ip, paths, type Release, rootOnly, until } from '@krillmanager/core';
+import { across, type Crossing } from './crossing.ts';
+import type { FakeWorld } from './fake-world.ts';
+import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
+
+/** What happens to a command. */
+export interface Conditions {
+  /** Sees every call of a port, and may let the command die there. */
+  readonly crossing?: Crossing;
+  /** The operator presses Ctrl-C after this many steps. */
+  readonly interruptedAfter?: number;
+  /** Replaces parts of the machine, e.g. by a daemon that is down. */
+  readonly replace?: (machine: CommandMachine) => Partial<CommandMachine>;
+}
+
+/** Short ones, because agents hash them at each look. They have the line that NGINX answers with. */
+const templates = join(import.meta.dirname, 'fixtures');
+
+/** A server of the simulated cluster, as a command sees it. Call `close` when the command has ended. */
+export function simulatedMachine(
+  world: FakeWorld,
+  ip: Ip,
+  { crossing = (_call, through) => through(), interruptedAfter = Number.NaN, replace }: Conditions,
+  runInstalled: (argv: readonly string[]) => Promise<number>,
+) {
+  const node = world.at(ip);
+  const { local, glusterd } = node;
+  const ports = across(
+    { ...world.portsAt(ip), containers: node.machine.containers, local, glusterd },
+    crossing,
+  );
+  const [stdout, stderr] = [new Recorder(), new Recorder()];
+  const ends: (() => unknown)[] = [];
+  const newDirectory = async (): Promise<string> => {
+    const directory = await mkdtemp(join(tmpdir(), 'simulated-'));
+    ends.push(() => rm(directory, { recursive: true, force: true }));
+    return directory;
+  };
+  const lock = (name: string, command: string) => ({
+    tryLock: async () => {
+      const holder = world.locks.get(name);
+      if (holder !== undefined) return { held: false, holder } as const;
+      const own = { host: `host-${ip}`, pid: 1, command, sinceMs: ports.clock.now() };
+      world.locks.set(name, own);
+      const release = async () => void (world.locks.get(name) === own && world.locks.delete(name));
+      ends.push(release);
+      return { held: true, release, renew: async () => undefined } as const;
+    },
+  });
+  let steps = 0;
+  let interrupt = (): void => undefined;
+  const machine: CommandMachine = {
+    ...notSimulated,
+    ...ports,
+    addresses: () => [ip],
+    hasIpv6: () => true,
+    facts: () => node.facts(),
+    brickState: async () => (await node.facts()).brick,
+
+    stdout,
+    stderr,
+    environment: {},
+    isRoot: true,
+    requireRoot: () => undefined,
+    onInterrupt: (listener) => {
+      interrupt = listener;
+      if (steps >= interruptedAfter) listener();
+      return () => undefined;
+    },
+    openLog: () => ({
+      file: `${paths.logs}/init.jsonl`,
+      write: ({ event }) => {
+        steps += Number(event === 'done');
+        if (steps >= interruptedAfter) interrupt();
+      },
+    }),
+    localLock: (command) => lock(ip, command),
+    volumeLock: (command) => lock('volume', command),
+    acmeLock: (command) => lock('acme', command),
+
+    readFile: async (path) => {
+      const file = local.files.get(path);
+      if (file === undefined) throw Object.assign(new Error(`no ${path}`), { code: 'ENOENT' });
+      return file.bytes;
+    },
+    withWorkDirectory: async (use) => use(await newDirectory()),
+
+    network: {
+      hostName: async () => `host-${ip}`,
+      resolve: async () => [ip],
+      addressTowards: async () => ip,
+      reaches: async (other) => world.at(other).machine.host.up,
+      isForeign: async () => false,
+      openPorts: async () => undefined,
+    },
+
+    krillData: krillDataOn(() => node.mount.tree, ports.files),
+    holdKrill: async (withinMs) => {
+      const hasEnded = async () => world.krillAt() === undefined;
+      await until(hasEnded, { clock: ports.clock, withinMs, what: "Krill's locks" });
+      const held = await lock('krill', 'restore').tryLock();
+      if (!held.held) throw new Error("another command has Krill's locks");
+      return { requireHeld: () => undefined, release: held.release };
+    },
+    backupSource: async () => {
+      const volume = join(await newDirectory(), 'volume');
+      await mkdir(volume);
+      return backupSourceOf(node.mount.tree, volume);
+    },
+    backUp: async (directory) => {
+      if (world.locks.has('backup')) return 'busy';
+      await ports.local.write(`${directory}/backup.tgz`, 'a backup', rootOnly);
+      return 'made';
+    },
+
+    // An archive of a release has the name of the release.
+    release: async (directory = paths.release) =>
+      installed(world.releases.get(basename(directory)) ?? node.installation.present),
+    openRelease: async (file) => {
+      const release = world.releases.get(basename(file));
+      if (release === undefined) throw new Error(`there is no file ${file}`);
+      return { file, sha256: `sha-${release.release}`, release: installed(release) };
+    },
+    installed: { knowsCommand: async () => true, run: runInstalled },
+    copyToVolume: (file, path) => ports.files.write(path, file, rootOnly),
+  };
+  const close = async (): Promise<void> => {
+    for (const end of ends) await end();
+  };
+  return { machine: { ...machine, ...replace?.(machine) }, stdout, stderr, close };
+}
+
+const installed = (release: Release) => ({
+  ...release,
+  krillPatches: [],
+  directory: paths.release,
+  templates,
+  imageArchive: async () => '/images.tar',
+});
+
+const refuse = (): never => {
+  throw new Error('the simulated cluster does not have this: test it in the lab');
+};
+
+const notSimulated = {
+  readLog: refuse,
+  memoryOf: refuse,
+  uploadLogs: refuse,
+  nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
+};
+
+class Recorder extends Writable {
+  text = '';
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    this.text += chunk.toString();
+    done();
+  }
+}

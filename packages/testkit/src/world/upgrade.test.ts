@@ -1,0 +1,69 @@
+import { expect, test } from '@jest/globals';
+import { type Ip, onVolume, paths } from '@krillmanager/core';
+import { addresses, crashAnywhere, formedWorld, release } from './crash-scenarios.ts';
+import type { FakeWorld } from './fake-world.ts';
+import { krillmanager } from './run-command.ts';
+
+const [h1, h2] = addresses(3) as unknown as [Ip, Ip];
+
+async function prepare(): Promise<FakeWorld> {
+  const world = await formedWorld(3);
+  world.releases.set('next', { ...release, release: 'next' });
+  world.releases.set('broken', { ...release, release: 'broken', problem: 'NGINX does not start' });
+  return world;
+}
+
+async function requireRelease(world: FakeWorld, wanted: string): Promise<void> {
+  const installed = world.nodes.map(({ installation }) => installation.present.release);
+  expect(installed).toEqual([wanted, wanted, wanted]);
+  expect(world.at(h1).mount.tree?.json(onVolume.settings)).toMatchObject({ release: wanted });
+  expect(await world.at(h1).files.list(onVolume.releases)).toEqual([]);
+  expect((await krillmanager(world, h2, 'upgrade --json')).json.steps).toBe(0);
+}
+
+const backups = (world: FakeWorld) => world.at(h1).local.list(paths.backups);
+
+const planOf = async (world: FakeWorld, line: string): Promise<readonly string[]> =>
+  (await krillmanager(world, h1, `${line} --dry-run --json`)).json.steps.map(
+    ({ kind }: { kind: string }) => kind,
+  );
+
+test('upgrade makes a backup and installs the release, and --rollback goes back', async () => {
+  const world = await prepare();
+  const changes = ['release.change', 'release.change', 'release.change'];
+  const all = ['backup.make', 'release.stage', ...changes, 'release.clear'];
+  expect(await planOf(world, 'upgrade next')).toEqual(all);
+  expect(await backups(world)).toEqual([]);
+  await krillmanager(world, h1, 'upgrade next');
+  expect(await backups(world)).toHaveLength(1);
+  await requireRelease(world, 'next');
+  expect(await planOf(world, 'upgrade next')).toEqual([]);
+  expect(await planOf(world, 'upgrade --rollback')).toEqual(changes);
+  await krillmanager(world, h1, 'upgrade --rollback');
+  await requireRelease(world, release.release);
+});
+
+test('it changes no server without its own backup', async () => {
+  const world = await prepare();
+  world.locks.set('backup', { host: 'other', pid: 1, command: 'backup', sinceMs: 0 });
+  await expect(krillmanager(world, h1, 'upgrade next')).rejects.toThrow('another backup');
+  await requireRelease(world, release.release);
+});
+
+test('a release that does not work goes by itself', async () => {
+  const world = await prepare();
+  await expect(krillmanager(world, h1, 'upgrade broken')).rejects.toThrow('NGINX does not start');
+  await requireRelease(world, release.release);
+});
+
+test('it can die anywhere', async () => {
+  const changes = await crashAnywhere({
+    prepare,
+    command: (world, conditions) => krillmanager(world, h1, 'upgrade next', conditions),
+    check: async (world) => {
+      expect(await backups(world)).toHaveLength(1);
+      await requireRelease(world, 'next');
+    },
+  });
+  expect(changes).toBeGreaterThan(10);
+}, 120_000);
