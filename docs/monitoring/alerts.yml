@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: "Relying parties lose all that {{ $labels.instance }} serves in {{ humanizeDuration $value }}"
           todo: 'See "krillmanager status" why nothing new is published. Start Krill, or accept the update that is held.'
-          manual: "docs/operations.md#all-manifests-of-a-node-have-expired"
+          manual: "docs/troubleshooting.md#all-manifests-of-a-node-have-expired"
       - alert: KrillManagerManifestEnds
         expr: min by (cluster) (krillmanager_valid_until_timestamp_seconds - time()) < 4 * 3600
         for: 15m
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: "Relying parties get a CA whose content ends in {{ humanizeDuration $value }}"
           todo: 'See "krillc issues" for the CA that does not publish, or ask its publisher.'
-          manual: "docs/operations.md#a-ca-does-not-reach-its-parent-or-repository"
+          manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
       - alert: KrillManagerNotReady
         expr: krillmanager_ready == 0 and krillmanager_stopped == 0
         for: 2m
@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: "Relying parties get nothing valid from {{ $labels.instance }}"
           todo: 'See "krillmanager status" for the reason. Balancers use the other nodes.'
-          manual: "docs/operations.md#what-the-agent-answers"
+          manual: "docs/reference.md#what-the-agent-answers"
       - alert: KrillManagerRequestsFail
         expr: >
           sum by (cluster, instance) (rate(krillmanager_requests_total{file=~"notification|snapshot|delta",status=~"5.."}[10m]))
@@ -36,7 +36,7 @@ groups:
         annotations:
           summary: "{{ humanizePercentage $value }} of the requests to {{ $labels.instance }} fail"
           todo: 'See "krillmanager logs nginx" for the reason.'
-          manual: "docs/operations.md#logs"
+          manual: "docs/logs.md#logs"
       - alert: KrillManagerRsyncdFull
         expr: krillmanager_rsync_connections > 0.9 * krillmanager_rsync_connections_limit
         for: 5m
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not looked for new content for 5 minutes"
           todo: 'See "krillmanager logs krillsync" and whether the volume answers there.'
-          manual: "docs/operations.md#krillsync-does-not-take-what-krill-writes"
+          manual: "docs/troubleshooting.md#krillsync-does-not-take-what-krill-writes"
       - alert: KrillManagerNodeBehind
         expr: >
           max by (cluster) (krillmanager_published_timestamp_seconds)
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} serves content that is {{ humanizeDuration $value }} older than that of another node"
           todo: 'See "krillmanager logs krillsync". The agent restarts krillsync by itself.'
-          manual: "docs/operations.md#a-node-stays-behind-the-others"
+          manual: "docs/troubleshooting.md#a-node-stays-behind-the-others"
       - alert: KrillManagerKrillAway
         expr: >
           count by (cluster) (krillmanager_stopped == 0)
@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: "Krill answers on no node: no ROA can change, and manifests are not renewed"
           todo: '"krillmanager status" says why Krill is not started, and what to do.'
-          manual: "docs/operations.md#when-krill-does-not-start"
+          manual: "docs/troubleshooting.md#when-krill-does-not-start"
 
       # What the next fault would need.
       - alert: KrillManagerNodeDown
@@ -111,7 +111,7 @@ groups:
         annotations:
           summary: "The agent of {{ $labels.instance }} does not answer"
           todo: 'See whether the server is up, and then "journalctl -u krillmanager-agent" there.'
-          manual: "docs/operations.md#a-node-dies"
+          manual: "docs/troubleshooting.md#a-node-dies"
       - alert: KrillManagerCopyAway
         expr: >-
           (max by (cluster) (krillmanager_volume_copies - krillmanager_volume_copies_online) > 0
@@ -122,7 +122,7 @@ groups:
         annotations:
           summary: "{{ $value }} copies of the volume are down. If another one fails, Krill stops"
           todo: 'See the storage in "krillmanager status". "krillmanager init" starts a copy again.'
-          manual: "docs/operations.md#the-process-of-a-copy-ends"
+          manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
       - alert: KrillManagerCopyIncomplete
         expr: max by (cluster) (krillmanager_volume_heal_pending) > 0
         for: 1h
@@ -130,7 +130,7 @@ groups:
         annotations:
           summary: "A copy of the volume still lacks {{ $value }} files after an hour"
           todo: 'Take no other server away. See "gluster volume heal krillmanager info".'
-          manual: "docs/operations.md#the-process-of-a-copy-ends"
+          manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
       - alert: KrillManagerCertificateEnds
         # A short-lived certificate is renewed later. If that fails, the node has a problem.
         expr: >-
@@ -141,7 +141,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ humanizeDuration $value }}"
           todo: '"krillmanager certs" says why it was not renewed.'
-          manual: "docs/operations.md#certificates"
+          manual: "docs/certificates.md#certificates"
       - alert: KrillManagerBackupOld
         expr: >-
           time() - krillmanager_last_backup_timestamp_seconds > 2 * krillmanager_backup_interval_seconds
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no recent backup, or none off site"
           todo: 'Run "krillmanager backup" there, and see what it says.'
-          manual: "docs/operations.md#backup"
+          manual: "docs/backup-and-restore.md#backup"
       - alert: KrillManagerDiskFull
         expr: krillmanager_disk_free_bytes / krillmanager_disk_size_bytes < 0.05
         for: 10m
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: "Only {{ humanizePercentage $value }} of the disk of {{ $labels.path }} on {{ $labels.instance }} is free"
           todo: "Make room there. At 1 % the volume takes no writes."
-          manual: "docs/operations.md#a-disk-fills-up"
+          manual: "docs/troubleshooting.md#a-disk-fills-up"
       - alert: KrillManagerServiceNearLimit
         expr: >
           krillmanager_service_memory_bytes / krillmanager_service_memory_limit_bytes > 0.9
@@ -177,7 +177,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.node }} differs from the others by {{ humanizeDuration $value }}"
           todo: 'Check its time synchronisation with "timedatectl". At 30 s, Krill does not run there.'
-          manual: "docs/operations.md#a-clock-is-wrong"
+          manual: "docs/troubleshooting.md#a-clock-is-wrong"
 
       # Whatever has no rule of its own.
       - alert: KrillManagerProblem

@@ -42,6 +42,39 @@ test('each alert leads to a heading of the manual', () => {
   expect(broken).toEqual([]);
 });
 
+/** What the alerts and messages of 9a20383 and 85a6ef85 name. Operators keep their copies of alerts. */
+const releasedHeadings = [
+  'A CA does not reach its parent or repository',
+  'A clock is wrong',
+  'A disk fills up',
+  'A node dies',
+  'A node stays behind the others',
+  'All manifests of a node have expired',
+  'An update is held',
+  'Backup',
+  'Certificates',
+  'From Debian 12 to 13',
+  'krillsync does not take what Krill writes',
+  'Logs',
+  'Look',
+  'Look from outside',
+  'Removing it all',
+  "Restoring Krill's data",
+  'The process of a copy ends',
+  'Upgrading',
+  'What happens when …',
+  'What the agent answers',
+  'When Krill does not start',
+];
+
+test('each heading that a release names is in operations.md, or has a link there', () => {
+  const page = 'docs/operations.md';
+  const leadsOn = (heading: string): boolean =>
+    read(page).includes(`<a id="${anchor(heading)}"></a>[${heading}](`);
+  const lost = releasedHeadings.filter((each) => !headings(page).includes(each) && !leadsOn(each));
+  expect(lost).toEqual([]);
+});
+
 test.each(pages)('the files that %s names exist', (page) => {
   const named = /`((?:packages|scripts|templates|docker|bench|docs)\/[\w./-]*\w)\/?(?=[ `])/g;
   const paths = [...read(page).matchAll(named)].map(([, path = '']) => path);

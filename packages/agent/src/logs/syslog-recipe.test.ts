@@ -16,7 +16,7 @@ const libraries = join(unpacked, 'lib/x86_64-linux-gnu');
 test("rsyslog forwards access logs with the manual's configuration", async () => {
   const directory = await mkdtemp(join(tmpdir(), 'syslog-'));
   const log = join(directory, 'nginx.log');
-  const manual = await readFile('docs/operations.md', 'utf8');
+  const manual = await readFile('docs/logs.md', 'utf8');
   const [recipe = ''] = /^module\(load="imfile"\)\n[^`]*/m.exec(manual) ?? [];
   const here = recipe
     .replaceAll('/var/log/krillmanager/access', directory)

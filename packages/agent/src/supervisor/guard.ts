@@ -135,7 +135,7 @@ export function judge(evidence: Evidence): Permission {
     case 'absent':
       if (hasContent) {
         throw new Refusal('there is a repository, but no record that it was initialised here', {
-          todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/operations.md`,
+          todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
         });
       }
       if (permitted) return 'initialise';

@@ -48,7 +48,7 @@ function checkServers(observed: Observed, { nodes }: Desired, wanted: WantedRele
   });
 }
 
-const byHand = `${paths.release}/docs/operations.md, "Upgrading"`;
+const byHand = `${paths.release}/docs/upgrading.md, "By package or by hand"`;
 
 /** Null if the server can change its release. */
 function checkServer(
