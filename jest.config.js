@@ -13,7 +13,7 @@ export default {
   // Many tests wait for processes rather than for a processor; and a process with all suites' memory forks slowly.
   maxWorkers: '100%',
   workerIdleMemoryLimit: '400MB',
-  // No test measures time: a busy machine may take its time, what hangs is found all the same.
+  // Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own.
   testTimeout: 30_000,
   roots: ['<rootDir>/packages', '<rootDir>/scripts'],
   // Lab suites need root and real hosts; scripts/test runs them apart, one after the other.

@@ -14,7 +14,7 @@ const settings = '/var/lib/krillmanager/local/settings.json';
 const testUpgrade = hasEarlierReleases ? test : test.skip;
 let packages: readonly string[];
 
-/** What may happen to the packages on a server. The archive of the first release may be missing. */
+/** What may happen to the packages on a server. The archive of release 9a20383 may be missing. */
 const everyChange = `
   apt() { apt-get --yes --no-install-recommends "$@"; }
   check_clean() { ! find / -xdev -path /root -prune -o -name '*krill*' -print | grep .; }
@@ -86,7 +86,7 @@ test('krillsync comes with its manual and its daemon, and goes', async () => {
   expect(await h1("find /usr/bin /etc -name 'krillsync*'")).toBe('');
 });
 
-testUpgrade('an agent of the first release goes on with the package', async () => {
+testUpgrade('an agent of release 9a20383 goes on with the package', async () => {
   await lab.push('h1', await earlierRelease('9a20383'), '/root/first.tar.gz');
   await h1('tar -xzf /root/first.tar.gz -C /root; /root/krillmanager-*/install');
   await h1('rm -r /root/krillmanager-*; systemctl enable --now krillmanager-agent');
