@@ -179,15 +179,15 @@ groups:
           todo: 'Check its time synchronisation with "timedatectl". At 30 s, Krill does not run there.'
           manual: "docs/troubleshooting.md#a-clock-is-wrong"
 
-      # Whatever has no rule of its own.
+      # Whatever has no rule of its own. The codes are no labels: another code would begin the 15 minutes anew.
       - alert: KrillManagerProblem
         expr: krillmanager_problems > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} reports a problem that lasts"
+          summary: '{{ $labels.instance }} reports a problem that lasts{{ range printf "krillmanager_faults{instance=%q}" $labels.instance | query | sortByLabel "code" }} [{{ .Labels.code }}]{{ end }}'
           todo: '"krillmanager status" names it, and says what to do.'
-          manual: "docs/operations.md#look"
+          manual: "docs/reference.md#faults"
       - alert: KrillManagerNotMonitored
         expr: absent(up{job="krillmanager"})
         for: 10m

@@ -1,5 +1,6 @@
 import {
   checkSpare,
+  type Fault,
   type IpFamily,
   managersFor,
   observeSpare,
@@ -20,7 +21,7 @@ export interface Known {
   /** The last successful look. */
   tick: Tick | null;
   /** Why the last look failed; null if it succeeded. */
-  blind: string | null;
+  blind: Fault | null;
   doing: string;
   recruitedOver: IpFamily | null;
 }
@@ -46,10 +47,10 @@ export async function agentStatus(
   if (tick === null) return null;
   const { storage, peers, rsync, certificates, servedCertificate, backups } = parts;
   const { installation } = parts.releases;
-  const others = Object.values(parts).map(({ problem }) => problem);
+  const others = Object.values(parts).flatMap(({ faults }): readonly Fault[] => faults);
   const status = await statusNow(machine, {
     ...{ release, tick, doing, contextOf, storage: storage.health },
-    problems: [blind, ...others].filter((problem) => problem !== null),
+    faults: blind === null ? others : [blind, ...others],
     notes: [
       storage.note,
       rsync.note,

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { backupKeeper } from './backup-keeper.ts';
+import { problemIn } from './testing/problem-in.ts';
 
 const hourMs = 3_600_000;
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
@@ -50,7 +51,7 @@ function keeper(own = nodes[1], change: object = {}) {
   const after = async (hours: number) => {
     state.now += hours * hourMs;
     await kept.look(view);
-    return { made: (await readdir(directory)).length, last: kept.last, problem: kept.problem };
+    return { made: (await readdir(directory)).length, last: kept.last, problem: problemIn(kept) };
   };
   return { state, after, kept, copies, others };
 }
@@ -70,7 +71,8 @@ test('a failure is repeated each hour, and becomes a problem after two days', as
   await after(1);
   state.fails = true;
   expect(await after(24)).toMatchObject({ problem: null });
-  const problem = 'the last backup was made at 2026-12-23T01:00:00Z: the disk is full';
+  const problem =
+    'the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup" on this node [backup-fails]';
   expect(await after(24)).toMatchObject({ made: 1, problem });
   state.fails = false;
   expect(await after(1)).toMatchObject({ made: 2, problem: null });
@@ -112,7 +114,7 @@ test('each backup is copied to the remote, and after a failure again every hour'
     'backups are not copied to s3:b since 2026-12-23T01:00:00Z: rclone: no route to host';
   expect(await after(23)).toMatchObject({ problem: null, last: '2026-12-24T01:00:00Z' });
   expect(kept.note).toBe(missing);
-  expect(await after(24)).toMatchObject({ problem: missing });
+  expect(await after(24)).toMatchObject({ problem: expect.stringContaining(missing) });
   state.isAway = false;
   await after(0.5);
   expect(copies).toHaveLength(1);
@@ -123,7 +125,8 @@ test('each backup is copied to the remote, and after a failure again every hour'
 test('a remote that never worked is a problem at once', async () => {
   const { state, after } = keeper(nodes[0], { remote: 's3:b' });
   state.isAway = true;
-  const problem = 'backups are not copied to s3:b: rclone: no route to host';
+  const problem =
+    'backups are not copied to s3:b: rclone: no route to host; check the remote with "rclone lsd" on this node [backup-not-copied]';
   expect(await after(1)).toMatchObject({ problem });
 });
 

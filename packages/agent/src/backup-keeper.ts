@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import {
   type Clock,
   type ClusterSettings,
+  type Fault,
+  fault,
   type HostFiles,
   type Ip,
   messageOf,
@@ -72,12 +74,12 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
   const isKeeper = (self: Ip, nodes: readonly Ip[]): boolean =>
     nodes.slice(0, nodes.indexOf(self)).filter(isUp).length < keepers;
 
-  const look = async ({ addresses, memory: { settings } }: Seen): Promise<string | null> => {
+  const look = async ({ addresses, memory: { settings } }: Seen): Promise<readonly Fault[]> => {
     const self = ownAddress(settings?.nodes ?? [], addresses);
     const keeps = settings !== null && self !== null && isKeeper(self, settings.nodes);
     if (!keeps || settings.backup.everyHours === 0) {
       Object.assign(found, nothing);
-      return null;
+      return [];
     }
     const { everyHours, keep, directory, remote } = settings.backup;
     const isOlder = (at: string | null, hours: number): boolean =>
@@ -91,30 +93,35 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     found.lastFile = last === null ? undefined : join(directory, made.at(-1)?.name ?? '');
     const copied = await copy(settings.backup, made);
     found.copied = copied?.at;
-    const problems: string[] = [];
+    const faults: Fault[] = [];
     if (failure !== '' && isOlder(last, 2 * everyHours)) {
       const which = last === null ? 'there is no backup' : `the last backup was made at ${last}`;
-      problems.push(`${which}${failure}`);
+      faults.push(backupFails(`${which}${failure}`));
     }
     found.note = null;
     if (copied !== null && copied.failure !== null) {
       const since = copied.at === null ? '' : ` since ${copied.at}`;
       const missing = `backups are not copied to ${remote}${since}: ${copied.failure}`;
-      if (isOlder(copied.at, 2 * everyHours)) problems.push(missing);
+      const todo = 'check the remote with "rclone lsd" on this node';
+      if (isOlder(copied.at, 2 * everyHours))
+        faults.push(fault('backup-not-copied', missing, todo));
       else found.note = missing;
     }
-    return problems.join('; ') || null;
+    return faults;
   };
   const found = Object.assign(
     watch(
       () => lookEveryMs,
       clock.now,
-      (seen: Seen) => look(seen).catch(messageOf),
+      (seen: Seen) => look(seen).catch((error: unknown) => [backupFails(messageOf(error))]),
     ),
     nothing,
   );
   return found;
 }
+
+const backupFails = (what: string): Fault =>
+  fault('backup-fails', what, 'run "krillmanager backup" on this node');
 
 /** Agents that started together want their backups at the same time. */
 const backUpInTurn = ({ backUp, clock }: BackupPorts, directory: string): Promise<void> =>

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
 import { diskWatch } from './disk-watch.ts';
 import type { Machine } from './machine.ts';
+import { problemIn } from './testing/problem-in.ts';
 
 const disk = (path: string, change: Partial<DiskRoom> = {}): DiskRoom => ({
   ...{ path, freeBytes: 50, totalBytes: 100, freeInodes: 50, totalInodes: 100 },
@@ -21,13 +22,13 @@ function watching(looks: readonly (readonly DiskRoom[])[], docker: () => Promise
   const lookAfter = async (ms: number) => {
     nowMs += ms;
     await watch.look();
-    return watch.problem;
+    return problemIn(watch);
   };
   return { lookAfter, asked };
 }
 
 const nearly = (path: string, percent: number, what: string): string =>
-  `the disk of ${path} is nearly full, ${percent} % of its ${what} are free: make room there`;
+  `the disk of ${path} is nearly full, ${percent} % of its ${what} are free; make room there [disk-full]`;
 
 test.each<[what: string, disks: readonly DiskRoom[], problem: string | null]>([
   ['have room', [disk('/a', { freeBytes: 3 }), disk('/b', { freeInodes: 3 })], null],
@@ -37,7 +38,7 @@ test.each<[what: string, disks: readonly DiskRoom[], problem: string | null]>([
   [
     'lack both',
     [disk('/a', { freeInodes: 1 }), disk('/b', { freeBytes: 0 })],
-    `${nearly('/a', 1, 'inodes')}; ${nearly('/b', 0, 'bytes')}`,
+    `${nearly('/a', 1, 'inodes')}\n${nearly('/b', 0, 'bytes')}`,
   ],
 ])('the agent looks at disks that %s', async (_what, disks, problem) => {
   const { lookAfter } = watching([disks], async () => ({ rootDir: '/docker' }));

@@ -1,4 +1,4 @@
-import { paths } from '@krillmanager/core';
+import { type Fault, fault, paths } from '@krillmanager/core';
 import { type DiskRoom, diskFacts } from '@krillmanager/host';
 import type { Machine } from './machine.ts';
 import { watch } from './node/periodic.ts';
@@ -14,20 +14,20 @@ export function diskWatch(
 ) {
   let docker: string | null = null;
   let disks: readonly DiskRoom[] = [];
-  const look = async (): Promise<string | null> => {
+  const look = async (): Promise<readonly Fault[]> => {
     docker ??= await containers.info().then(
       ({ rootDir }) => rootDir,
       () => null,
     );
     const ours = [paths.state, paths.publish, paths.brick, paths.accessLogs];
     disks = await roomOf(docker === null ? ours : [...ours, docker]);
-    return disks.flatMap(shortages).join('; ') || null;
+    return disks.flatMap(shortages);
   };
-  const found = watch(everyMs, clock.now, () => look().catch(() => null));
+  const found = watch(everyMs, clock.now, () => look().catch(() => []));
   return Object.assign(found, { disks: () => disks });
 }
 
-function shortages(disk: DiskRoom): readonly string[] {
+function shortages(disk: DiskRoom): readonly Fault[] {
   const { path, freeBytes, totalBytes, freeInodes, totalInodes } = disk;
   const kinds = [
     ['bytes', freeBytes, totalBytes],
@@ -37,6 +37,7 @@ function shortages(disk: DiskRoom): readonly string[] {
     .filter(([, free, total]) => free * 100 < total * leastPercent)
     .map(([what, free, total]) => {
       const percent = Math.floor((free * 100) / total);
-      return `the disk of ${path} is nearly full, ${percent} % of its ${what} are free: make room there`;
+      const full = `the disk of ${path} is nearly full, ${percent} % of its ${what} are free`;
+      return fault('disk-full', full, 'make room there');
     });
 }

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { HostFiles, Units } from '@krillmanager/core';
 import { storagePreparation } from './prepare-storage.ts';
+import { problemIn } from './testing/problem-in.ts';
 
 const volfile = 'volume management\nend-volume\n';
 const fails = (why: string) => async () => Promise.reject(new Error(why));
@@ -24,10 +25,12 @@ function preparing(local: object, units: object) {
   const lookAfter = async (ms: number) => {
     nowMs += ms;
     await preparation.look();
-    return preparation.problem;
+    return problemIn(preparation);
   };
   return { lookAfter, warnings };
 }
+
+const todo = 'remove the cause: the agent tries again every minute [gluster-unprepared]';
 
 test.each([
   ['nothing', {}, {}, null],
@@ -35,7 +38,7 @@ test.each([
   ['a full disk', { write: fails('ENOSPC') }, {}, 'ENOSPC'],
   ['glusterd, which does not start', {}, { restart: fails('exit 1') }, 'exit 1'],
 ])('the agent starts, whatever is broken: %s', async (_what, local, units, why) => {
-  const problem = why === null ? null : `GlusterFS is not prepared: ${why}`;
+  const problem = why === null ? null : `GlusterFS is not prepared: ${why}; ${todo}`;
   expect(await preparing(local, units).lookAfter(0)).toBe(problem);
 });
 
@@ -44,7 +47,8 @@ test('what could not be prepared is tried again each minute, until it is', async
   let restarts = 0;
   const restart = async () => answers[restarts++]?.();
   const { lookAfter, warnings } = preparing({}, { restart });
-  const problem = 'GlusterFS is not prepared: exit 1';
+  const what = 'GlusterFS is not prepared: exit 1';
+  const problem = `${what}; ${todo}`;
   const seen: unknown[] = [];
   for (const ms of [0, 59_000, 1000, 60_000, 60_000]) seen.push([await lookAfter(ms), restarts]);
   expect(seen).toEqual([
@@ -54,5 +58,5 @@ test('what could not be prepared is tried again each minute, until it is', async
     [null, 3],
     [null, 3],
   ]);
-  expect(warnings).toEqual([problem]);
+  expect(warnings).toEqual([what]);
 });

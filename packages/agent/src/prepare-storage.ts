@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { messageOf, openDirectory, paths } from '@krillmanager/core';
+import { fault, messageOf, openDirectory, paths } from '@krillmanager/core';
 import { syncGlusterdWrites, tuneGlusterd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import type { Machine } from './machine.ts';
@@ -19,7 +19,7 @@ export function storagePreparation(
   let isDone = false;
   let told: string | null = null;
   return watch(againAfterMs, clock.now, async () => {
-    if (isDone) return null;
+    if (isDone) return [];
     const failures: string[] = [];
     const note = (error: unknown) => void failures.push(messageOf(error));
     // glusterd creates a brick's directory, but not the parent directory.
@@ -27,10 +27,12 @@ export function storagePreparation(
     await syncWrites().catch(note);
     await tuneGlusterd(local, units).catch(note);
     isDone = failures.length === 0;
-    if (isDone) return null;
+    if (isDone) return [];
     const problem = `GlusterFS is not prepared: ${failures.join('; ')}`;
     if (problem !== told) log.warn(problem);
     told = problem;
-    return problem;
+    return [
+      fault('gluster-unprepared', problem, 'remove the cause: the agent tries again every minute'),
+    ];
   });
 }

@@ -1,4 +1,11 @@
-import { agentPort, krillUid, nginxHealthPort, openDirectory, paths } from '@krillmanager/core';
+import {
+  agentPort,
+  fault,
+  krillUid,
+  nginxHealthPort,
+  openDirectory,
+  paths,
+} from '@krillmanager/core';
 import { keptContext, migrateConnections, notifySystemd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import { lookOn, openParts } from './agent-parts.ts';
@@ -128,7 +135,8 @@ export async function runAgent(
 
 function learn(known: Known, done: Tick | FailedLook, doing: string): void {
   known.doing = doing;
-  known.blind = done.view === null ? doing : null;
+  known.blind =
+    done.view === null ? fault('look-fails', doing, 'see "krillmanager logs agent"') : null;
   if (done.view !== null) known.tick = done;
 }
 

@@ -12,6 +12,7 @@ import {
 } from '@krillmanager/core';
 import { isPair, isSignedBy, opensslCertificates } from '@krillmanager/host';
 import type { View } from '../node/view.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { certificateKeeper } from './certificate-keeper.ts';
 
 const dayMs = 86_400_000;
@@ -96,7 +97,7 @@ async function keep(
     mount: { mounted: true, answering: true, sinceMs: 0 },
   } as unknown as View);
   source = keeper.source;
-  return keeper.problem;
+  return problemIn(keeper);
 }
 
 const served = () => tree.get(onVolume.certificate);

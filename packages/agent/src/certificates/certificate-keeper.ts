@@ -3,6 +3,8 @@ import {
   type CertificateSource,
   type ClusterSettings,
   certificateDays,
+  type Fault,
+  fault,
   isLasting,
   issueCertificate,
   issueKrillCertificate,
@@ -22,6 +24,7 @@ import {
   readGivenFile,
   readPair,
 } from '@krillmanager/host';
+import { volumeFault } from '../node/explain-error.ts';
 import { periodic } from '../node/periodic.ts';
 import type { View } from '../node/view.ts';
 
@@ -37,7 +40,7 @@ export function certificateKeeper(ports: KeeperPorts, say: (line: string) => voi
   const { files, certificates, clock, volumeLock, sharesTime } = ports;
   const found = {
     /** Why certificates cannot be renewed, or why the operator's own files cannot be adopted. */
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** The operator's files on this node; null with another mode, or before the first look. */
     source: null as CertificateSource | null,
   };
@@ -86,14 +89,29 @@ export function certificateKeeper(ports: KeeperPorts, say: (line: string) => voi
     const settings = volume?.settings ?? null;
     if (settings === null || volume?.member == null || !mount.answering) return;
     const renewed = swarm?.leader === true ? renew(settings) : Promise.resolve();
-    const problems = [
-      await renewed.then(() => null, messageOf),
-      await takeUp(settings).then(() => null, messageOf),
-    ];
-    found.problem = problems.filter((problem) => problem !== null).join('; ') || null;
+    found.faults = [
+      await renewed.then(() => null, notRenewed),
+      await takeUp(settings).then(() => null, filesRefused),
+    ].filter((each) => each !== null);
   };
   return Object.assign(found, { look: periodic(() => everyMs, clock.now, look) });
 }
+
+const notRenewed = (error: unknown): Fault =>
+  volumeFault(error) ??
+  fault(
+    'certificate-not-renewed',
+    messageOf(error),
+    'remove the cause: the agent tries again twice a minute',
+  );
+
+const filesRefused = (error: unknown): Fault =>
+  volumeFault(error) ??
+  fault(
+    'certificate-files-refused',
+    messageOf(error),
+    'check the files with "krillmanager config check" on this server',
+  );
 
 const notOurTime = (what: string): string =>
   `${what} is due to be renewed. This waits until this server reaches most nodes and their clocks agree with its own`;

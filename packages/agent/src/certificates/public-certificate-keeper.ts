@@ -1,8 +1,9 @@
-import { messageOf } from '@krillmanager/core';
+import { type Fault, fault, messageOf } from '@krillmanager/core';
+import { volumeFault } from '../node/explain-error.ts';
 import { periodic } from '../node/periodic.ts';
 import type { View } from '../node/view.ts';
 import { type AcmePorts, readAcmeState } from './acme-state.ts';
-import { describeFailure, NotReady, obtainCertificate } from './public-certificate.ts';
+import { describeFailure, NotReady, obtainCertificate, tryNow } from './public-certificate.ts';
 
 interface KeeperPorts extends AcmePorts {
   readonly sharesTime: () => boolean;
@@ -12,19 +13,21 @@ const everyMs = 30_000;
 /** Before the first certificate. A look asks all nodes, so it must not follow each call of `status`. */
 const firstMs = 5000;
 
+const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
+
 /** Renews the certificate of a public authority. Only the agent on the Swarm's leader does it. */
 export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) => void) {
   const found = {
     /** Why there is no new certificate, and when the next try is. */
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** The next renewal or try, milliseconds since the epoch; null in another mode. */
     renewAtMs: null as number | null,
   };
   let notReadySinceMs: number | null = null;
 
-  const renew = async (): Promise<string | null> => {
+  const renew = async (): Promise<readonly Fault[]> => {
     // With a wrong clock, a certificate seems due or invalid.
-    if (!ports.sharesTime()) return null;
+    if (!ports.sharesTime()) return [];
     const nowMs = ports.clock.now();
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
@@ -33,19 +36,20 @@ export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) 
       notReadySinceMs = null;
     } catch (error) {
       notReadySinceMs = error instanceof NotReady ? (notReadySinceMs ?? nowMs) : null;
-      if (notReadySinceMs !== null) return messageOf(error);
+      if (notReadySinceMs !== null) return [notIssued(messageOf(error))];
     }
     const { failure } = await readAcmeState(ports.files);
-    return failure === undefined ? null : describeFailure(failure);
+    return failure === undefined ? [] : [notIssued(describeFailure(failure))];
   };
 
   const look = async ({ volume, swarm, mount }: View): Promise<void> => {
     const isOurs = volume?.settings?.tls.mode === 'acme' && volume.member !== null;
     if (!isOurs || !mount.answering) {
-      Object.assign(found, { problem: null, renewAtMs: null });
+      Object.assign(found, { faults: [], renewAtMs: null });
       return;
     }
-    found.problem = swarm?.leader === true ? await renew().catch(messageOf) : null;
+    const failed = (error: unknown) => [volumeFault(error) ?? notIssued(messageOf(error))];
+    found.faults = swarm?.leader === true ? await renew().catch(failed) : [];
     const state = await readAcmeState(ports.files).catch(() => null);
     found.renewAtMs = state?.failure?.againMs ?? state?.issued?.renewAtMs ?? null;
   };

@@ -141,7 +141,7 @@ async function order(now: Situation, ports: AcmePorts, options: ObtainOptions): 
   }
 }
 
-const tryNow = 'remove the cause; "krillmanager renew" tries at once';
+export const tryNow = 'remove the cause; "krillmanager renew" tries at once';
 
 function failureOf(
   error: unknown,

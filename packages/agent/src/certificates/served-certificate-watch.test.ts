@@ -3,6 +3,7 @@ import type { ClusterSettings } from '@krillmanager/core';
 import type { judgeServer } from '@krillmanager/host';
 import { settled } from '../node/testing/settled-node.ts';
 import type { View } from '../node/view.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { servedCertificateWatch } from './served-certificate-watch.ts';
 
 /** A node that serves. */
@@ -38,13 +39,15 @@ describe('the verdict of clients about the certificate of NGINX', () => {
     const fault = 'comes without its chain';
     const { watch, pass } = watching([{ fault }, { fault }, {}]);
     await watch.look(serving());
-    expect(watch.problem).toBeNull();
+    expect(problemIn(watch)).toBeNull();
     pass(11);
     await watch.look(serving());
-    expect(watch.problem).toBe('NGINX: its certificate comes without its chain');
+    expect(problemIn(watch)).toMatch(
+      /^NGINX: its certificate comes without its chain; .*\[certificate-untrusted\]$/,
+    );
     pass(11);
     await watch.look(serving());
-    expect(watch.problem).toBeNull();
+    expect(problemIn(watch)).toBeNull();
   });
 
   test('is asked again when NGINX has loaded other files', async () => {
@@ -66,6 +69,6 @@ describe('the verdict of clients about the certificate of NGINX', () => {
   test('is not reported if NGINX does not answer, which has its own message', async () => {
     const { watch } = watching([]);
     await watch.look(serving());
-    expect(watch.problem).toBeNull();
+    expect(problemIn(watch)).toBeNull();
   });
 });

@@ -1,4 +1,11 @@
-import { type Clock, type ClusterSettings, type HostFiles, paths } from '@krillmanager/core';
+import {
+  type Clock,
+  type ClusterSettings,
+  type Fault,
+  fault,
+  type HostFiles,
+  paths,
+} from '@krillmanager/core';
 import { isSignedBy, judgeServer } from '@krillmanager/host';
 import { periodic } from '../node/periodic.ts';
 import type { View } from '../node/view.ts';
@@ -9,6 +16,13 @@ const againMs = 10_000;
 
 type Verdict = Awaited<ReturnType<typeof judgeServer>>;
 
+const untrusted = (flaw: string): Fault =>
+  fault(
+    'certificate-untrusted',
+    `NGINX: its certificate ${flaw}`,
+    'see "krillmanager certs", and replace the certificate',
+  );
+
 /** Verifies the certificate of this node's NGINX as clients do. */
 export function servedCertificateWatch(
   local: Pick<HostFiles, 'read'>,
@@ -17,7 +31,7 @@ export function servedCertificateWatch(
 ) {
   const found = {
     /** Why clients cannot verify this node. Reported if two looks in a row find it. */
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** Why some clients may be unable to verify it. This cannot be decided here. */
     note: null as string | null,
   };
@@ -41,11 +55,11 @@ export function servedCertificateWatch(
     const { settings, serving } = memory;
     const serves = (serving?.spec.containers.length ?? 0) > 0 && settings?.stopped !== true;
     // If NGINX does not answer, another check reports that.
-    const { fault, warning }: Verdict =
+    const { fault: flaw, warning }: Verdict =
       serves && settings !== null ? await ask(settings).catch(() => ({})) : {};
-    const isFaulty = fault !== undefined;
+    const isFaulty = flaw !== undefined;
     // For a moment after a change, NGINX still presents the old certificate.
-    found.problem = isFaulty && wasFaulty ? `NGINX: its certificate ${fault}` : null;
+    found.faults = isFaulty && wasFaulty ? [untrusted(flaw)] : [];
     found.note = warning === undefined ? null : `the certificate ${warning}`;
     wasFaulty = isFaulty;
   };

@@ -7,6 +7,7 @@ import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
 import { pino } from 'pino';
 import { settled } from '../node/testing/settled-node.ts';
 import type { View } from '../node/view.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { clusterLink, type LinkPorts } from './cluster-link.ts';
 
 /** TEST-NET-1: no machine has this address. */
@@ -27,11 +28,11 @@ test('a node that cannot open its port reports that, because Krill cannot run th
   const local = { read: async (path: string) => files[basename(path)] ?? null };
   const ports = { local, clock: { now: Date.now } } as unknown as LinkPorts;
   const link = clusterLink(ports, {}, pino({ enabled: false }));
-  expect(link.problem).toBeNull();
+  expect(problemIn(link)).toBeNull();
   const settings = { nodes: [self] };
   const view = { ...settled, addresses: [self], volume: null } as unknown as View;
   await link.look({ ...view, memory: { ...view.memory, settings } as unknown as View['memory'] });
-  expect(link.problem).toMatch(/^cluster port: .*EADDRNOTAVAIL/);
+  expect(problemIn(link)).toMatch(/^cluster port: .*EADDRNOTAVAIL/);
   await link.look({ ...view, memory: { ...view.memory, settings: null } });
-  expect(link.problem).toBeNull();
+  expect(problemIn(link)).toBeNull();
 });

@@ -1,6 +1,7 @@
-import { clusterPort, type Ip, messageOf, paths } from '@krillmanager/core';
+import { clusterPort, type Fault, fault, type Ip, messageOf, paths } from '@krillmanager/core';
 import { keptContext } from '@krillmanager/host';
 import type { Logger } from 'pino';
+import { volumeFault } from '../node/explain-error.ts';
 import { isFresh, monotonicMs, periodic } from '../node/periodic.ts';
 import { ownAddress, type View } from '../node/view.ts';
 import { type ClusterPort, dial, openClusterPort, type Route } from './cluster-port.ts';
@@ -42,7 +43,7 @@ export function clusterLink(
   });
   const contextOf = keptContext();
   let judgeOwn = ownFitness();
-  let unfit: string | null = null;
+  let unfit: Fault | null = null;
   let identity: Identity | null = null;
   /** When the identity was last found to be good; milliseconds since the epoch. */
   let identityGoodAt = Number.NEGATIVE_INFINITY;
@@ -110,7 +111,7 @@ export function clusterLink(
   };
 
   /** @returns why Krill cannot run on this node */
-  const follow = async (view: View): Promise<string | null> => {
+  const follow = async (view: View): Promise<Fault | null> => {
     const { settings, cluster } = view.memory;
     const own = settings === null ? null : ownAddress(settings.nodes, view.addresses);
     if (settings === null || cluster === null || own === null) {
@@ -131,12 +132,13 @@ export function clusterLink(
   };
 
   /** What separates this node from the others, or prevents Krill from running here. */
-  const found = { problem: null as string | null };
+  const found = { faults: [] as readonly Fault[] };
   const lookOnce = periodic(0, monotonicMs, async (view: View) => {
     try {
-      found.problem = await follow(view);
+      const own = await follow(view);
+      found.faults = own === null ? [] : [own];
     } catch (error) {
-      found.problem = `cluster port: ${messageOf(error)}`;
+      found.faults = [volumeFault(error) ?? portFails(error)];
       log.warn({ error: String(error) }, 'cluster port');
     }
   });
@@ -172,6 +174,9 @@ export function clusterLink(
     },
   });
 }
+
+const portFails = (error: unknown): Fault =>
+  fault('cluster-port-fails', `cluster port: ${messageOf(error)}`, 'see "krillmanager logs agent"');
 
 export interface SeenByHeartbeats {
   readonly majority: boolean;

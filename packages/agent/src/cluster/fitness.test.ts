@@ -97,15 +97,11 @@ const away = { seen: false };
 test.each<[string, readonly SeenNode[], unknown]>([
   ['all is well', [node(self), node(other), node(third)], null],
   ["another's clock is wrong", [node(self), node(other, ahead), node(third)], null],
-  [
-    'its clock is wrong',
-    [node(self), node(other, ahead), node(third, ahead)],
-    expect.stringContaining('timedatectl'),
-  ],
+  ['its clock is wrong', [node(self), node(other, ahead), node(third, ahead)], 'clock-wrong'],
   [
     'it sees nobody',
     [node(self, { majority: false }), node(other, away), node(third, away)],
-    expect.stringContaining('port 9654'),
+    'node-cut-off',
   ],
   // Another part, which looks at the mount, reports this with its reason.
   ['it has no volume', [node(self, { volume: false }), node(other), node(third)], null],
@@ -113,7 +109,7 @@ test.each<[string, readonly SeenNode[], unknown]>([
   const fitness = ownFitness();
   const well = [node(self), node(other), node(third)];
   const at = (seconds: number, seen: readonly SeenNode[]): string | null =>
-    fitness(seen, self, seconds * 1000);
+    fitness(seen, self, seconds * 1000)?.code ?? null;
   expect([at(0, well), at(10, nodes), at(39, nodes)]).toEqual([null, null, null]);
   const problem = at(40, nodes);
   expect(problem).toEqual(told);

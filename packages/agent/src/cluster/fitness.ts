@@ -1,4 +1,4 @@
-import type { Ip } from '@krillmanager/core';
+import { type Fault, fault, type Ip } from '@krillmanager/core';
 
 /** Whether Krill may run on a node, or what the node has lost: the value of its label. */
 export type Fitness = 'ok' | 'lost-volume' | 'lost-quorum' | 'wrong-clock';
@@ -68,11 +68,17 @@ export function steadyFitness() {
 }
 
 /** Why Krill cannot run on this node. A lost volume is reported elsewhere, with its reasons. */
-const because: Partial<Record<Fitness, string>> = {
-  'wrong-clock':
-    'the clock here differs by more than 30 s from that of other servers: Krill cannot move here; see whether the time is synchronised, with "timedatectl"',
-  'lost-quorum':
-    'most of the other agents do not answer here: Krill cannot move here; see whether those servers are up, and let this one reach their port 9654',
+const because: Partial<Record<Fitness, Fault>> = {
+  'wrong-clock': fault(
+    'clock-wrong',
+    'the clock here differs by more than 30 s from that of other servers: Krill cannot move here',
+    'see whether the time is synchronised, with "timedatectl"',
+  ),
+  'lost-quorum': fault(
+    'node-cut-off',
+    'most of the other agents do not answer here: Krill cannot move here',
+    'see whether those servers are up, and let this one reach their port 9654',
+  ),
 };
 
 /**
@@ -83,7 +89,7 @@ export function ownFitness() {
   const lasting = steadyFitness();
   let own: Fitness = 'ok';
   /** @param nowMs monotonic milliseconds */
-  return (nodes: readonly SeenNode[], self: Ip, nowMs: number): string | null => {
+  return (nodes: readonly SeenNode[], self: Ip, nowMs: number): Fault | null => {
     own = lasting(fitnessNow(nodes), nowMs).get(self) ?? own;
     return because[own] ?? null;
   };

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
 import type { View } from '../node/view.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { type PeerReport, peerWatch } from './peer-watch.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -51,7 +52,7 @@ test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
   ['are several other clusters', [report('new', 7), report('newer', 7)], null, false],
 ])('when the others %s', async (_what, reports, problem, isForeign) => {
   const watch = await watched(reports);
-  if (problem === null) expect(watch.problem).toBeNull();
-  else expect(watch.problem).toMatch(problem);
+  if (problem === null) expect(problemIn(watch)).toBeNull();
+  else expect(problemIn(watch)).toMatch(problem);
   expect(watch.foreign !== null).toBe(isForeign);
 });

@@ -1,4 +1,10 @@
-import type { ClusterRecord, Ip, RepositoryVersion } from '@krillmanager/core';
+import {
+  type ClusterRecord,
+  type Fault,
+  fault,
+  type Ip,
+  type RepositoryVersion,
+} from '@krillmanager/core';
 import { monotonicMs, periodic } from '../node/periodic.ts';
 import { readServedVersion } from '../node/read-reports.ts';
 import { ownAddress, type View } from '../node/view.ts';
@@ -68,11 +74,11 @@ export function peerWatch(ports: PeerWatchPorts) {
   const { report, served = readServedVersion, nowMs = monotonicMs } = ports;
   const trackLag = lagTracker();
   const found = {
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** Null if this node is not behind the others. */
     lag: null as Lag | null,
     /** Set if most servers of this node's list are in another cluster. */
-    foreign: null as string | null,
+    foreign: null as Fault | null,
     /** Another node has a newer epoch of this cluster: it was recovered. */
     outdated: false,
   };
@@ -89,20 +95,25 @@ export function peerWatch(ports: PeerWatchPorts) {
     found.outdated = ours.some((each) => (each?.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0));
     const versions = ours.flatMap((each) => each?.serves ?? []);
     found.lag = trackLag(await served(), versions, { count, nowMs: nowMs() });
-    found.problem = found.foreign ?? (found.lag && lagText(found.lag));
+    const worst = found.foreign ?? (found.lag && lagFault(found.lag));
+    found.faults = worst === null ? [] : [worst];
   };
   return Object.assign(found, { look: periodic(() => askEveryMs, nowMs, look) });
 }
 
 /** A short delay is not a problem. */
-function lagText({ own, other, forMs }: Lag): string | null {
+function lagFault({ own, other, forMs }: Lag): Fault | null {
   if (forMs < lagAfterMs) return null;
   const seconds = Math.round(forMs / 1000);
   const [here, there] =
     own.session === other.session
       ? [`serial ${own.serial}`, `serial ${other.serial}`]
       : [`session ${own.session}`, `session ${other.session}`];
-  return `this node is behind: it has served ${here} for ${seconds} s since others served ${there}`;
+  return fault(
+    'node-behind',
+    `this node is behind: it has served ${here} for ${seconds} s since others served ${there}`,
+    'if it stays so, see "krillmanager logs krillsync"',
+  );
 }
 
 /**
@@ -121,7 +132,11 @@ function otherCluster(own: ClusterRecord, others: readonly ClusterRecord[], coun
     found.id === own.id
       ? [`epoch ${own.epoch}`, `epoch ${found.epoch}`]
       : [`cluster ${own.id}`, `cluster ${found.id}`];
-  return `this server belongs to ${here}, most of the others to ${there}: what it serves is out of date; run "krillmanager leave --force" here, then add it with "krillmanager init"`;
+  return fault(
+    'node-outdated',
+    `this server belongs to ${here}, most of the others to ${there}: what it serves is out of date`,
+    'run "krillmanager leave --force" here, then add it with "krillmanager init"',
+  );
 }
 
 const isSame = (a: ClusterRecord, b: ClusterRecord): boolean =>

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { agentPort, type ClusterSettings, krillPort, parseIp } from '@krillmanager/core';
 import { settled } from '../node/testing/settled-node.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { reachWatch } from './reach-watch.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -34,7 +35,7 @@ async function problemOf({ looks, leadsTo = nodes, change = {} }: Case): Promise
     await watch.look(viewWith(change));
     nowMs += 300_000;
   }
-  return watch.problem;
+  return problemIn(watch);
 }
 
 test.each<[string, Case]>([
@@ -53,11 +54,11 @@ test.each<[string, Case]>([
 test.each([
   [
     [agentPort, krillPort, 443],
-    /^b\.example leads clients to 10\.0\.0\.3, whose port 873 does not answer\. /,
+    /^b\.example leads clients to 10\.0\.0\.3, whose port 873 does not answer; that server is up.*\[port-closed\]$/,
   ],
   [
     [agentPort, krillPort],
-    /^a\.example leads .* port 443 does not answer; b\.example leads .* 873/,
+    /^a\.example leads .* port 443 does not answer;.*\nb\.example leads .* 873/,
   ],
   [[agentPort, 443, 873], /^port 3000 of 10\.0\.0\.3 does not answer: .* publishers/],
 ])('another server of which only the ports %j answer is a problem', async (ports, problem) => {

@@ -1,6 +1,7 @@
 import {
   agentPort,
   type ClusterSettings,
+  fault,
   type Ip,
   krillPort,
   usualSettings,
@@ -64,7 +65,7 @@ export function reachWatch(
       const before = closed;
       closed = settings === null ? [] : await closedDoors(settings, addresses);
       const lasting = closed.filter((each) => before.includes(each));
-      return lasting.length === 0 ? null : `${lasting.join('; ')}. ${todo}`;
+      return lasting.map((what) => fault('port-closed', what, todo));
     },
   );
 }
@@ -81,4 +82,4 @@ const withoutKrill = (ip: Ip): string =>
   `port ${krillPort} of ${ip} does not answer: while Krill runs there, publishers and child CAs that come to this server get 503`;
 
 const todo =
-  'That server is up: open the port in the packet filter on it, or before it ("open-cluster-ports")';
+  'that server is up: open the port in the packet filter on it, or before it ("open-cluster-ports")';

@@ -1,5 +1,7 @@
 import {
   type Clock,
+  type Fault,
+  fault,
   type HostFiles,
   type Ip,
   ipOfHost,
@@ -47,7 +49,7 @@ export function firewallKeeper(
 ) {
   let applied: string | null = null;
   let lookedAtMs = 0;
-  let problem: string | null = null;
+  let faults: readonly Fault[] = [];
   let admitted: readonly Ip[] = [];
   let pool: readonly Ip[] = [];
 
@@ -70,15 +72,15 @@ export function firewallKeeper(
     const { ports, access } = settings ?? usualSettings;
     const networks = knownNetworks(access);
     const wanted = JSON.stringify({ scope, ports, networks, call });
-    if (wanted === applied || problem !== null) {
+    if (wanted === applied || faults.length > 0) {
       if (isFresh(clock.now() - lookedAtMs, everyMs)) return;
       lookedAtMs = clock.now();
-      if (problem === null && (await filter.isLoaded())) return;
+      if (faults.length === 0 && (await filter.isLoaded())) return;
     }
     await apply(scope, { ports, networks });
     applied = wanted;
     lookedAtMs = clock.now();
-    problem = null;
+    faults = [];
   };
 
   return watch(0, clock.now, async (view: View) => {
@@ -86,9 +88,10 @@ export function firewallKeeper(
       await keep(view);
     } catch (error) {
       lookedAtMs = clock.now();
-      problem = `firewall: ${messageOf(error)}`;
+      const todo = 'run "open-cluster-ports" on this server, and see what it says';
+      faults = [fault('firewall-fails', `firewall: ${messageOf(error)}`, todo)];
     }
-    return problem;
+    return faults;
   });
 }
 

@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { type ContainerState, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
+import { problemIn } from '../testing/problem-in.ts';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
 
 const log = { ...usualSettings.log, keepMiB: 64 };
@@ -109,10 +110,10 @@ test('a rotation that fails is a problem until one succeeds', async () => {
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
   await look();
-  expect(rotation.problem).toContain(`the access logs in ${directory} are not rotated: `);
+  expect(problemIn(rotation)).toContain(`the access logs in ${directory} are not rotated: `);
   rmSync(directory);
   await look();
-  expect(rotation.problem).toBeNull();
+  expect(problemIn(rotation)).toBeNull();
 });
 
 test('old logs are removed also if the disk has no room for a new one', async () => {
@@ -127,6 +128,6 @@ test('old logs are removed also if the disk has no room for a new one', async ()
   writeFileSync(path('nginx.log-old'), line);
   utimesSync(path('nginx.log-old'), 1, 1);
   await look();
-  expect(rotation.problem).toContain('no space left');
+  expect(problemIn(rotation)).toContain('no space left');
   expect(names()).toEqual([]);
 });

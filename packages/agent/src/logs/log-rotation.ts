@@ -7,6 +7,7 @@ import {
   type ClusterSettings,
   type ContainerState,
   type Containers,
+  fault,
   type HostFiles,
   type LogSettings,
   mebibyte,
@@ -86,16 +87,17 @@ export function logRotation(
   };
 
   return watch(0, clock.now, async ({ memory: { settings }, containers }: Seen) => {
-    if (settings === null || containers === null) return null;
+    if (settings === null || containers === null) return [];
     try {
       // Also after a failure, because a full disk may be its cause.
       await allEnded(containers.map(({ name }) => rotate(name, settings.log))).finally(() =>
         removeOldest(settings.log),
       );
       if (mustReopen) await reopen(containers);
-      return null;
+      return [];
     } catch (error) {
-      return `the access logs in ${directory} are not rotated: ${messageOf(error)}`;
+      const what = `the access logs in ${directory} are not rotated: ${messageOf(error)}`;
+      return [fault('logs-not-rotated', what, 'remove the cause before the logs fill the disk')];
     }
   });
 }

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { usualSettings } from '@krillmanager/core';
+import { problemIn } from '../testing/problem-in.ts';
 import { logUpload } from './log-upload.ts';
 
 const minuteMs = 60_000;
@@ -15,19 +16,20 @@ test('logs are copied every 9 minutes, and an hour without a copy is a problem',
   const after = async (minutes: number, remote?: string) => {
     nowMs += minutes * minuteMs;
     await upload.look({ memory: { settings: { log: { ...usualSettings.log, remote } } } });
-    return [runs, upload.problem];
+    return [runs, problemIn(upload)];
   };
   expect(await after(0)).toEqual([0, null]);
   expect(await after(1, 's3:a')).toEqual([1, null]);
   expect(await after(8, 's3:a')).toEqual([1, null]);
   expect(await after(1, 's3:a')).toEqual([2, null]);
+  const todo = 'check the remote with "rclone lsd" on this node [logs-not-copied]';
   failure = 'rclone: no route to host';
   expect(await after(50, 's3:a')).toEqual([3, null]);
-  expect(await after(10, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}`]);
-  expect(await after(1, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}`]);
+  expect(await after(10, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}; ${todo}`]);
+  expect(await after(1, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}; ${todo}`]);
   failure = null;
   expect(await after(8, 's3:a')).toEqual([5, null]);
   failure = 'rclone: no such remote';
-  expect(await after(1, 's3:b')).toEqual([6, `logs are not copied to s3:b: ${failure}`]);
+  expect(await after(1, 's3:b')).toEqual([6, `logs are not copied to s3:b: ${failure}; ${todo}`]);
   expect(await after(1)).toEqual([6, null]);
 });

@@ -1,4 +1,4 @@
-import { type Clock, type ClusterSettings, messageOf } from '@krillmanager/core';
+import { type Clock, type ClusterSettings, type Fault, fault, messageOf } from '@krillmanager/core';
 import { isFresh, watch } from '../node/periodic.ts';
 
 /** The agent looks every 10 s, and no line waits longer than 10 minutes. */
@@ -18,22 +18,24 @@ interface Seen {
 /** Copies logs to `log.remote`. It reports a problem if none was copied for an hour. */
 export function logUpload({ clock, uploadLogs }: UploadPorts) {
   let [triedAtMs, doneAtMs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  let last: { readonly remote?: string | undefined; readonly problem: string | null };
-  last = { problem: null };
+  let last: { readonly remote?: string | undefined; readonly faults: readonly Fault[] };
+  last = { faults: [] };
 
-  const upload = async (remote: string): Promise<string | null> => {
+  const upload = async (remote: string): Promise<readonly Fault[]> => {
     triedAtMs = clock.now();
     const failure = await uploadLogs().catch(messageOf);
     if (failure === null) doneAtMs = clock.now();
     const mayWait = remote === last.remote && isFresh(clock.now() - doneAtMs, patienceMs);
-    return failure === null || mayWait ? null : `logs are not copied to ${remote}: ${failure}`;
+    if (failure === null || mayWait) return [];
+    const what = `logs are not copied to ${remote}: ${failure}`;
+    return [fault('logs-not-copied', what, 'check the remote with "rclone lsd" on this node')];
   };
 
   return watch(0, clock.now, async ({ memory: { settings } }: Seen) => {
     const remote = settings?.log.remote;
     // A new remote is tried at once, so that the operator sees whether it works.
-    if (remote === last.remote && isFresh(clock.now() - triedAtMs, everyMs)) return last.problem;
-    last = { remote, problem: remote === undefined ? null : await upload(remote) };
-    return last.problem;
+    if (remote === last.remote && isFresh(clock.now() - triedAtMs, everyMs)) return last.faults;
+    last = { remote, faults: remote === undefined ? [] : await upload(remote) };
+    return last.faults;
   });
 }

@@ -9,7 +9,7 @@ export interface Metric {
   /** Without the prefix. It ends in `_total` if the value only grows. */
   readonly name: string;
   readonly help: string;
-  /** A sample without a value is left out. */
+  /** A sample without a value is left out. Samples with the same labels are added up. */
   readonly samples: readonly (readonly [Labels, number | null | undefined])[];
 }
 

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import type { NodeStatus } from '@krillmanager/core';
+import { describeFault, fault, type NodeStatus } from '@krillmanager/core';
+import { metricsText } from './metrics-text.ts';
 import { nodeMetrics } from './node-metrics.ts';
 import { requestCounts } from './request-counts.ts';
 
@@ -10,11 +11,27 @@ const status = {
   serving: { ready: true },
 } as unknown as NodeStatus;
 
+const found = {
+  ...{ status, health: {}, publishedAt: undefined, disks: [], connections: null },
+  ...{ others: {}, copies: null, usage: [], backupEverySeconds: undefined },
+};
+
+test('the faults of a node are counted by their code', async () => {
+  const faults = [
+    fault('disk-full', '/a', 'act'),
+    fault('disk-full', '/b', 'act'),
+    fault('copy-down', 'down', 'act'),
+  ];
+  const faulty = { ...status, faults, problems: faults.map(describeFault) };
+  const lines = (await metricsText(nodeMetrics({ ...found, status: faulty }))).split('\n');
+  expect(lines.filter((line) => /^krillmanager_(faults|problems)/.test(line))).toEqual([
+    'krillmanager_problems 3',
+    'krillmanager_faults{code="disk-full"} 2',
+    'krillmanager_faults{code="copy-down"} 1',
+  ]);
+});
+
 test.each(['alerts.yml', 'dashboard.json'])('%s uses only metrics that nodes have', (file) => {
-  const found = {
-    ...{ status, health: {}, publishedAt: undefined, disks: [], connections: null },
-    ...{ others: {}, copies: null, usage: [], backupEverySeconds: undefined },
-  };
   const clock = { now: () => 0, sleep: async () => undefined };
   const all = [...nodeMetrics(found), ...requestCounts(clock, tmpdir()).metrics()];
   const names = new Set(all.map(({ name }) => name));

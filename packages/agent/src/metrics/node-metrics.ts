@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@krillmanager/core';
+import { faultsOf, type NodeStatus } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
 import type { VolumeCopies } from '../node/poll-storage.ts';
@@ -31,6 +31,11 @@ export function nodeMetrics(found: NodeFindings): readonly Metric[] {
       samples: [[{ release: status.release }, 1]],
     },
     single('problems', 'Problems of this node in krillmanager status.', status.problems.length),
+    {
+      name: 'faults',
+      help: 'Problems of this node by their code. A code without a problem is left out.',
+      samples: faultsOf(status).map(({ code }) => [{ code }, 1]),
+    },
     ...contentMetrics(found),
     ...partMetrics(found),
     ...clusterMetrics(found),

@@ -38,7 +38,7 @@ export function requestCounts(clock: Clock, directory: string = paths.accessLogs
     for (const reader of readers) for await (const requests of reader()) requests.forEach(note);
   };
   return {
-    problem: null,
+    faults: [],
     // If a log cannot be read, its rotation reports that.
     look: sharedAnswer(() => read().catch(() => undefined), clock, 0),
     metrics: (): readonly Metric[] => {

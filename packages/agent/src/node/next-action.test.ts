@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { newAttempts } from './attempts.ts';
-import { nextAction, outlivedText } from './next-action.ts';
+import { nextAction, outlived } from './next-action.ts';
 import {
   failed,
   fresh,
@@ -95,7 +95,7 @@ const rows: readonly Row[] = [
   [
     'left because the cluster went on without it',
     { ...slave, memory: { ...fresh, left: 'c1', outlived: true }, pool, mount: unmounted },
-    { do: 'refuse', because: outlivedText },
+    { do: 'refuse', because: expect.stringContaining(outlived.what) },
   ],
   [
     'left, and alone again',

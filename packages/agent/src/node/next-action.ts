@@ -1,3 +1,4 @@
+import { describeFault, fault } from '@krillmanager/core';
 import { lagAfterMs } from '../cluster/peer-watch.ts';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
@@ -25,7 +26,7 @@ function nextStay(view: View): Action {
 /** A removed node deletes its cluster data. It does not rejoin while the old pool lists it. */
 function nextDeparture({ memory, volume, pool, removed }: View): Action | null {
   if (memory.left !== null) {
-    if (memory.outlived) return { do: 'refuse', because: outlivedText };
+    if (memory.outlived) return { do: 'refuse', because: describeFault(outlived) };
     if (pool === null || pool.peers.length > 0) {
       return { do: 'wait', for: 'the storage pool to remove this node' };
     }
@@ -38,8 +39,11 @@ function nextDeparture({ memory, volume, pool, removed }: View): Action | null {
 }
 
 /** Its glusterd still lists the old peers, and none of them removes it. */
-export const outlivedText =
-  'the cluster went on without this server while it was away, so it does not serve any more; run "krillmanager leave" here, then it can be added again';
+export const outlived = fault(
+  'node-removed',
+  'the cluster went on without this server while it was away, so it does not serve any more',
+  'run "krillmanager leave" here, then it can be added again',
+);
 
 /** A krillsync that reads a large or slow repository catches up by itself. */
 const workingMs = 120_000;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { inNoSwarm, type NodeStatus } from '@krillmanager/core';
+import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
 import { nodeStatus, nodesRead, type StatusSources } from './node-status.ts';
 import { h1, settings, settled, volume } from './testing/settled-node.ts';
 import type { View } from './view.ts';
@@ -23,8 +23,9 @@ function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStat
   return nodeStatus({ ...known, view, content, storage: 'ok', doing: 'nothing to do', ...change });
 }
 
+/** What is wrong, without what to do. */
 const problems = (seen: Partial<View>, doing: string, stuck = false): readonly string[] =>
-  statusOf(seen, { doing, stuck }).problems;
+  (statusOf(seen, { doing, stuck }).faults ?? []).map(({ what }) => what);
 
 test.each([
   ['nothing of ours runs', [], true],
@@ -49,8 +50,9 @@ test.each([
 ])('a node is healthy if NGINX has loaded %s', (_what, loaded, healthy) => {
   const seen = { ...settled, memory: { ...settled.memory, settings: null, loaded } };
   const doing = 'reloading NGINX failed: no';
-  const { serving, problems } = statusOf(seen, { doing, stuck: !healthy });
-  expect([serving.healthy, problems]).toEqual([healthy, healthy ? [] : [doing]]);
+  const { serving, faults } = statusOf(seen, { doing, stuck: !healthy });
+  expect(serving.healthy).toBe(healthy);
+  expect(faults).toMatchObject(healthy ? [] : [{ code: 'nginx-reload-fails', what: doing }]);
 });
 
 test.each([
@@ -85,14 +87,50 @@ test('each failure is a problem, and is reported once', () => {
   expect(problems({}, full, true)).toEqual([full]);
   const mount = { mounted: false, answering: false, sinceMs: 0 };
   const unmounted = 'mounting the volume failed: no quorum';
-  const [told, ...others] = problems({ mount }, unmounted, true);
-  expect(told).toContain(`the volume is not mounted, ${unmounted}; if it stays so, see "journal`);
-  expect(others).toEqual([]);
+  expect(problems({ mount }, unmounted, true)).toEqual([`the volume is not mounted, ${unmounted}`]);
+});
+
+test('earlier releases get each fault as a text, and one that two parts find only once', () => {
+  const full = fault('disk-full', 'the disk is full', 'make room there');
+  expect(statusOf({}, { faults: [full, full] })).toMatchObject({
+    faults: [full],
+    problems: ['the disk is full; make room there'],
+  });
+});
+
+test('an action that fails for lack of copies has that as its fault', () => {
+  const doing = `recording the Swarm membership on the volume failed: ENOTCONN: socket is not connected, open '/proc/self/fd/9/nodes'`;
+  expect(statusOf({}, { doing, stuck: true }).faults).toMatchObject([
+    { code: 'volume-copies-missing' },
+  ]);
+});
+
+test.each([
+  [
+    'a manager',
+    true,
+    'rpc error: code = Unavailable desc = no connection',
+    'swarm-no-leader',
+    /leader/,
+  ],
+  [
+    'a manager',
+    true,
+    'rpc error: code = Internal desc = bad log',
+    'swarm-fails',
+    /^Docker Swarm: bad log$/,
+  ],
+  ['a worker', false, 'context deadline exceeded', 'swarm-fails', /deadline exceeded$/],
+])('%s (%s) to which Docker says "%s" has the fault %s', (_who, manager, problem, code, what) => {
+  const swarm = { ...inNoSwarm, state: 'active', manager, problem } as const;
+  expect(statusOf({ swarm }, {}).faults).toMatchObject([
+    { code, what: expect.stringMatching(what) },
+  ]);
 });
 
 const late = 'NGINX: its certificate expired at 2026-01-01T00:00:00.000Z';
-const behind = 'nothing new has been published here since yesterday, because Krill went back';
-const expired = 'all that is served here expired at 2026-01-01T00:00:00.000Z';
+const behind = fault('nothing-new', 'nothing new has been published here', 'see why');
+const expired = fault('content-expired', 'all that is served here expired', 'see why');
 const held = { session: 's', serial: 7, of: 100, removed: 40, points: [] };
 
 test.each<[what: string, change: Partial<StatusSources>, told: readonly string[], ready: boolean]>([
@@ -100,21 +138,21 @@ test.each<[what: string, change: Partial<StatusSources>, told: readonly string[]
   [
     'has a certificate that expired',
     { content: { ...content, certificateProblem: late } },
-    [late],
+    ['certificate-dates'],
     true,
   ],
-  ['is behind', { ageing: { behind, expired: null } }, [behind], true],
-  ['has expired', { ageing: { behind, expired } }, [behind, expired], false],
+  ['is behind', { ageing: { behind, expired: null } }, [behind.code], true],
+  ['has expired', { ageing: { behind, expired } }, [behind.code, expired.code], false],
+  ['is behind by what is held', { held, ageing: { behind, expired: null } }, ['update-held'], true],
   [
-    'is behind by what is held',
-    { held, ageing: { behind, expired: null } },
-    ['an update is held'],
-    true,
+    'is not given out',
+    { content: { ...content, httpProblem: 'NGINX: no' } },
+    ['nginx-fails'],
+    false,
   ],
-  ['is not given out', { content: { ...content, httpProblem: 'NGINX: no' } }, ['NGINX: no'], false],
 ])('/ready and the problems report content that %s', (_what, change, told, ready) => {
   const status = statusOf({}, change);
-  expect(status.problems).toEqual(told.map((text) => expect.stringContaining(text)));
+  expect(status.faults?.map(({ code }) => code)).toEqual(told);
   expect(status.serving.ready).toBe(ready);
 });
 

@@ -1,8 +1,8 @@
 import {
   type ContainerSpec,
   certificateDays,
-  describeHeldUpdate,
-  describeRefusal,
+  describeFault,
+  type Fault,
   type HeldUpdate,
   type Ip,
   type KrillRefusal,
@@ -13,10 +13,8 @@ import {
   type SwarmStanding,
   specHash,
 } from '@krillmanager/core';
-import { describeAction } from './action.ts';
-import { describeFailure } from './attempts.ts';
-import { outlivedText } from './next-action.ts';
 import { isStack } from './next-serving.ts';
+import { nodeFaults } from './node-faults.ts';
 import type { Ageing } from './read-ageing.ts';
 import type { ServedContent } from './served-content.ts';
 import { isDrained, ownAddress, type View } from './view.ts';
@@ -40,8 +38,8 @@ export interface StatusSources {
   readonly stuck?: boolean;
   /** Most nodes of its list are in another cluster, so it serves outdated content. */
   readonly foreign?: boolean;
-  /** Problems that other parts of the agent found. */
-  readonly problems?: readonly string[];
+  /** What other parts of the agent have found. */
+  readonly faults?: readonly Fault[];
   readonly notes?: readonly string[];
 }
 
@@ -50,7 +48,10 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   const { krillAnswers, krillRefusal, krillStart, held, doing } = sources;
   const { memory } = view;
   const parts = partsOf(view, krillAnswers);
-  const problems = [...new Set([...problemsOf(sources), ...(sources.problems ?? [])])];
+  // Several parts may meet the same fault of the volume.
+  const found = [...nodeFaults(sources), ...(sources.faults ?? [])];
+  const faults = new Map(found.map((each) => [describeFault(each), each]));
+  const { validUntil } = sources.ageing ?? {};
   const wanted = memory.serving?.spec.containers ?? [];
   const { stopped = false, drained = [] } = memory.settings ?? {};
   const healthy = stopped
@@ -74,6 +75,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     swarm: swarmStanding(view.swarm),
     session: content.session,
     serial: content.serial,
+    ...(validUntil !== undefined && { validUntil }),
     serving: { hash: memory.serving?.hash ?? null, healthy, ready: isReady(sources) },
     parts,
     ...(krillRefusal !== null && { krillRefusal }),
@@ -81,7 +83,8 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(held !== null && { held }),
     ...(memory.settings?.tls?.mode === 'private' && { privateTls: true }),
     ...certificateOf(sources),
-    problems,
+    problems: [...faults.keys()],
+    faults: [...faults.values()],
     ...notesOf(sources),
     doing,
   };
@@ -147,60 +150,6 @@ function swarmStanding(swarm: SwarmMembership | null): SwarmStanding {
   if (swarm.state === 'inactive') return 'absent';
   if (swarm.state !== 'active') return 'down';
   return swarm.manager ? 'manager' : 'worker';
-}
-
-function heldText(held: HeldUpdate): string {
-  const end = held.endsAt === undefined ? '' : `; it is published by itself at ${held.endsAt}`;
-  return `an update is held: ${describeHeldUpdate(held)}${end}; if Krill is right, run "krillmanager accept"`;
-}
-
-/** While other actions have their turn, the failure is known from before. */
-function imagesText({ view: { missingImages, tried }, doing }: StatusSources): string {
-  const loading = describeAction({ do: 'loadImages', missing: missingImages });
-  const failure = tried.failed.find(({ what }) => what === loading);
-  const why = failure === undefined ? doing : describeFailure(failure);
-  return `services that need ${missingImages.join(', ')} cannot run here: ${why}`;
-}
-
-const mountTodo = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
-const answerTodo =
-  'if it stays so, see whether most of the servers with a copy are up and reach each other';
-
-function contentProblems({ content, held, ageing }: StatusSources): readonly (string | null)[] {
-  const { httpProblem, certificateProblem, rsyncProblem } = content;
-  const { behind = null, expired = null } = ageing ?? {};
-  // If an update is held, krillsync is behind for that reason.
-  const why = held === null ? behind : heldText(held);
-  return [httpProblem, certificateProblem, rsyncProblem, why, expired];
-}
-
-/** Problems of members only. A joining node reports its progress in `doing`. */
-function problemsOf(sources: StatusSources): readonly string[] {
-  const { view, storage, krillRefusal, doing, stuck = false } = sources;
-  const { memory, containers, swarm, mount, volumeProblem, missingImages } = view;
-  if (memory.outlived) return [outlivedText];
-  const refused = krillRefusal === null ? [] : [describeRefusal(krillRefusal)];
-  if (memory.serving === null) return refused;
-  const stopped = memory.settings?.stopped === true;
-  const found: (string | null)[] = [...refused, ...(stopped ? [] : contentProblems(sources))];
-  if (containers === null) found.push('Docker does not answer');
-  if (missingImages.length > 0) found.push(imagesText(sources));
-  if (!mount.mounted) found.push(`the volume is not mounted, ${doing}; ${mountTodo}`);
-  else if (!mount.answering) found.push(`the volume does not answer; ${answerTodo}`);
-  else if (mount.holds !== undefined) {
-    found.push(
-      `${mount.holds} was killed, but does not end because the volume blocks it, ${doing}`,
-    );
-  } else if (volumeProblem !== null) found.push(`the volume: ${volumeProblem}`);
-  if (storage === 'down') found.push("this node's copy of the volume is down");
-  if (swarm?.problem != null) found.push(`Docker Swarm: ${swarm.problem}`);
-  for (const { name, running, health, illness } of containers ?? []) {
-    if (!running || health !== 'unhealthy') continue;
-    found.push(illness === null ? `${name} is unhealthy` : `${name} is unhealthy: ${illness}`);
-  }
-  // Most failures are already reported above, with their effect on the node.
-  if (stuck && !found.some((problem) => problem?.includes(doing))) found.push(doing);
-  return found.filter((problem) => problem !== null);
 }
 
 /**

@@ -1,3 +1,5 @@
+import type { Fault } from '@krillmanager/core';
+
 /**
  * Whether this time is less than the limit, both in milliseconds. A negative time means that the
  * clock was set back, so the real time is unknown.
@@ -31,17 +33,17 @@ export function periodic<Seen extends unknown[]>(
 }
 
 /**
- * A part of the agent that looks for a problem of this node.
- * @param find returns null if all is well, and never fails
+ * A part of the agent that looks for faults of this node.
+ * @param find never fails
  */
 export function watch<Seen extends unknown[]>(
   restMs: Rest<Seen>,
   nowMs: () => number,
-  find: (...seen: Seen) => Promise<string | null>,
+  find: (...seen: Seen) => Promise<readonly Fault[]>,
 ) {
-  const found = { problem: null as string | null };
+  const found = { faults: [] as readonly Fault[] };
   const look = periodic(restMs, nowMs, async (...seen: Seen) => {
-    found.problem = await find(...seen);
+    found.faults = await find(...seen);
   });
   return Object.assign(found, { look });
 }

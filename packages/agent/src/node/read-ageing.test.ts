@@ -8,8 +8,14 @@ const nowMs = Date.UTC(2026, 0, 2, 12);
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1000).toISOString();
 const error = 'the source went back from serial 5 to 3';
 const refused = { at: ago(5), fault: 'source', error, errorSince: ago(600), expiresAt: ago(-60) };
-const behind = `nothing new has been published here since ${ago(600)}, because ${error}`;
-const expired = `all that is served here expired at ${ago(0)}`;
+const behind = expect.objectContaining({
+  code: 'nothing-new',
+  what: `nothing new has been published here since ${ago(600)}, because ${error}`,
+});
+const expired = expect.objectContaining({
+  code: 'content-expired',
+  what: `all that is served here expired at ${ago(0)}`,
+});
 
 let dir: string;
 beforeEach(() => {
@@ -24,8 +30,17 @@ test.each<[what: string, health: unknown, ageing: object]>([
   ['krillsync is ill itself', { ...refused, fault: 'local' }, {}],
   ['krillsync runs no longer', { ...refused, at: ago(3600) }, {}],
   ['it ran until all had expired', { at: ago(86_400), expiresAt: ago(0) }, { expired }],
-  ['a manifest ends in two hours', { validUntil: ago(-7200) }, { endsSoon: expect.any(String) }],
-  ['the first manifest ends in five hours', { validUntil: ago(-18_000) }, {}],
+  [
+    'a manifest ends in two hours',
+    { validUntil: ago(-7200) },
+    { validUntil: ago(-7200), endsSoon: expect.any(String) },
+  ],
+  [
+    'the first manifest ends in five hours',
+    { validUntil: ago(-18_000) },
+    { validUntil: ago(-18_000) },
+  ],
+  ['the first manifest has ended', { validUntil: ago(1) }, {}],
   [
     'a CA does not renew its manifest',
     { expiresAt: ago(-60), expiredManifests: { count: 1, last: 'a/x.mft' } },

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { paths } from '@krillmanager/core';
+import { type Fault, fault, paths } from '@krillmanager/core';
+import { volumeFault } from './explain-error.ts';
 import { printable, readReport } from './read-reports.ts';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
@@ -10,12 +11,14 @@ const errorMaxLength = 500;
 /** Krill renews a manifest 8 hours before it expires. */
 const soonMs = 4 * 3_600_000;
 
-/** How the served content becomes outdated, in words; null if it does not. */
+/** How the served content becomes outdated; null if it does not. */
 export interface Ageing {
   /** krillsync has not accepted Krill's files for a while, or they are missing. */
-  readonly behind: string | null;
+  readonly behind: Fault | null;
   /** Nothing that is served is valid any more. */
-  readonly expired: string | null;
+  readonly expired: Fault | null;
+  /** When the first valid manifest expires, ISO 8601; absent if it is unknown. */
+  readonly validUntil?: string;
   /** A manifest expires soon; absent if none does. */
   readonly endsSoon?: string;
   /** Some manifests have expired, but not all; absent if none has. */
@@ -28,9 +31,11 @@ export async function readAgeing(
   directory: string = join(paths.publish, 'state'),
 ): Promise<Ageing> {
   const health = await readReport(join(directory, 'health.json'));
+  const { validUntil } = health;
   return {
     behind: behind(health, nowMs),
     expired: expired(health, nowMs),
+    ...(timeOf(validUntil) > nowMs && { validUntil: isoTime(validUntil) }),
     ...endsSoon(health, nowMs),
     ...partlyExpired(health, nowMs),
   };
@@ -38,17 +43,26 @@ export async function readAgeing(
 
 type Health = Readonly<Record<string, unknown>>;
 
-function behind({ at, fault, error, errorSince }: Health, nowMs: number): string | null {
+function behind({ at, fault: where, error, errorSince }: Health, nowMs: number): Fault | null {
   // If the fault is local, krillsync is unhealthy, which is reported with its reason.
-  if (fault !== 'source' || typeof error !== 'string') return null;
+  if (where !== 'source' || typeof error !== 'string') return null;
   const lasts = nowMs - timeOf(errorSince) >= lastingMs;
   if (!lasts || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
-  const because = printable(error).slice(0, errorMaxLength);
-  return `nothing new has been published here since ${isoTime(errorSince)}, because ${because}`;
+  const said = printable(error).slice(0, errorMaxLength);
+  const cause =
+    volumeFault(said) ?? fault('nothing-new', said, 'see "krillmanager logs krillsync"');
+  const what = `nothing new has been published here since ${isoTime(errorSince)}, because ${cause.what}`;
+  return { ...cause, what };
 }
 
-const expired = ({ expiresAt }: Health, nowMs: number): string | null =>
-  nowMs >= timeOf(expiresAt) ? `all that is served here expired at ${isoTime(expiresAt)}` : null;
+const expired = ({ expiresAt }: Health, nowMs: number): Fault | null =>
+  nowMs >= timeOf(expiresAt)
+    ? fault(
+        'content-expired',
+        `all that is served here expired at ${isoTime(expiresAt)}`,
+        'see whether Krill runs, and then "krillmanager logs krillsync"',
+      )
+    : null;
 
 function endsSoon({ validUntil }: Health, nowMs: number): Pick<Ageing, 'endsSoon'> {
   const leftMs = timeOf(validUntil) - nowMs;

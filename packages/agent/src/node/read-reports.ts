@@ -3,9 +3,11 @@ import { lstat, open, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   caNeeds,
+  type Fault,
   type HeldLoss,
   type HeldUpdate,
   type KrillRefusal,
+  otherFault,
   paths,
   type RepositoryVersion,
   sessionAndSerial,
@@ -62,9 +64,10 @@ export async function readKrillRefusal(
   directory: string = paths.supervisor,
 ): Promise<KrillRefusal | null> {
   const file = join(directory, supervisorReports.refusal);
-  const { because, todo, startOver, waits, atMs } = await readFresh(file, nowMs, everySecond);
+  const { code, because, todo, startOver, waits, atMs } = await readFresh(file, nowMs, everySecond);
   if (typeof because !== 'string' || typeof todo !== 'string') return null;
   return {
+    ...(isCode(code) && { code }),
     because: printable(because),
     todo: printable(todo),
     startOver: startOver === true,
@@ -86,9 +89,9 @@ export async function readKrillStart(
 /** The supervisor's report on a Krill that runs, or that ends repeatedly. */
 export async function readKrillTroubles(nowMs: number, directory: string = paths.supervisor) {
   const file = join(directory, supervisorReports.troubles);
-  const { problems, notes, damage } = await readFresh(file, nowMs, everyLook);
+  const { faults, problems, notes, damage } = await readFresh(file, nowMs, everyLook);
   return {
-    problems: textsIn(problems),
+    faults: faultsIn(faults, problems),
     notes: textsIn(notes),
     ...(typeof damage === 'string' && { damage: printable(damage) }),
   };
@@ -97,14 +100,27 @@ export async function readKrillTroubles(nowMs: number, directory: string = paths
 /** The supervisor's report on Krill's CA; `ca` is absent if there is none. */
 export async function readCaReport(nowMs: number, directory: string = paths.supervisor) {
   const file = join(directory, supervisorReports.ca);
-  const { handle, lacks, problems, notes } = await readFresh(file, nowMs, everyLook);
+  const { handle, lacks, faults, problems, notes } = await readFresh(file, nowMs, everyLook);
   const need = caNeeds.find((each) => each === lacks) ?? null;
   return {
     ...(typeof handle === 'string' && { ca: { handle: printable(handle), lacks: need } }),
-    problems: textsIn(problems),
+    faults: faultsIn(faults, problems),
     notes: textsIn(notes),
   };
 }
+
+/** A supervisor of an earlier release writes only texts. */
+const faultsIn = (faults: unknown, problems: unknown): readonly Fault[] =>
+  Array.isArray(faults) && faults.every(isFault)
+    ? faults.map(({ code, what, todo }) => ({ code, what: printable(what), todo: printable(todo) }))
+    : textsIn(problems).map(otherFault);
+
+const isFault = (value: Partial<Fault> | null): value is Fault =>
+  isCode(value?.code) && typeof value.what === 'string' && typeof value.todo === 'string';
+
+/** A code is printed, and becomes the label of a metric. */
+const isCode = (value: unknown): value is string =>
+  typeof value === 'string' && /^[a-z\d-]{1,60}$/.test(value);
 
 const textsIn = (found: unknown): readonly string[] =>
   Array.isArray(found) ? found.filter((each) => typeof each === 'string').map(printable) : [];

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
+import { problemIn } from '../testing/problem-in.ts';
 import { rsyncPlaces, rsyncWatch } from './rsync-watch.ts';
 import { settled } from './testing/settled-node.ts';
 
@@ -41,8 +42,8 @@ test.each<[string, () => void, number, string | null, string | null]>([
   await watch.look();
   expect(watch.note ?? '').toContain(note ?? '');
   expect(watch.note === null).toBe(note === null);
-  expect(watch.problem ?? '').toContain(problem ?? '');
-  expect(watch.problem === null).toBe(problem === null);
+  expect(problemIn(watch) ?? '').toContain(problem ?? '');
+  expect(problemIn(watch) === null).toBe(problem === null);
 });
 
 test('an empty repository is not a problem', async () => {
@@ -54,14 +55,14 @@ test('an empty repository is not a problem', async () => {
   const notification = `<notification version="1" session_id="${session}" serial="1"><snapshot uri="${uri}"/>`;
   writeFileSync(join(publish, 'rrdp/notification.xml'), notification);
   await watch.look();
-  expect(watch.problem).toBeNull();
+  expect(problemIn(watch)).toBeNull();
 });
 
 test('a repository that changes all the time is not a problem while rsync follows', async () => {
   for (let serial = 5; serial < 600; serial += 30, nowMs += 30_000) {
     offer(serial + 29, serial);
     await watch.look();
-    expect(watch.problem).toBeNull();
+    expect(problemIn(watch)).toBeNull();
   }
 });
 
@@ -84,5 +85,5 @@ test.each<[string, readonly number[], boolean]>([
     await places.look(view);
     nowMs += 30_000;
   }
-  expect(places.problem !== null).toBe(isProblem);
+  expect(problemIn(places) !== null).toBe(isProblem);
 });

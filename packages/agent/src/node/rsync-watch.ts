@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { paths } from '@krillmanager/core';
+import { type Fault, fault, paths } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
 import { type Lag, lagTracker } from '../cluster/peer-watch.ts';
 import { watch } from './periodic.ts';
@@ -14,7 +14,7 @@ const lateMs = 120_000;
 export function rsyncWatch(nowMs: () => number, publish: string = paths.publish) {
   const trackLag = lagTracker();
   const found = {
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** An expected difference that could look like a problem. */
     note: null as string | null,
   };
@@ -25,17 +25,20 @@ export function rsyncWatch(nowMs: () => number, publish: string = paths.publish)
     const isEmpty = (await readdir(current).catch(() => [])).length === 0;
     const lag = trackLag(rsync, rrdp === null ? [] : [rrdp], { count: 1, nowMs: nowMs() });
     found.note = null;
-    found.problem = null;
+    found.faults = [];
     if (rrdp !== null && isEmpty && !(await servesNoObjects(join(publish, 'rrdp')))) {
-      found.problem = `rsync clients get nothing: ${current} is empty or missing; see "krillmanager logs krillsync"`;
+      found.faults = [rsyncBehind(`rsync clients get nothing: ${current} is empty or missing`)];
     } else if (lag !== null) {
       const text = `rsync clients get ${nameOf(lag)}`;
-      if (lag.forMs >= lateMs) found.problem = `${text}; see "krillmanager logs krillsync"`;
+      if (lag.forMs >= lateMs) found.faults = [rsyncBehind(text)];
       else found.note = `${text}: rsync follows at most twice a minute`;
     }
   };
   return Object.assign(found, { look });
 }
+
+const rsyncBehind = (what: string): Fault =>
+  fault('rsync-behind', what, 'see "krillmanager logs krillsync"');
 
 const nameOf = ({ own, other, forMs }: Lag): string =>
   own.session === other.session
@@ -51,13 +54,17 @@ export function rsyncPlaces(
 ) {
   let isFull = false;
   return watch(everyMs, nowMs, async ({ memory: { settings } }: Pick<View, 'memory'>) => {
-    if (settings === null) return null;
+    if (settings === null) return [];
     const { ports, rsync } = settings;
     const wasFull = isFull;
     isFull = (await count(ports.rsync).catch(() => 0)) >= rsync.maxConnections;
-    return wasFull && isFull ? refusing(rsync.maxConnections) : null;
+    return wasFull && isFull ? [refusing(rsync.maxConnections)] : [];
   });
 }
 
-const refusing = (most: number): string =>
-  `rsyncd refuses clients, because all its ${most} connections are taken: see "krillmanager logs rsyncd" for the clients, or raise rsync.maxConnections`;
+const refusing = (most: number): Fault =>
+  fault(
+    'rsyncd-full',
+    `rsyncd refuses clients, because all its ${most} connections are taken`,
+    'see "krillmanager logs rsyncd" for the clients, or raise rsync.maxConnections',
+  );

@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterSettings, krillPort, type NodeStatus, paths } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  type Fault,
+  krillPort,
+  type NodeStatus,
+  paths,
+} from '@krillmanager/core';
 import type { ContextOf } from '@krillmanager/host';
 import type { Machine } from '../machine.ts';
 import { isStuck, type Tick } from './loop.ts';
@@ -30,7 +36,7 @@ interface Found
   extends Pick<StatusSources, 'release' | 'doing' | 'storage' | 'foreign' | 'renewAtMs'> {
   readonly tick: Tick;
   readonly contextOf: ContextOf;
-  readonly problems: readonly string[];
+  readonly faults: readonly Fault[];
   readonly notes: readonly string[];
 }
 
@@ -59,7 +65,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
   const [held, ageing, containers, copies, rsync] = rest;
   const status = nodeStatus({
     ...found,
-    problems: [...found.problems, ...troubles.problems, ...judged.problems],
+    faults: [...found.faults, ...troubles.faults, ...judged.faults],
     notes: [...found.notes, ...troubles.notes, ...judged.notes],
     stuck: isStuck(found.tick),
     view: { ...view, containers },

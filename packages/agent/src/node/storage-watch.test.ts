@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
 import type { Logger } from 'pino';
+import { problemIn } from '../testing/problem-in.ts';
 import type { NodePorts } from './node-ports.ts';
 import { storagePollMs } from './poll-storage.ts';
 import { storageWatch } from './storage-watch.ts';
@@ -97,10 +98,12 @@ test('a full volume is reported, and its copies still count as up', async () => 
   for (full of [false, true, true, true, false]) {
     watch.look(mounted, true);
     await settled();
-    seen.push([watch.health, watch.problem]);
+    seen.push([watch.health, problemIn(watch)]);
     now += storagePollMs;
   }
-  const problem = 'the volume takes no writes: ENOSPC';
+  const problem = expect.stringMatching(
+    /^the volume takes no writes: ENOSPC; .*\[volume-no-writes\]$/,
+  );
   expect(seen).toEqual([null, null, problem, problem, null].map((told) => ['ok', told]));
 });
 
@@ -129,8 +132,8 @@ test.each([
   );
   await settled();
   expect(watch.health).toBe(health);
-  expect(watch.problem).toContain(
-    'here and on 10.55.0.1 reject each other: run "krillmanager init"',
+  expect(problemIn(watch)).toContain(
+    'here and on 10.55.0.1 reject each other; run "krillmanager init"',
   );
 });
 
@@ -148,7 +151,7 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
   const memory = { settings: { nodes: [self] } };
   watch.look({ mount, addresses: [self], memory } as unknown as View, false);
   await settled();
-  expect([watch.health, watch.problem]).toEqual(['ok', null]);
+  expect([watch.health, problemIn(watch)]).toEqual(['ok', null]);
 });
 
 test('a copy that is being filled is noted, with what it lacks', async () => {

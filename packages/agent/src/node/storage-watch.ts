@@ -1,14 +1,25 @@
-import { count, type Ip, type StorageHealth } from '@krillmanager/core';
+import { count, type Fault, fault, type Ip, type StorageHealth } from '@krillmanager/core';
 import type { Logger } from 'pino';
+import { volumeFault } from './explain-error.ts';
 import type { NodePorts } from './node-ports.ts';
 import { periodic } from './periodic.ts';
 import { pollStorage, storagePollMs, type VolumeCopies } from './poll-storage.ts';
 import type { View } from './view.ts';
 
-const rejectedText = (peers: readonly Ip[]): string | null =>
-  peers.length === 0
-    ? null
-    : `GlusterFS here and on ${peers.join(', ')} reject each other: run "krillmanager init" on a manager, or see "From Debian 12 to 13" in the manual if you upgrade Debian`;
+const rejection = (peers: readonly Ip[]): Fault =>
+  fault(
+    'peer-rejected',
+    `GlusterFS here and on ${peers.join(', ')} reject each other`,
+    'run "krillmanager init" on a manager, or see "From Debian 12 to 13" in the manual if you upgrade Debian',
+  );
+
+const noWrites = (failure: string): Fault =>
+  volumeFault(failure) ??
+  fault(
+    'volume-no-writes',
+    `the volume takes no writes: ${failure}`,
+    'see whether most copies are up, and whether their disks have room',
+  );
 
 const healingText = (entries: number): string =>
   `a copy of the volume is being filled: ${count(entries, 'known file')} to go`;
@@ -18,7 +29,7 @@ export function storageWatch(ports: NodePorts, log: Logger) {
   const found = {
     health: 'absent' as StorageHealth,
     /** Set if the volume accepts no writes, or GlusterFS rejects a peer. */
-    problem: null as string | null,
+    faults: [] as readonly Fault[],
     /** Only one agent of the cluster knows them. */
     copies: null as VolumeCopies | null,
     /** The progress of a copy that is being filled. */
@@ -39,7 +50,7 @@ export function storageWatch(ports: NodePorts, log: Logger) {
   /** A single failed write may have waited for a server that just died. Two in a row count. */
   const noteWrite = (failure: string | null): void => {
     const lasts = failure !== null && unwritten !== null;
-    found.problem = lasts ? `the volume takes no writes: ${failure}` : null;
+    found.faults = lasts ? [noWrites(failure)] : [];
     if (failure !== null) log.warn({ error: failure }, 'storage not reported');
     unwritten = failure;
   };
@@ -55,7 +66,7 @@ export function storageWatch(ports: NodePorts, log: Logger) {
       found.note = seen.health === 'healing' ? healingText(seen.lacking) : null;
       failures = 0;
       noteWrite(seen.unwritten);
-      found.problem ??= rejectedText(seen.rejected);
+      if (seen.rejected.length > 0) found.faults = [...found.faults, rejection(seen.rejected)];
     } catch (error) {
       // If glusterd is busy once, the copy does not count as down.
       failures += 1;

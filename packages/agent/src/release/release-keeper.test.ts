@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
+import { problemIn } from '../testing/problem-in.ts';
 import { installationOf } from './installation.ts';
 import {
   changeFile,
@@ -37,7 +38,7 @@ async function look(ordered: ReleaseOrder | null, before: ReleaseChange | null, 
   await keeper.learn();
   expect(keeper.installation?.change).toEqual(before ?? undefined);
   await keeper.look(view);
-  expect(keeper.problem).toBeNull();
+  expect(problemIn(keeper)).toBeNull();
   const unit = stored.get(changeUnitFile) ?? '';
   return { started, unit, change: JSON.parse(stored.get(changeFile) ?? ''), keeper };
 }

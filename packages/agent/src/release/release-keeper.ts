@@ -1,4 +1,6 @@
 import {
+  type Fault,
+  fault,
   type HostFiles,
   type Installation,
   type Ip,
@@ -16,6 +18,7 @@ import {
 } from '@krillmanager/core';
 import { recallJson } from '@krillmanager/host';
 import type { InstalledRelease } from '../installed-release.ts';
+import { volumeFault } from '../node/explain-error.ts';
 import { monotonicMs, watch } from '../node/periodic.ts';
 import { ownAddress } from '../node/view.ts';
 import { installationOf } from './installation.ts';
@@ -86,10 +89,10 @@ export function releaseKeeper(
     watch(
       lookEveryMs,
       monotonicMs,
-      (seen: Seen): Promise<string | null> =>
+      (seen: Seen): Promise<readonly Fault[]> =>
         look(seen).then(
-          () => null,
-          (error: unknown) => `the change of the release: ${messageOf(error)}`,
+          () => [],
+          (error: unknown) => [volumeFault(error) ?? changeFails(error)],
         ),
     ),
     {
@@ -100,6 +103,13 @@ export function releaseKeeper(
   );
   return found;
 }
+
+const changeFails = (error: unknown): Fault =>
+  fault(
+    'release-change-fails',
+    `the change of the release: ${messageOf(error)}`,
+    'remove the cause: the agent tries again by itself',
+  );
 
 /** What `status` says about a change that failed; null if none did. */
 export function describeReturn(installation: Installation | null): string | null {

@@ -1,4 +1,4 @@
-import { describeRefusal, hasPart, type Ip, type NodeStatus } from '@krillmanager/core';
+import { faultsOf, hasPart, type Ip, type NodeStatus, refusalFault } from '@krillmanager/core';
 import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
 
 /** All times are in milliseconds since the epoch. */
@@ -99,17 +99,17 @@ function statesOf(
   { status, heartbeats, nowMs }: Look,
   known: History['events'],
 ): readonly State[] {
-  const { krillRefusal, problems, storage, parts } = status;
+  const { krillRefusal, storage, parts } = status;
   const state = (kind: State['kind'], text = '', fromMs = nowMs): State => ({
     ...{ node: ip, kind, fromMs },
     text: text.slice(0, textMaxLength),
   });
   // While Krill moves, the next one waits for the locks of the last one.
-  const expected = krillRefusal?.waits === true ? describeRefusal(krillRefusal) : null;
+  const expected = krillRefusal?.waits === true ? refusalFault(krillRefusal).what : null;
   const krill = hasPart(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
   return [
-    ...problems.filter((each) => each !== expected).map((each) => state('problem', each)),
+    ...faultsOf(status).flatMap(({ what }) => (what === expected ? [] : [state('problem', what)])),
     ...(status.stopped === true ? [state('stopped')] : []),
     ...(storage === 'healing' ? [state('healing')] : []),
     ...(krill ? [startOfKrill(krill.startedAt)] : []),

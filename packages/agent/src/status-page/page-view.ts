@@ -1,17 +1,19 @@
 import {
   type Answers,
+  type ClusterFault,
   type ClusterSummary,
   count,
   hasPart,
   type Ip,
+  isInHeadline,
   type NodeStatus,
   nextSteps,
+  paths,
   servingNames,
   summarise,
 } from '@krillmanager/core';
 import type { History, HistoryEvent } from './history.ts';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
-import { type Advice, adviceOn, sentence } from './remedies.ts';
 import { serialPlots } from './serial-plot.ts';
 import { durationText, timeText } from './times.ts';
 
@@ -37,9 +39,9 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
   const made = { at: new Date(nowMs).toISOString().slice(11, 19), self };
   if (own === undefined || own.cluster === null)
     return { ...made, ...unknown(doing, self !== null) };
-  const status = summarise(own, answers);
+  const status = summarise(own, answers, self);
   const events = mergeEvents(histories.values());
-  const problems = problemsOf(status, self);
+  const problems = status.faults.filter((fault) => !isInHeadline(fault)).map(problemView);
   const since = sinceWhen(status.ok, events, histories.values());
   const plots = serialPlots(histories, nowMs);
   return {
@@ -84,37 +86,17 @@ function servingText({ nodes, stopped }: ClusterSummary, answers: Answers): stri
   return `${ready} of ${count(nodes.length, 'node')} ${ready === 1 ? 'answers' : 'answer'} relying parties`;
 }
 
-interface Problem extends Advice {
-  /** The node; empty for a problem of the cluster. */
-  readonly where: string;
-}
+const problemView = ({ code, nodes, what, todo, manual }: ClusterFault) => ({
+  /** Empty for a problem that only shows in the whole cluster. */
+  where: nodes.join(', '),
+  what: nodes.length === 0 ? sentence(what) : what,
+  todo: sentence(todo),
+  code,
+  manual: `${paths.release}/${manual}`,
+});
 
-function problemsOf(status: ClusterSummary, self: Ip | null): readonly Problem[] {
-  const { nodes, services, stopped } = status;
-  const problem = (where: string, text: string): Problem => {
-    const { what, todo } = adviceOn(text);
-    return { where, todo, what: where === '' ? sentence(what) : what };
-  };
-  const found = [
-    ...status.problems.map((text) => problem('', text)),
-    ...nodes.flatMap(({ ip, online, problems }) =>
-      // This agent does answer. It waits for its own node.
-      ip === self && !online ? [problem(ip, hangs)] : problems.map((text) => problem(ip, text)),
-    ),
-  ];
-  const [krill, ...serving] = services.filter(({ running, desired }) => running < desired);
-  const isExplained = found.some(({ what }) => what.startsWith('Krill is not started'));
-  if (krill?.name === 'krill' && !stopped && !isExplained)
-    found.push(problem('', 'Krill runs on no node'));
-  if (found.length > 0) return found;
-  const missing = krill === undefined ? serving : [krill, ...serving];
-  return missing.map(({ name, running, desired }) =>
-    problem('', `${name} runs on ${running} of ${desired} nodes`),
-  );
-}
-
-const hangs =
-  'its own state is unknown: Docker or the volume has not answered for a while; see "krillmanager logs agent"';
+const sentence = (text: string): string =>
+  `${text.slice(0, 1).toUpperCase()}${text.slice(1)}${/[.!?…]$/.test(text) ? '' : '.'}`;
 
 const healing = 'Stop no other server until all copies of the volume are complete.';
 
@@ -234,7 +216,8 @@ function eventView({ node, kind, text, fromMs, toMs }: HistoryEvent, nowMs: numb
 function eventText(kind: HistoryEvent['kind'], text: string, lasts: boolean): string {
   switch (kind) {
     case 'problem':
-      return adviceOn(text).what.replace(/; .*/s, '');
+      // An event is one short line. Earlier releases have also stored what to do.
+      return text.replace(/; .*/s, '');
     case 'away':
       return lasts ? 'does not answer' : 'did not answer';
     case 'stopped':

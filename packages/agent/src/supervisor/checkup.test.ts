@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { describeFault, type Fault } from '@krillmanager/core';
 import { checkup } from './checkup.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
@@ -33,9 +34,9 @@ beforeEach(() => {
 afterEach(() => rmSync(data, { recursive: true }));
 
 async function looks(times: number): Promise<readonly string[] | null> {
-  let found: readonly string[] | null = null;
+  let found: readonly Fault[] | null = null;
   for (let count = 0; count < times; count++) found = await look();
-  return found;
+  return found?.map(describeFault) ?? null;
 }
 
 const notification = '/rrdp/notification.xml';

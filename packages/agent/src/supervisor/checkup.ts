@@ -1,9 +1,11 @@
+import { type Fault, fault } from '@krillmanager/core';
 import type { KrillAnswers } from './krill-process.ts';
 import type { Places } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import {
   isUnwritten,
   nothingWritten,
+  notPublishing,
   type Publication,
   readPublication,
   waitingChanges,
@@ -21,7 +23,7 @@ interface Asked extends Pick<Supervision, 'answer' | 'say'> {
 /**
  * Checks a running Krill repeatedly.
  * @param startedMs when this Krill started, by the wall clock, which Krill's own times use
- * @returns a function that gives the lasting faults in words; null if Krill does not answer. If
+ * @returns a function that gives the lasting faults; null if Krill does not answer. If
  *   Krill recorded a version without writing its files, it is told to publish again.
  */
 export function checkup({ answer, say, publishes, places, delayMs }: Asked, startedMs: number) {
@@ -29,7 +31,7 @@ export function checkup({ answer, say, publishes, places, delayMs }: Asked, star
   let streaks: ReadonlyMap<string, number> = new Map();
   const streakOf = (key: string): number => streaks.get(key) ?? 0;
 
-  return async (): Promise<readonly string[] | null> => {
+  return async (): Promise<readonly Fault[] | null> => {
     const issues = await readIssues(answer);
     const publication = publishes ? await readPublication(answer, places) : null;
     const late = publication !== null && isUnwritten(publication) ? publication : null;
@@ -57,8 +59,8 @@ export function checkup({ answer, say, publishes, places, delayMs }: Asked, star
       // Krill repeats some failed exchanges only after hours.
       for (const whom of ['parent', 'repo']) await answer(`/api/v1/bulk/cas/sync/${whom}`, 'POST');
     }
-    const lasting = (texts: ReadonlyMap<string, string>, looks: number): readonly string[] =>
-      [...texts].filter(([key]) => streakOf(key) >= looks).map(([, text]) => text);
+    const lasting = (faults: ReadonlyMap<string, Fault>, looks: number): readonly Fault[] =>
+      [...faults].filter(([key]) => streakOf(key) >= looks).map(([, each]) => each);
     return [...lasting(unpublished, lateLooks), ...lasting(issues, lastingLooks)];
   };
 }
@@ -72,9 +74,11 @@ const isLeft = ({ recordedMs }: Publication, looks: number, startedMs: number): 
   looks % lastingLooks === 0 || (looks === 2 && recordedMs < startedMs);
 
 /** The key stays the same while no file is written, whatever Krill records meanwhile. */
-const lateness = ({ recorded, written }: Publication): [string, string] => [
+const lateness = ({ recorded, written }: Publication): [string, Fault] => [
   `files ${written.session} ${written.serial}`,
-  `Krill is at serial ${recorded.serial}, but its files on the volume stay at ${written.serial}; see "krillmanager logs krill"`,
+  notPublishing(
+    `Krill is at serial ${recorded.serial}, but its files on the volume stay at ${written.serial}`,
+  ),
 ];
 
 interface Issue {
@@ -94,7 +98,7 @@ const longest = 300;
  * The parents and repositories with which the last exchange of Krill's CAs failed, and why; null if
  * Krill does not answer. The same fault keeps its key, whatever its message is.
  */
-async function readIssues(answer: KrillAnswers): Promise<ReadonlyMap<string, string> | null> {
+async function readIssues(answer: KrillAnswers): Promise<ReadonlyMap<string, Fault> | null> {
   const text = await answer('/api/v1/bulk/cas/issues');
   if (text === null) return null;
   const { cas } = JSON.parse(text.toString('utf8')) as { cas: Record<string, Issues> };
@@ -106,7 +110,10 @@ async function readIssues(answer: KrillAnswers): Promise<ReadonlyMap<string, str
   );
 }
 
-const worded = (ca: string, whom: string, { msg }: Issue): [string, string] => {
+const worded = (ca: string, whom: string, { msg }: Issue): [string, Fault] => {
   const what = `Krill's CA ${ca} has a problem with ${whom}`;
-  return [what, `${what}: ${msg.slice(0, longest)}; see "krillc issues"`];
+  return [
+    what,
+    fault('ca-exchange-fails', `${what}: ${msg.slice(0, longest)}`, 'see "krillc issues"'),
+  ];
 };

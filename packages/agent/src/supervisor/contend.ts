@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { FaultCode } from '@krillmanager/core';
 import { deadline, unless } from './abortable.ts';
 import { contendEveryMs, longWaitMs, unreachableMs } from './policy.ts';
 import { report } from './records.ts';
@@ -46,12 +47,13 @@ const reason = ({ why, said }: NotHeld): string =>
     ? 'another Krill holds the locks: waiting until they are free'
     : unreachable(said);
 
+const code: FaultCode = 'krill-locked';
 const todo =
   'if it stays so, restart the server that ran Krill last: it may never release the locks';
 
 /** Without this report, `status` would show no Krill and no reason. */
 const tell = (places: Contender['places'], because: string): Promise<void> =>
-  report(places, { because, todo, startOver: false, waits: true, atMs: Date.now() }).catch(
+  report(places, { code, because, todo, startOver: false, waits: true, atMs: Date.now() }).catch(
     () => undefined,
   );
 

@@ -30,20 +30,28 @@ export async function assertPlace({
   isVolume,
 }: Pick<Supervision, 'places' | 'clusterId' | 'isVolume'>): Promise<void> {
   if (!(await isVolume(places.krill))) {
-    throw new Refusal('its directory is not on the replicated volume', {
+    throw new Refusal('krill-off-volume', 'its directory is not on the replicated volume', {
       todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
     });
   }
   const sentinel = await readRecord<ClusterRecord>(places.sentinel);
   if (sentinel === null) {
-    throw new Refusal('the volume has no sentinel: nothing was prepared for Krill here', {
-      todo: 'run "krillmanager init"',
-    });
+    throw new Refusal(
+      'krill-unprepared',
+      'the volume has no sentinel: nothing was prepared for Krill here',
+      {
+        todo: 'run "krillmanager init"',
+      },
+    );
   }
   if (sentinel.id !== clusterId) {
-    throw new Refusal(`the volume belongs to cluster ${sentinel.id}, not ${clusterId}`, {
-      todo: `if ${onHost}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
-    });
+    throw new Refusal(
+      'krill-foreign-volume',
+      `the volume belongs to cluster ${sentinel.id}, not ${clusterId}`,
+      {
+        todo: `if ${onHost}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
+      },
+    );
   }
 }
 
@@ -122,37 +130,51 @@ export function judge(evidence: Evidence): Permission {
   switch (state) {
     case 'initialised':
       if (hasContent) return 'run';
-      throw new Refusal('it was initialised, but its data directory is empty', {
+      throw new Refusal('data-empty', 'it was initialised, but its data directory is empty', {
         // Krill starts as soon as the directory has content, so a direct copy would be incomplete.
         todo: `run "krillmanager restore FILE" with a backup; copy nothing into ${onHost}/data yourself, and do not start over`,
       });
     case 'initialising':
       if (begun === wanted && resumable.includes(begun)) return 'resume';
-      throw new Refusal('an initialisation was interrupted and cannot be resumed', {
-        todo: 'run "krillmanager init": it offers to start over',
-        startOver: true,
-      });
+      throw new Refusal(
+        'krill-init-interrupted',
+        'an initialisation was interrupted and cannot be resumed',
+        {
+          todo: 'run "krillmanager init": it offers to start over',
+          startOver: true,
+        },
+      );
     case 'absent':
       if (hasContent) {
-        throw new Refusal('there is a repository, but no record that it was initialised here', {
-          todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
-        });
+        throw new Refusal(
+          'krill-no-record',
+          'there is a repository, but no record that it was initialised here',
+          {
+            todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
+          },
+        );
       }
       if (permitted) return 'initialise';
-      throw new Refusal('no initialisation was permitted', {
+      throw new Refusal('krill-no-permit', 'no initialisation was permitted', {
         todo: 'run "krillmanager init"',
       });
     default:
-      throw new Refusal(`its recorded state, ${JSON.stringify(state)}, is not known`, {
-        todo: 'install the release that wrote it, on all nodes',
-      });
+      throw new Refusal(
+        'krill-state-unknown',
+        `its recorded state, ${JSON.stringify(state)}, is not known`,
+        {
+          todo: 'install the release that wrote it, on all nodes',
+        },
+      );
   }
 }
 
 export async function readSettings(places: Places): Promise<ClusterSettings> {
   const settings = await readRecord<object>(places.settings);
   if (settings === null) {
-    throw new Refusal('the volume has no settings for it', { todo: 'run "krillmanager init"' });
+    throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
+      todo: 'run "krillmanager init"',
+    });
   }
   return openSettings(settings);
 }
@@ -161,7 +183,7 @@ export async function readSettings(places: Places): Promise<ClusterSettings> {
 export async function readToken(places: Places): Promise<string> {
   const token = (await orWhenMissing('', readText(places.token))).trim();
   if (token !== '') return token;
-  throw new Refusal("the token of Krill's administrator is missing", {
+  throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
     todo: 'run "krillmanager init": it makes another one',
   });
 }

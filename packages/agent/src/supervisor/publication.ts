@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
+import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { KrillAnswers } from './krill-process.ts';
 import type { Places } from './paths.ts';
@@ -59,7 +59,7 @@ const soonMs = 2000;
 export async function waitingChanges(
   { data }: Pick<Places, 'data'>,
   delayMs: number,
-): Promise<ReadonlyMap<string, string>> {
+): Promise<ReadonlyMap<string, Fault>> {
   const names = await readdir(join(data, 'tasks', 'pending')).catch(() => []);
   const tasks = names.flatMap((name) => {
     const [, due, ca] = publishing.exec(name) ?? [];
@@ -76,5 +76,10 @@ export async function waitingChanges(
   ]);
 }
 
-const worded = (ca: string | undefined): string =>
-  `Krill has accepted changes${ca === undefined ? '' : ` of its CA ${ca}`} and does not publish them; see "krillmanager logs krill"`;
+export const notPublishing = (what: string): Fault =>
+  fault('krill-not-publishing', what, 'see "krillmanager logs krill"');
+
+const worded = (ca: string | undefined): Fault =>
+  notPublishing(
+    `Krill has accepted changes${ca === undefined ? '' : ` of its CA ${ca}`} and does not publish them`,
+  );

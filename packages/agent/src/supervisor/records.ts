@@ -1,7 +1,14 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { describeEmptyFiles, type KrillRefusal } from '@krillmanager/core';
+import {
+  describeEmptyFiles,
+  describeFault,
+  type Fault,
+  fault,
+  type KrillRefusal,
+  otherFault,
+} from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { Places } from './paths.ts';
 import { Refusal } from './refusal.ts';
@@ -19,7 +26,7 @@ export async function readRecord<T extends object>(path: string): Promise<T | nu
   } catch {
     // The same as another value.
   }
-  throw new Refusal(`${path} is damaged`, {
+  throw new Refusal('krill-record-damaged', `${path} is damaged`, {
     todo: `if krill/data on the volume is complete, remove krill/guard/${basename(path)} there: the next message says how to get a new one`,
   });
 }
@@ -74,6 +81,12 @@ export function reportKilled({ killed }: Places, because: string): void {
   renameSync(`${killed}.new`, killed);
 }
 
+/** An agent of an earlier release reads only the texts. */
+export const withTexts = (faults: readonly Fault[]) => ({
+  faults,
+  problems: faults.map(describeFault),
+});
+
 /** Krill may have many CAs that share a parent that does not answer. */
 const mostTroubles = 5;
 
@@ -83,14 +96,14 @@ const mostTroubles = 5;
  */
 export async function reportTroubles(
   { troubles }: Places,
-  problems: readonly string[],
+  faults: readonly Fault[],
   empty: readonly string[],
 ): Promise<void> {
-  const left = problems.length - mostTroubles;
-  const more = left > 0 ? [`and ${left} more problems of Krill`] : [];
-  const told = [...problems.slice(0, mostTroubles), ...more];
+  const left = faults.length - mostTroubles;
+  const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
+  const told = [...faults.slice(0, mostTroubles), ...more];
   const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
-  await replaceRecord(troubles, { problems: told, ...damage, atMs: Date.now() });
+  await replaceRecord(troubles, { ...withTexts(told), ...damage, atMs: Date.now() });
 }
 
 /** How often Krill has ended by itself on this node since it last ran for a while. */
@@ -111,13 +124,12 @@ export async function countEnd(places: Places, how: string): Promise<boolean> {
   return times > 0;
 }
 
-/** The report in words, from the second end on, because a single one may happen. */
-export async function repeatedEnds(places: Places): Promise<readonly string[]> {
+/** A fault from the second end on, because a single one may happen. */
+export async function repeatedEnds(places: Places): Promise<readonly Fault[]> {
   const { times, how } = await read(places);
   if (times < 2) return [];
-  return [
-    `Krill ends again and again, ${times} times so far (${how}); see "krillmanager logs krill"`,
-  ];
+  const what = `Krill ends again and again, ${times} times so far (${how})`;
+  return [fault('krill-ends', what, 'see "krillmanager logs krill"')];
 }
 
 async function read({ ends }: Places): Promise<Ends> {

@@ -1,3 +1,5 @@
+import type { FaultCode } from '@krillmanager/core';
+
 interface Remedy {
   /** The next action for the operator. */
   readonly todo: string;
@@ -7,11 +9,13 @@ interface Remedy {
 
 /** Why Krill must not start, in words for the operator. It applies until the cause is removed. */
 export class Refusal extends Error {
+  readonly faultCode: FaultCode;
   readonly todo: string;
   readonly startOver: boolean;
 
-  constructor(because: string, { todo, startOver = false }: Remedy) {
+  constructor(faultCode: FaultCode, because: string, { todo, startOver = false }: Remedy) {
     super(because);
+    this.faultCode = faultCode;
     this.todo = todo;
     this.startOver = startOver;
   }

@@ -31,7 +31,8 @@ export async function refuse(
   return signal.aborted ? 0 : 1;
 }
 
-const worded = ({ message, todo, startOver }: Refusal): Omit<KrillRefusal, 'atMs'> => ({
+const worded = ({ faultCode, message, todo, startOver }: Refusal): Omit<KrillRefusal, 'atMs'> => ({
+  code: faultCode,
   because: message,
   todo,
   startOver,

@@ -61,7 +61,7 @@ async function reportEnd({ places }: Supervision, how: string, wanted: AbortSign
   const ends = empty.length > 0 ? [] : await repeatedEnds(places).catch(() => []);
   await reportTroubles(places, ends, empty).catch(() => undefined);
   if (empty.length === 0) return;
-  throw new RefusalAfterStart(`its data is damaged: ${describeEmptyFiles(empty)}`, {
+  throw new RefusalAfterStart('data-damaged', `its data is damaged: ${describeEmptyFiles(empty)}`, {
     todo: 'run "krillmanager restore FILE" with the newest backup, and do not delete empty files',
   });
 }
@@ -127,9 +127,9 @@ function unfinished(error: unknown, { as, settings }: Task): Refusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
   if (settings.krill.mode === 'testbed' || as === 'resume') {
     const todo = 'remove the cause and run "krillmanager init": it offers to start over';
-    return new RefusalAfterStart(because, { todo, startOver: true });
+    return new RefusalAfterStart('krill-init-failed', because, { todo, startOver: true });
   }
   const todo =
     'remove the cause: the initialisation and "krillmanager init" then go on by themselves';
-  return new RefusalAfterStart(because, { todo });
+  return new RefusalAfterStart('krill-init-failed', because, { todo });
 }

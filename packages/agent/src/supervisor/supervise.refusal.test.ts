@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { FaultCode } from '@krillmanager/core';
 import { eventually } from './testing/eventually.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
@@ -13,22 +14,39 @@ beforeEach(async () => {
 afterEach(() => stage.end());
 
 describe('Krill is not started', () => {
-  const asked: [string, () => Promise<unknown>, string][] = [
+  const asked: [string, () => Promise<unknown>, string, FaultCode][] = [
     [
       'where the volume is not',
       () => writeFile(join(stage.root, 'not-a-volume'), ''),
       'not on the replicated volume',
+      'krill-off-volume',
     ],
     [
       "on another cluster's volume",
       () => stage.write(stage.places.sentinel, { id: 'x' }),
       'belongs to cluster x',
+      'krill-foreign-volume',
     ],
-    ['without a sentinel', () => rm(stage.places.sentinel), 'no sentinel'],
-    ['without a permit', () => rm(stage.places.permit), 'no initialisation was permitted'],
-    ['without settings', () => rm(stage.places.settings), 'no settings'],
-    ['without a token', () => rm(stage.places.token), "token of Krill's administrator is missing"],
-    ['on a damaged state', () => writeFile(stage.places.state, '{"st'), 'is damaged'],
+    ['without a sentinel', () => rm(stage.places.sentinel), 'no sentinel', 'krill-unprepared'],
+    [
+      'without a permit',
+      () => rm(stage.places.permit),
+      'no initialisation was permitted',
+      'krill-no-permit',
+    ],
+    ['without settings', () => rm(stage.places.settings), 'no settings', 'krill-unprepared'],
+    [
+      'without a token',
+      () => rm(stage.places.token),
+      "token of Krill's administrator is missing",
+      'krill-no-token',
+    ],
+    [
+      'on a damaged state',
+      () => writeFile(stage.places.state, '{"st'),
+      'is damaged',
+      'krill-record-damaged',
+    ],
     [
       'where its data is gone',
       async () => {
@@ -36,17 +54,19 @@ describe('Krill is not started', () => {
         await rm(join(stage.places.data, 'cas'), { recursive: true });
       },
       'its data directory is empty',
+      'data-empty',
     ],
   ];
 
-  test.each(asked)('%s', async (_where, spoil, because) => {
+  test.each(asked)('%s', async (_where, spoil, because, faultCode) => {
     await spoil();
     const before = await readdir(stage.places.data);
     const supervisor = stage.start();
     await supervisor.says('Krill is not started: ');
     expect(supervisor.said).toContain(because);
-    const { because: told, atMs } = await stage.refusal();
+    const { code, because: told, atMs } = await stage.refusal();
     expect(told).toContain(because);
+    expect(code).toBe(faultCode);
     const saidAnew = async () => (await stage.refusal()).atMs > atMs;
     await eventually(saidAnew, 'the same said again');
     const waiting = () => readFile(stage.places.waiting, 'utf8').catch(() => '');

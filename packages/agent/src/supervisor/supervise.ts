@@ -109,7 +109,7 @@ async function awaitRoom(supervision: Supervision): Promise<void> {
   }
 }
 
-const volumeIsFull = new Refusal('the volume is full', {
+const volumeIsFull = new Refusal('volume-full', 'the volume is full', {
   todo: 'make room on the disks of its copies: Krill then starts by itself',
 });
 

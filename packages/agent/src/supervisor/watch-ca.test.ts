@@ -56,7 +56,7 @@ test.each<readonly [string, string | null, object, string?]>([
   ['with AS numbers only', null, certified(yearLater), '[]'],
   ['with CAs below it', null, { ...certified(yearLater, prefixes), children: ['a'] }, '[]'],
 ])('a CA %s lacks: %s', async (...[, lacks, info, routes]) => {
-  expect(await judge(info, routes)).toEqual({ handle: 'main', lacks, problems: [], notes: [] });
+  expect(await judge(info, routes)).toEqual({ handle: 'main', lacks, faults: [], notes: [] });
 });
 
 test('nothing is said about a CA if Krill does not answer', async () => {
@@ -70,11 +70,16 @@ test('the ROAs of a complete CA are not asked for again', async () => {
 
 test('a certificate that expires soon is a note, and an expired one a problem', async () => {
   expect(await judge(certified('2026-12-05T00:00:00Z'))).toMatchObject({
-    problems: [],
+    faults: [],
     notes: [expect.stringMatching(/parent up ends at 2026-12-05T.* renewed/)],
   });
   expect(await judge(certified('2026-11-30T00:00:00Z'))).toMatchObject({
-    problems: [expect.stringMatching(/^the certificate of Krill's CA main .* expired at 2026-11/)],
+    faults: [
+      {
+        code: 'ca-certificate-expired',
+        what: expect.stringMatching(/^the certificate of Krill's CA main .* expired at 2026-11/),
+      },
+    ],
     notes: [],
   });
 });

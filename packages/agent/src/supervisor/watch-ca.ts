@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { CaProgress, KrillSettings } from '@krillmanager/core';
+import { type CaProgress, type Fault, fault, type KrillSettings } from '@krillmanager/core';
 import { readText } from '@krillmanager/host';
 import { unless } from './abortable.ts';
 import type { KrillAnswers } from './krill-process.ts';
-import { replaceRecord, writeDurably } from './records.ts';
+import { replaceRecord, withTexts, writeDurably } from './records.ts';
 import type { Supervision } from './supervise.ts';
 
 /**
@@ -32,7 +32,7 @@ export async function watchCa(
       await keepRequest('child', ca, { places, answer, over });
     }
     over.throwIfAborted();
-    await replaceRecord(places.ca, { ...report, atMs: Date.now() });
+    await replaceRecord(places.ca, { ...report, ...withTexts(report.faults), atMs: Date.now() });
   };
   while (!over.aborted) {
     // Krill continues to run after any failure here, and the next look may succeed.
@@ -89,7 +89,7 @@ interface ResourceClass {
 }
 
 interface CaReport extends CaProgress {
-  readonly problems: readonly string[];
+  readonly faults: readonly Fault[];
   readonly notes: readonly string[];
 }
 
@@ -125,16 +125,17 @@ export async function judgeCa(
   return {
     handle: ca,
     lacks: lack ?? (routes.toString() === '[]' ? 'roas' : null),
-    problems: ends
+    faults: ends
       .filter((end) => leftMs(end) <= 0)
-      .map((end) => `${told(end, 'expired')}: relying parties reject what it publishes. ${todo}`),
+      .map((end) => `${told(end, 'expired')}: relying parties reject what it publishes`)
+      .map((what) => fault('ca-certificate-expired', what, `see ${where}`)),
     notes: ends
       .filter((end) => leftMs(end) > 0 && leftMs(end) < soonMs)
-      .map((end) => `${told(end, 'ends')}, and the parent has not renewed it. ${todo}`),
+      .map((end) => `${told(end, 'ends')}, and the parent has not renewed it. See ${where}`),
   };
 }
 
-const todo = 'See "krillc parents statuses", and ask the parent';
+const where = '"krillc parents statuses", and ask the parent';
 
 interface CertificateEnd {
   readonly parent: string;

@@ -1,5 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Ip, type NodeStatus, parseIp, servingNames, summarise } from '@krillmanager/core';
+import {
+  describeFault,
+  type Fault,
+  type FaultCode,
+  fault,
+  type Ip,
+  type NodeStatus,
+  parseIp,
+  refusalFault,
+  servingNames,
+  summarise,
+} from '@krillmanager/core';
+import fc from 'fast-check';
 import { statusText } from './print-status.ts';
 
 const ips = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -148,7 +160,7 @@ describe('the status of a cluster', () => {
       swarm: 'down',
       session: null,
       serial: null,
-      problems: ['its agent does not answer'],
+      problems: [expect.stringMatching(/^its agent does not answer; see whether/)],
       release: null,
       notes: [],
     });
@@ -199,6 +211,107 @@ describe('the status of a cluster', () => {
     );
     expect(text).toContain('✗ 10.0.0.3: its agent does not answer');
     expect(text).toMatch(/nginx +2\/3/);
+  });
+});
+
+describe('the faults of a cluster', () => {
+  const having = (...faults: readonly Fault[]) => ({ faults, problems: faults.map(describeFault) });
+  const full = fault('disk-full', 'the disk is full', 'make room there');
+  const krillRefusal = { because: 'of this', todo: 'do that', startOver: false, atMs: 0 };
+  const krill = { parts: [...stack, part('krill')] };
+
+  test.each<[what: string, change: Parameters<typeof all>[0], faults: readonly object[]]>([
+    ['nothing is wrong', {}, []],
+    ['a node is silent', { 2: null }, [{ code: 'node-down', node: '10.0.0.3' }]],
+    ['Krill runs nowhere', { 1: { parts: stack } }, [{ code: 'krill-not-running', node: null }]],
+    [
+      'Krill does not leave a dead node',
+      { 1: null },
+      [{ code: 'node-down' }, { code: 'krill-not-running' }],
+    ],
+    [
+      'Krill starts',
+      { 1: { parts: stack, krillStart: '3 MB read' } },
+      [{ code: 'krill-not-running', todo: 'wait: it is starting on 10.0.0.2' }],
+    ],
+    ['Krill runs twice', { 0: krill }, [{ code: 'service-surplus' }]],
+    [
+      'a service is missing',
+      { 0: { parts: stack.filter(({ name }) => name !== 'rsyncd') } },
+      [{ code: 'service-missing', node: '10.0.0.1', what: 'rsyncd does not run' }],
+    ],
+    [
+      'Docker does not answer',
+      { 0: { parts: [], ...having(fault('docker-down', 'Docker does not answer', 'see it')) } },
+      [{ code: 'docker-down' }],
+    ],
+    [
+      'an earlier agent has a problem',
+      { 2: { problems: ['old words'] } },
+      [{ code: 'other', node: '10.0.0.3', what: 'old words' }],
+    ],
+    [
+      'an earlier agent says why Krill is not started',
+      { 1: { parts: stack, krillRefusal, problems: ['Krill is not started: of this; do that'] } },
+      [{ code: 'krill-refused', what: 'Krill is not started: of this', todo: 'do that' }],
+    ],
+    ['a refusal is over', { 0: { krillRefusal, ...having(refusalFault(krillRefusal)) } }, []],
+  ])('when %s', (_what, change, faults) => {
+    expect(summarise(own, all(change))).toMatchObject({ ok: faults.length === 0, faults });
+  });
+
+  test.each<[code: string, change: Partial<NodeStatus>]>([
+    ['stopped', { stopped: true }],
+    ['no-cluster', { cluster: null, nodes: [] }],
+  ])('%s is a fault, which only the first line says', (code, change) => {
+    const status = summarise({ ...own, ...change }, code === 'stopped' ? all() : new Map());
+    expect(status).toMatchObject({ ok: false, faults: [{ code, node: null }] });
+    expect(statusText(status).match(/✗/g)).toHaveLength(1);
+  });
+
+  test('are printed once, with nodes, code and manual, while each node keeps its text', () => {
+    const status = summarise(own, all({ 0: having(full), 2: having(full) }));
+    expect(statusText(status).split('\n\n')).toContain(
+      [
+        '  ✗ 10.0.0.1, 10.0.0.3: the disk is full; make room there',
+        '    [disk-full] /opt/krillmanager/current/docs/troubleshooting.md#a-disk-fills-up',
+      ].join('\n'),
+    );
+    expect(status.nodes.map(({ problems }) => problems.length)).toEqual([1, 0, 1]);
+  });
+
+  test('of other releases are printed as they came', () => {
+    const later = having({ code: 'hsm-away', what: 'the HSM is away', todo: 'plug it in' });
+    const text = statusText(summarise(own, all({ 0: later, 2: { problems: ['old words'] } })));
+    expect(text).toContain('✗ 10.0.0.1: the HSM is away; plug it in\n    [hsm-away] ');
+    expect(text).toContain('✗ 10.0.0.3: old words\n    [other] ');
+  });
+
+  test('are empty only if no node has a problem and all services run', () => {
+    const codes: readonly FaultCode[] = [
+      'volume-copies-missing',
+      'copy-down',
+      'update-held',
+      'other',
+    ];
+    const change = fc.oneof(
+      { weight: 6, arbitrary: fc.constant({}) },
+      fc.constantFrom(null, { release: '2' }, { cluster: { id: 'c2', epoch: 1 } }),
+      fc.subarray(krill.parts).map((parts) => ({ parts })),
+      fc
+        .subarray([...codes])
+        .map((some) => having(...some.map((code) => fault(code, code, 'act')))),
+    );
+    fc.assert(
+      fc.property(fc.tuple(change, change, change), fc.subarray(ips), (changes, drainedNodes) => {
+        const status = summarise({ ...own, drainedNodes }, all({ ...changes }));
+        const isWell =
+          [status, ...status.nodes].every(({ problems }) => problems.length === 0) &&
+          status.services.every(({ running, desired }) => running === desired);
+        expect([status.ok, status.faults.length === 0]).toEqual([isWell, isWell]);
+      }),
+      { numRuns: 1000 },
+    );
   });
 });
 

@@ -1,4 +1,11 @@
-import { type CaProgress, nextSteps } from '@krillmanager/core';
+import {
+  type CaProgress,
+  type ClusterFault,
+  describeFault,
+  isInHeadline,
+  nextSteps,
+  paths,
+} from '@krillmanager/core';
 import { table } from '../render/table.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
@@ -14,10 +21,7 @@ export function statusText(status: ClusterStatus): string {
     content(serial, status),
     ip === krill.node ? 'Krill' : '',
   ]);
-  const problems = [
-    ...status.problems.map((problem) => `  ✗ ${problem}`),
-    ...nodes.flatMap(({ ip, problems: found }) => found.map((p) => `  ✗ ${ip}: ${p}`)),
-  ];
+  const problems = status.faults.filter((fault) => !isInHeadline(fault)).flatMap(faultLines);
   const notes = [...status.notes.map((note) => `  ! ${note}`), ...nodeNotes(nodes)];
   return [
     cluster.id === null ? headline(status) : `${headline(status)}  (cluster ${cluster.id})`,
@@ -33,6 +37,12 @@ export function statusText(status: ClusterStatus): string {
     ...(status.ca === null ? [] : next(status.ca)),
     '',
   ].join('\n');
+}
+
+function faultLines(fault: ClusterFault): readonly string[] {
+  const { code, nodes, manual } = fault;
+  const where = nodes.length === 0 ? '' : `${nodes.join(', ')}: `;
+  return [`  ✗ ${where}${describeFault(fault)}`, `    [${code}] ${paths.release}/${manual}`];
 }
 
 function next(ca: CaProgress): readonly string[] {

@@ -1,11 +1,15 @@
 import type { Agents } from '../ports/ports.ts';
 import { servingNames } from '../services/services.ts';
 import { answersOf } from './answers-of.ts';
+import { clusterFaults, serviceFaults } from './cluster-faults.ts';
+import { describeFault, type Fault, fault } from './fault.ts';
+import { type FaultAt, foldFaults } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
 import {
   type CaProgress,
   type Domains,
   describeRefusal,
+  faultsOf,
   hasPart,
   type NodeStatus,
 } from './node-status.ts';
@@ -15,34 +19,51 @@ export type Answers = ReadonlyMap<Ip, NodeStatus>;
 
 export type ClusterSummary = ReturnType<typeof summarise>;
 
-/** What the answers of the nodes say together. @param own the status of the node that asks */
-export function summarise(own: NodeStatus, given: Answers) {
+/**
+ * What the answers of the nodes say together.
+ * @param own the status of the node that asks
+ * @param agent the node whose agent asks. It runs, even if its answer is missing
+ */
+export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = null) {
   const all = withoutOldRefusals(own, given);
   const answers = new Map([...all].filter(([, status]) => isOurs(own, status)));
   const usual = usualRelease(own, answers);
   const isSpared = (ip: Ip): boolean => !all.has(ip) && own.drainedNodes?.includes(ip) === true;
-  const nodes = own.nodes.map((ip, at) => ({
+  const rowOf = (ip: Ip) => {
+    const status = all.get(ip);
+    if (status !== undefined) return nodeRow(status, own, usual);
+    return isSpared(ip) ? spared : silentRow([ip === agent ? nodeHangs : nodeDown]);
+  };
+  const rows = own.nodes.map((ip, at) => ({
     ip,
     role: at === 0 ? ('master' as const) : ('slave' as const),
-    ...(isSpared(ip) ? spared : nodeRow(all.get(ip), own, usual)),
+    ...rowOf(ip),
   }));
+  const nodes = rows.map(({ faults: _, ...node }) => node);
   const services = servicesOf(own, answers, own.nodes.filter((ip) => !isSpared(ip)).length);
-  const found = [lostCertificateFiles(own, answers), damagedData(answers)];
-  const problems = found.filter((problem) => problem !== null);
-  const sound = nodes.every(({ problems }) => problems.length === 0);
+  const silent = own.nodes.filter((ip) => !all.has(ip) && ip !== agent);
+  const ofCluster = clusterFaults(own, answers, silent);
   const stopped = own.stopped === true;
-  const complete = services.every(({ running, desired }) => running === desired);
+  const faults = foldFaults([
+    ...faultsAt(null, stopped ? [clusterStopped] : []),
+    ...faultsAt(null, nodes.length > 0 ? [] : [noCluster, ...faultsOf(own)]),
+    ...faultsAt(null, ofCluster),
+    ...rows.flatMap((row) => faultsAt(row.ip, row.faults)),
+    ...services.flatMap((service) => serviceFaults(service, answers)),
+  ]);
   // A node without a copy has nothing to heal.
   const isWhole = nodes.every(({ storage }) => storage === 'ok' || storage === 'client');
   return {
-    ok: !stopped && sound && problems.length === 0 && complete && nodes.length > 0,
+    ok: faults.length === 0,
     /** All copies of the volume are online and complete, so another server may be taken down. */
     copiesWhole: nodes.length > 0 && isWhole,
     stopped,
     cluster: { id: own.cluster?.id ?? null, epoch: own.cluster?.epoch ?? null },
     nodes,
     /** Problems of the whole cluster. Each node also has its own. */
-    problems: [...problems, ...(own.nodes.length > 0 ? [] : own.problems)],
+    problems: [...ofCluster.map(describeFault), ...(nodes.length > 0 ? [] : own.problems)],
+    /** What is wrong in the cluster and on all nodes: one entry for each cause. */
+    faults,
     services,
     /** The newest scheduled or manual backup in `backup.directory`, and the nodes that have one. */
     backup: newestBackup(own, answers),
@@ -55,6 +76,31 @@ export function summarise(own: NodeStatus, given: Answers) {
   };
 }
 
+const faultsAt = (node: Ip | null, faults: readonly Fault[]): readonly FaultAt[] =>
+  faults.map((each) => ({ ...each, node }));
+
+const noCluster = fault(
+  'no-cluster',
+  'this server is in no cluster',
+  'see "krillmanager help init"',
+);
+const clusterStopped = fault('stopped', 'the cluster is stopped', '"krillmanager start" starts it');
+
+/** `status` and the page say these faults in their first line, so they do not list them. */
+export const isInHeadline = ({ code }: Fault): boolean =>
+  code === noCluster.code || code === clusterStopped.code;
+
+const nodeDown = fault(
+  'node-down',
+  'its agent does not answer',
+  'see whether the server is up and has a network. There, run "systemctl status krillmanager-agent"',
+);
+const nodeHangs = fault(
+  'node-hangs',
+  'its own state is unknown: Docker or the volume has not answered for a while',
+  'see "krillmanager logs agent"',
+);
+
 /** A node reports a refusal for some seconds longer. If Krill answers anywhere, it is outdated. */
 function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   const runs = [...found.values()].some(
@@ -64,7 +110,9 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   return new Map(
     [...found].map(([ip, status]) => {
       const refused = status.krillRefusal && describeRefusal(status.krillRefusal);
-      return [ip, { ...status, problems: status.problems.filter((each) => each !== refused) }];
+      const problems = status.problems.filter((each) => each !== refused);
+      const faults = faultsOf(status).filter((each) => describeFault(each) !== refused);
+      return [ip, { ...status, problems, faults }];
     }),
   );
 }
@@ -91,51 +139,37 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
   };
 }
 
-/** Names the file, the newest backup, and the command. Null if no damage is known. */
-function damagedData(answers: Answers): string | null {
-  const all = [...answers.values()];
-  // A node reports damage for a while after Krill has left it. A running Krill knows better.
-  const running = all.filter((status) => hasPart(status, 'krill'));
-  const damage = (running.length > 0 ? running : all).find((each) => each.krillDamage)?.krillDamage;
-  if (damage === undefined) return null;
-  const [newest] = all
-    .filter(({ lastBackupFile }) => lastBackupFile !== undefined)
-    .toSorted((a, b) => String(b.lastBackup).localeCompare(String(a.lastBackup)));
-  const todo =
-    newest === undefined
-      ? 'no node has a backup: fetch your newest one, and run "krillmanager restore FILE"'
-      : `the newest backup is of ${newest.lastBackup}: on ${newest.ip}, run "krillmanager restore ${newest.lastBackupFile}"`;
-  return `Krill's data is damaged: ${damage}, and deleting empty files is no cure; ${todo}`;
-}
-
-const silent = {
-  online: false,
-  storage: 'down',
-  swarm: 'down',
-  session: null,
-  serial: null,
-  problems: ['its agent does not answer'],
-  release: null,
-  notes: [] as readonly string[],
-} as const;
+const silentRow = (faults: readonly Fault[], notes: readonly string[] = []) =>
+  ({
+    online: false,
+    storage: 'down',
+    swarm: 'down',
+    session: null,
+    serial: null,
+    problems: faults.map(describeFault),
+    release: null,
+    notes,
+    faults,
+  }) as const;
 
 /** A drained node that does not answer. If the others cannot do without it, they have problems. */
-const spared = {
-  ...silent,
-  problems: [] as readonly string[],
-  notes: ['drained: it may be off'] as readonly string[],
-};
+const spared = silentRow([], ['drained: it may be off']);
 
-function nodeRow(status: NodeStatus | undefined, own: NodeStatus, usual: string) {
-  if (status === undefined) return silent;
+function nodeRow(status: NodeStatus, own: NodeStatus, usual: string) {
   const { storage, swarm, session, serial, release, krillStart, notes = [] } = status;
-  const problem = judgeTogether(own, status, usual);
-  const problems = [...status.problems, ...(problem === null ? [] : [problem])];
+  const compared = compareNode(own, status, usual);
   const starts = krillStart === undefined ? [] : [`Krill is starting here: ${krillStart}`];
   return {
-    ...{ online: true, storage, swarm, session, serial, problems, release },
+    online: true,
+    storage,
+    swarm,
+    session,
+    serial,
+    problems: [...status.problems, ...compared.map(describeFault)],
+    release,
     /** Useful information that is no problem. */
     notes: [...starts, ...notes],
+    faults: [...faultsOf(status), ...compared],
   };
 }
 
@@ -163,14 +197,23 @@ const urisOf = ({ krill, rrdp, rsync }: Domains, repository: boolean) => ({
 const isOurs = (own: NodeStatus, { cluster }: NodeStatus): boolean =>
   cluster === null || (cluster.id === own.cluster?.id && cluster.epoch === own.cluster.epoch);
 
-/** A problem of a node that shows only in comparison with the others. Null if there is none. */
-function judgeTogether(own: NodeStatus, status: NodeStatus, usual: string): string | null {
+/** A fault of a node that shows only in comparison with the others. */
+function compareNode(own: NodeStatus, status: NodeStatus, usual: string): readonly Fault[] {
   if (!isOurs(own, status)) {
     const { id, epoch } = status.cluster ?? {};
-    return `this server belongs to another cluster (${id}, epoch ${epoch}) than the server on which you run this command`;
+    const what = `this server belongs to another cluster (${id}, epoch ${epoch}) than the server on which you run this command`;
+    return [
+      fault(
+        'node-foreign',
+        what,
+        'run "krillmanager status" there, too: the outdated server says what to do',
+      ),
+    ];
   }
-  if (status.release === usual) return null;
-  return `it has release ${status.release}, and the other servers have ${usual}: install the same release on all servers, then run "krillmanager init"`;
+  if (status.release === usual) return [];
+  const what = `it has release ${status.release}, and the other servers have ${usual}`;
+  const todo = 'install the same release on all servers, then run "krillmanager init"';
+  return [fault('release-differs', what, todo)];
 }
 
 /** The release of most nodes. If two are equally frequent, that of the node listed first. */
@@ -178,25 +221,6 @@ function usualRelease({ nodes, release: own }: NodeStatus, answers: Answers): st
   const releases = nodes.flatMap((ip) => answers.get(ip)?.release ?? []);
   const countOf = (release: string) => releases.filter((each) => each === release).length;
   return releases.toSorted((a, b) => countOf(b) - countOf(a))[0] ?? own;
-}
-
-/**
- * Reports that no server has the operator's certificate files, from which the certificate is
- * renewed. Nothing is reported if a server does not answer or has an older agent, because it may
- * have them.
- */
-function lostCertificateFiles({ nodes }: NodeStatus, answers: Answers): string | null {
-  const sources = nodes.map((ip) => answers.get(ip)?.certificateSource);
-  const [first] = sources;
-  if (first === undefined || sources.some((source) => source?.present !== false)) return null;
-  const { file, expiresAt } = first;
-  const end =
-    expiresAt === undefined ? 'The one in use' : `The one in use ends at ${expiresAt} and`;
-  return [
-    `no server has ${file}, from which the certificate is renewed.`,
-    `${end} cannot be renewed: put certificate and key there again, on any server,`,
-    'or name other files in tls.certificate and tls.key and run "krillmanager init"',
-  ].join(' ');
 }
 
 /** Asks the agents of these nodes. */

@@ -1,4 +1,6 @@
 import type { KrillSettings, ServiceSettings } from './cluster.ts';
+import { describeFault, type Fault, otherFault } from './fault.ts';
+import type { FaultCode } from './fault-codes.ts';
 import type { Ip } from './ip.ts';
 import type { Installation } from './release-change.ts';
 
@@ -39,6 +41,8 @@ export interface NodeStatus {
   readonly serial: number | null;
   /** What rsync clients get; null if there is no tree. It may follow RRDP by half a minute. */
   readonly rsync?: RepositoryVersion | null;
+  /** When the first valid manifest that is served expires, ISO 8601; absent if it is unknown. */
+  readonly validUntil?: string;
   readonly serving: {
     readonly hash: string | null;
     /** Every service runs, and clients get content over both transports. */
@@ -70,11 +74,23 @@ export interface NodeStatus {
   readonly lastBackupFile?: string;
   /** Time of the newest backup that this node copied to `backup.remote`; null: none is known. */
   readonly lastCopiedBackup?: string | null;
+  /** The texts of `faults`, for earlier releases and for people. */
   readonly problems: readonly string[];
+  /** Absent if the agent is of an earlier release: use {@link faultsOf}. */
+  readonly faults?: readonly Fault[];
   /** Worth knowing, but not a problem of this node; absent if there is nothing. */
   readonly notes?: readonly string[];
   /** What the agent does next or waits for, in words. */
   readonly doing: string;
+}
+
+/** The faults of a node, also if its agent sends only texts. */
+export function faultsOf({ faults, problems, krillRefusal }: NodeStatus): readonly Fault[] {
+  const fromText = (text: string): Fault =>
+    krillRefusal !== undefined && text === describeRefusal(krillRefusal)
+      ? refusalFault(krillRefusal)
+      : otherFault(text);
+  return faults?.length ? faults : problems.map(fromText);
 }
 
 /** What a CA needs before relying parties can use its first ROA, in this order. */
@@ -127,6 +143,8 @@ export const isWell = ({ serving, stopped, copies, storage, swarm }: NodeStatus)
 
 /** Why Krill does not start on a node. It is stored on the node, so it needs no volume. */
 export interface KrillRefusal {
+  /** The code of the fault; absent if the supervisor is of an earlier release. */
+  readonly code?: string;
   /** Completes "Krill is not started: …". */
   readonly because: string;
   readonly todo: string;
@@ -138,8 +156,14 @@ export interface KrillRefusal {
   readonly atMs: number;
 }
 
-export const describeRefusal = ({ because, todo }: KrillRefusal): string =>
-  `Krill is not started: ${because}; ${todo}`;
+export const refusalFault = ({ code, because, todo }: KrillRefusal): Fault => ({
+  code: code ?? ('krill-refused' satisfies FaultCode),
+  what: `Krill is not started: ${because}`,
+  todo,
+});
+
+export const describeRefusal = (refusal: KrillRefusal): string =>
+  describeFault(refusalFault(refusal));
 
 /** @param files paths below Krill's data directory; one at least */
 export function describeEmptyFiles([first, ...others]: readonly string[]): string {

@@ -108,6 +108,14 @@ const scenario = (name: string, series: Series, tests: readonly object[]) => ({
   input_series: Object.entries(series).map(([key, values]) => ({ series: key, values })),
 });
 
+/** promtool fails, and says why, if a scenario has another result. */
+function expectRulesToPass(tests: readonly object[]): void {
+  const file = join(mkdtempSync(join(tmpdir(), 'alerts-')), 'tests.json');
+  const evaluation = { rule_files: [alertRules], evaluation_interval: '1m', tests };
+  writeFileSync(file, JSON.stringify(evaluation));
+  execFileSync(join(prometheusPrograms, 'promtool'), ['test', 'rules', file], { stdio: 'pipe' });
+}
+
 test('each fault raises its own alert, and two healthy nodes raise none', () => {
   const tests = [
     scenario('healthy', healthy, [expected(firing, 5), expected(firing, 200)]),
@@ -127,10 +135,27 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
     ]),
     scenario('no node', {}, [expected(firing, 11, 'KrillManagerNotMonitored')]),
   ];
-  const file = join(mkdtempSync(join(tmpdir(), 'alerts-')), 'tests.json');
-  const evaluation = { rule_files: [alertRules], evaluation_interval: '1m', tests };
-  writeFileSync(file, JSON.stringify(evaluation));
-  execFileSync(join(prometheusPrograms, 'promtool'), ['test', 'rules', file], { stdio: 'pipe' });
+  expectRulesToPass(tests);
+});
+
+test('a problem that lasts is named by its codes, also if they change', () => {
+  const series = {
+    ...healthy,
+    ...one('problems', steady(2)),
+    ...one('faults', steady(1), ',code="disk-full"'),
+    ...one('faults', '1+0x9 stale', ',code="volume-silent"'),
+    ...one('faults', '_x10 1+0x20', ',code="copy-down"'),
+  };
+  const alert = {
+    exp_labels: { cluster: 'c', instance: 'a', severity: 'warning' },
+    exp_annotations: {
+      summary: 'a reports a problem that lasts [copy-down] [disk-full]',
+      todo: '"krillmanager status" names it, and says what to do.',
+      manual: 'docs/reference.md#faults',
+    },
+  };
+  const named = { eval_time: '16m', alertname: 'KrillManagerProblem', exp_alerts: [alert] };
+  expectRulesToPass([{ ...scenario('codes', series, []), alert_rule_test: [named] }]);
 });
 
 test('each alert has a test and a row in the manual, and says what to do', () => {

@@ -1,0 +1,139 @@
+import type { Answers } from './cluster-status.ts';
+import { count } from './count.ts';
+import { type Fault, fault } from './fault.ts';
+import type { FaultCode } from './fault-codes.ts';
+import type { FaultAt } from './fold-faults.ts';
+import type { Ip } from './ip.ts';
+import { faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+
+/** The faults that show only in the answers of all nodes together. */
+export const clusterFaults = (
+  own: NodeStatus,
+  answers: Answers,
+  silent: readonly Ip[],
+): readonly Fault[] =>
+  [
+    lostQuorum(own, answers, silent),
+    damagedData(answers),
+    lostCertificateFiles(own, answers),
+  ].filter((found) => found !== null);
+
+const volumeLost: readonly FaultCode[] = [
+  'volume-not-mounted',
+  'volume-silent',
+  'volume-copies-missing',
+];
+
+const reports = (status: NodeStatus, codes: readonly FaultCode[]): boolean =>
+  faultsOf(status).some((found) => codes.some((code) => code === found.code));
+
+/**
+ * One node cannot tell a lost quorum from a fault of its own connection. The number of copies that
+ * are up does not tell either, because a copy that is still being filled has no vote on a file.
+ */
+function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): Fault | null {
+  const all = [...answers.values()];
+  const sound = all.filter((status) => !reports(status, volumeLost)).length;
+  const isRefused = all.some((status) => reports(status, ['volume-copies-missing']));
+  const runsKrill = all.some((status) => hasPart(status, 'krill'));
+  const isLost =
+    sound === 0
+      ? isRefused || (all.length > 0 && silent.length * 2 > own.nodes.length)
+      : isRefused && !runsKrill && sound * 2 <= own.nodes.length;
+  if (!isLost) return null;
+  const names = silent.join(', ');
+  const away =
+    silent.length === 0 ? '' : `${names} ${silent.length === 1 ? 'does' : 'do'} not answer, and `;
+  const what = [
+    `the volume lacks its quorum: ${away}too few complete copies are left`,
+    'Krill cannot run',
+    ...(own.mode === 'third-party' ? [] : [stillServed(all)]),
+  ];
+  const todo =
+    silent.length === 0
+      ? 'see with "gluster volume status" which copies are down, and whether the nodes reach each other'
+      : `start ${names} again: Krill then goes on by itself. Only if that is impossible, run "krillmanager recover" on a node whose copy is complete`;
+  return fault('volume-no-quorum', what.join('. '), todo);
+}
+
+/** What relying parties get without Krill, and until when. */
+function stillServed(all: readonly NodeStatus[]): string {
+  const ready = all.filter(({ serving, serial }) => serving.ready && serial !== null);
+  if (ready.length === 0) return 'No node that answers has valid content for clients';
+  const serial = Math.max(...ready.map((status) => status.serial ?? 0));
+  const [end] = ready.flatMap(({ validUntil }) => validUntil ?? []).toSorted();
+  const until =
+    end === undefined ? 'until its manifests expire' : `and its first manifest expires at ${end}`;
+  return `Clients still get serial ${serial} from ${count(ready.length, 'node')}, ${until}`;
+}
+
+/** Names the file, the newest backup, and the command. Null if no damage is known. */
+function damagedData(answers: Answers): Fault | null {
+  const all = [...answers.values()];
+  // A node reports damage for a while after Krill has left it. A running Krill knows better.
+  const running = all.filter((status) => hasPart(status, 'krill'));
+  const damage = (running.length > 0 ? running : all).find((each) => each.krillDamage)?.krillDamage;
+  if (damage === undefined) return null;
+  const [newest] = all
+    .filter(({ lastBackupFile }) => lastBackupFile !== undefined)
+    .toSorted((a, b) => String(b.lastBackup).localeCompare(String(a.lastBackup)));
+  return fault(
+    'data-damaged',
+    `Krill's data is damaged: ${damage}, and deleting empty files is no cure`,
+    newest === undefined
+      ? 'no node has a backup: fetch your newest one, and run "krillmanager restore FILE"'
+      : `the newest backup is of ${newest.lastBackup}: on ${newest.ip}, run "krillmanager restore ${newest.lastBackupFile}"`,
+  );
+}
+
+/**
+ * Reports that no server has the operator's certificate files, from which the certificate is
+ * renewed. Nothing is reported if a server does not answer or has an older agent, because it may
+ * have them.
+ */
+function lostCertificateFiles({ nodes }: NodeStatus, answers: Answers): Fault | null {
+  const sources = nodes.map((ip) => answers.get(ip)?.certificateSource);
+  const [first] = sources;
+  if (first === undefined || sources.some((source) => source?.present !== false)) return null;
+  const { file, expiresAt } = first;
+  const end =
+    expiresAt === undefined ? 'The one in use' : `The one in use ends at ${expiresAt} and`;
+  return fault(
+    'certificate-files-lost',
+    `no server has ${file}, from which the certificate is renewed. ${end} cannot be renewed`,
+    'put certificate and key there again, on any server, or name other files in tls.certificate and tls.key and run "krillmanager init"',
+  );
+}
+
+interface Service {
+  readonly name: string;
+  readonly running: number;
+  readonly desired: number;
+}
+
+/** A service that does not run as it should. Mostly another fault explains it. */
+export function serviceFaults(service: Service, answers: Answers): readonly FaultAt[] {
+  const { name, running, desired } = service;
+  const logs = `"krillmanager logs ${name}"`;
+  if (running === desired) return [];
+  if (running > desired) {
+    const what = `${name} runs on ${count(running, 'node')}, and should run on ${desired}`;
+    return [{ ...fault('service-surplus', what, `if it stays so, see ${logs}`), node: null }];
+  }
+  if (name === 'krill') return [{ ...missingKrill(answers), node: null }];
+  const todo = `if it stays so, see "krillmanager logs agent" and ${logs}`;
+  return [...answers]
+    .filter(([, status]) => !hasPart(status, name))
+    .map(([node]) => ({ ...fault('service-missing', `${name} does not run`, todo), node }));
+}
+
+function missingKrill(answers: Answers): Fault {
+  const [starting] = [...answers].find(([, { krillStart }]) => krillStart !== undefined) ?? [];
+  return fault(
+    'krill-not-running',
+    'Krill runs on no node',
+    starting === undefined
+      ? 'if it stays so for more than a minute, see "krillmanager logs krill", and "docker service ps krillmanager-krill --no-trunc" on a manager'
+      : `wait: it is starting on ${starting}`,
+  );
+}

@@ -1,0 +1,392 @@
+interface Row<Code> {
+  /** For the table in the reference. */
+  readonly means: string;
+  /** Page and heading, below docs/. */
+  readonly manual: string;
+  /** Its consequences on the same node. They are not shown while it lasts. */
+  readonly explains?: readonly Code[];
+  /** It is one fault, whichever nodes report it. It explains its consequences on all nodes. */
+  readonly ofCluster?: true;
+}
+
+/** A node that lacks the volume also takes its copy for down, and cannot start krillsync. */
+const withoutVolume = ['copy-down', 'nothing-new', 'node-behind', 'service-missing'] as const;
+
+/**
+ * A new fault needs a row here, and a call of `fault` where it is found. Then write the table of the
+ * manual: `KRILLMANAGER_WRITE=1 pnpm test fault-codes`.
+ */
+const table = {
+  // The cluster, and what `status` finds by comparing nodes.
+  'no-cluster': {
+    means: 'This server is in no cluster',
+    manual: 'install.md#4-form-the-cluster',
+    explains: ['krill-not-running'],
+  },
+  stopped: {
+    means: '`krillmanager stop` has stopped the cluster',
+    manual: 'operations.md#start-stop-restart',
+    explains: ['service-surplus'],
+  },
+  'node-down': {
+    means: 'The agent of a node does not answer',
+    manual: 'troubleshooting.md#a-node-dies',
+  },
+  'node-hangs': {
+    means: 'Only on the status page: the node that makes it cannot look at itself',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
+  'node-removed': {
+    means: 'The cluster went on without this server',
+    manual: 'troubleshooting.md#a-removed-node-boots-again',
+    explains: ['no-cluster', 'service-missing'],
+  },
+  'node-outdated': {
+    means: 'Most nodes of its list are in another cluster or epoch',
+    manual: 'troubleshooting.md#a-server-comes-back-to-a-new-cluster',
+  },
+  'node-foreign': {
+    means: 'A server at the address of a node is in another cluster or epoch',
+    manual: 'troubleshooting.md#a-server-comes-back-to-a-new-cluster',
+  },
+  'node-cut-off': {
+    means: 'A node does not reach most other agents',
+    manual: 'troubleshooting.md#a-node-is-cut-off',
+  },
+  'release-differs': {
+    means: 'A node has another release than most',
+    manual: 'upgrading.md#by-package-or-by-hand',
+  },
+  'release-change-fails': {
+    means: 'The agent cannot begin to install another release',
+    manual: 'upgrading.md#with-the-archive-of-a-release',
+  },
+
+  // One server.
+  'look-fails': {
+    means: 'The agent cannot look at its node',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
+  'action-fails': {
+    means: 'An action of the agent fails, or the agent refuses it',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+    explains: ['service-missing'],
+  },
+  'images-missing': {
+    means: 'Images of the release are not loaded',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+    explains: ['service-missing'],
+  },
+  'cluster-port-fails': {
+    means: 'The agent cannot open its connections to the other agents',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
+  'firewall-fails': {
+    means: 'The agent cannot set the packet filter',
+    manual: 'reference.md#ports',
+  },
+  'port-closed': {
+    means: 'A packet filter closes a port of another node',
+    manual: 'troubleshooting.md#a-servers-packet-filter-keeps-clients-out',
+  },
+  'clock-wrong': {
+    means: 'A clock differs from most others by more than 30 s',
+    manual: 'troubleshooting.md#a-clock-is-wrong',
+  },
+  'disk-full': {
+    means: 'Less than 3 % of a disk is free',
+    manual: 'troubleshooting.md#a-disk-fills-up',
+  },
+  'docker-down': {
+    means: 'Docker does not answer',
+    manual: 'troubleshooting.md#docker-does-not-answer',
+    explains: ['nginx-fails', 'rsyncd-fails', 'service-missing'],
+  },
+  'swarm-no-leader': {
+    means: 'The managers have no leader',
+    manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',
+    explains: ['krill-not-running'],
+    ofCluster: true,
+  },
+  'swarm-fails': {
+    means: 'Docker reports another error of the Swarm',
+    manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',
+  },
+
+  // The volume.
+  'volume-no-quorum': {
+    means: 'Too few complete copies of the volume are up',
+    manual: 'troubleshooting.md#the-volume-loses-its-quorum',
+    explains: [
+      'node-down',
+      'node-cut-off',
+      'swarm-no-leader',
+      'volume-not-mounted',
+      'volume-silent',
+      'volume-copies-missing',
+      'volume-no-writes',
+      'copy-down',
+      'nothing-new',
+      'krill-not-running',
+    ],
+    ofCluster: true,
+  },
+  'volume-not-mounted': {
+    means: 'The volume is not mounted on a node',
+    manual: 'troubleshooting.md#the-volume-is-not-mounted',
+    explains: [...withoutVolume, 'krill-off-volume'],
+  },
+  'volume-silent': {
+    means: 'The volume does not answer on a node',
+    manual: 'troubleshooting.md#one-node-loses-the-volume',
+    explains: withoutVolume,
+  },
+  'volume-copies-missing': {
+    means: 'A node reaches too few complete copies',
+    manual: 'troubleshooting.md#the-volume-loses-its-quorum',
+    explains: withoutVolume,
+  },
+  'volume-file-stale': {
+    means: 'The copies disagree about a file',
+    manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
+  },
+  'volume-unreadable': {
+    means: 'A file on the volume cannot be read for another reason',
+    manual: 'troubleshooting.md#one-node-loses-the-volume',
+  },
+  'volume-no-writes': {
+    means: 'The volume takes no writes',
+    manual: 'troubleshooting.md#the-volume-is-full',
+  },
+  'volume-full': {
+    means: 'Krill waits for room on the volume',
+    manual: 'troubleshooting.md#the-volume-is-full',
+    explains: ['volume-no-writes', 'krill-not-running'],
+    ofCluster: true,
+  },
+  'volume-holds-process': {
+    means: 'The volume keeps a killed process from ending',
+    manual: 'troubleshooting.md#a-killed-process-does-not-end',
+  },
+  'copy-down': {
+    means: "A node's copy of the volume is down",
+    manual: 'troubleshooting.md#the-process-of-a-copy-ends',
+  },
+  'peer-rejected': {
+    means: 'GlusterFS on two servers reject each other',
+    manual: 'troubleshooting.md#glusterfs-rejects-a-server',
+  },
+  'gluster-unprepared': {
+    means: 'The agent cannot prepare its server for GlusterFS',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
+
+  // What clients get.
+  'nginx-fails': {
+    means: 'NGINX does not give the notification',
+    manual: 'troubleshooting.md#a-service-fails',
+    explains: ['service-missing'],
+  },
+  'nginx-reload-fails': {
+    means: 'NGINX does not load its new files',
+    manual: 'troubleshooting.md#nginx-refuses-its-configuration-or-certificate',
+  },
+  'rsyncd-fails': {
+    means: 'rsyncd does not answer',
+    manual: 'troubleshooting.md#a-service-fails',
+    explains: ['service-missing'],
+  },
+  'rsyncd-full': {
+    means: 'All connections of rsyncd are taken',
+    manual: 'serving.md#rsyncd',
+    explains: ['rsyncd-fails'],
+  },
+  'service-unhealthy': {
+    means: 'The health check of a service fails',
+    manual: 'troubleshooting.md#a-service-fails',
+    explains: ['service-missing'],
+  },
+  'service-missing': {
+    means: 'A service does not run on a node',
+    manual: 'troubleshooting.md#a-service-fails',
+  },
+  'service-surplus': {
+    means: 'A service runs on more nodes than it should',
+    manual: 'troubleshooting.md#a-service-fails',
+  },
+  'update-held': {
+    means: 'An update waits for `krillmanager accept`',
+    manual: 'operations.md#an-update-is-held',
+    explains: ['node-behind'],
+    ofCluster: true,
+  },
+  'nothing-new': {
+    means: 'krillsync does not take what Krill writes',
+    manual: 'troubleshooting.md#krillsync-does-not-take-what-krill-writes',
+    explains: ['node-behind'],
+  },
+  'node-behind': {
+    means: 'A node serves an older serial than the others',
+    manual: 'troubleshooting.md#a-node-stays-behind-the-others',
+  },
+  'rsync-behind': {
+    means: 'rsync clients get an older serial, or nothing',
+    manual: 'troubleshooting.md#rsync-clients-get-less-than-rrdp-clients',
+  },
+  'content-expired': {
+    means: 'All manifests of a node have expired',
+    manual: 'troubleshooting.md#all-manifests-of-a-node-have-expired',
+  },
+
+  // Krill.
+  'krill-not-running': {
+    means: 'Krill runs on no node, and no other fault says why',
+    manual: 'troubleshooting.md#none-of-these',
+  },
+  'krill-ends': {
+    means: 'Krill ends again and again',
+    manual: 'troubleshooting.md#none-of-these',
+    explains: ['krill-not-running'],
+  },
+  'krill-not-publishing': {
+    means: 'Krill accepts changes, and does not publish them',
+    manual: 'troubleshooting.md#krill-accepts-changes-but-does-not-publish-them',
+  },
+  'ca-exchange-fails': {
+    means: 'A CA does not reach its parent or repository',
+    manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',
+  },
+  'ca-certificate-expired': {
+    means: "The certificate of Krill's CA has expired",
+    manual: 'troubleshooting.md#a-parent-withdraws-resources-or-does-not-renew-a-certificate',
+  },
+  'data-damaged': {
+    means: "Files of Krill's data are empty",
+    manual: 'troubleshooting.md#its-data-is-damaged',
+    explains: ['krill-ends', 'krill-not-running'],
+    ofCluster: true,
+  },
+  'data-empty': {
+    means: 'Krill was initialised, but its data directory is empty',
+    manual: 'troubleshooting.md#it-was-initialised-but-its-data-directory-is-empty',
+    explains: ['krill-not-running'],
+  },
+  'krill-off-volume': {
+    means: "Krill's directory is not on the volume",
+    manual: 'troubleshooting.md#its-directory-is-not-on-the-replicated-volume',
+    explains: ['krill-not-running'],
+  },
+  'krill-unprepared': {
+    means: 'The volume has no sentinel or no settings for Krill',
+    manual: 'troubleshooting.md#the-volume-has-no-sentinel',
+    explains: ['krill-not-running'],
+  },
+  'krill-foreign-volume': {
+    means: 'The volume belongs to another cluster',
+    manual: 'troubleshooting.md#the-volume-belongs-to-cluster-',
+    explains: ['krill-not-running'],
+  },
+  'krill-no-record': {
+    means: 'Krill has data, but no record of its initialisation',
+    manual: 'troubleshooting.md#there-is-a-repository-but-no-record-that-it-was-initialised-here',
+    explains: ['krill-not-running'],
+  },
+  'krill-record-damaged': {
+    means: 'A record in `krill/guard` is not valid',
+    manual: 'troubleshooting.md#-is-damaged',
+    explains: ['krill-not-running'],
+  },
+  'krill-state-unknown': {
+    means: 'A later release has written the record of the initialisation',
+    manual: 'troubleshooting.md#its-recorded-state--is-not-known',
+    explains: ['krill-not-running'],
+  },
+  'krill-no-token': {
+    means: "The token of Krill's administrator is missing",
+    manual: 'troubleshooting.md#the-token-of-krills-administrator-is-missing',
+    explains: ['krill-not-running'],
+  },
+  'krill-no-permit': {
+    means: '`init` has not permitted an initialisation',
+    manual: 'troubleshooting.md#no-initialisation-was-permitted',
+    explains: ['krill-not-running'],
+  },
+  'krill-init-failed': {
+    means: "Krill's initialisation has failed",
+    manual: 'troubleshooting.md#its-initialisation-failed-',
+    explains: ['krill-not-running'],
+  },
+  'krill-init-interrupted': {
+    means: "Krill's initialisation cannot be resumed",
+    manual: 'troubleshooting.md#an-initialisation-was-interrupted-and-cannot-be-resumed',
+    explains: ['krill-not-running'],
+  },
+  'krill-locked': {
+    means: 'Another Krill holds the locks',
+    manual: 'troubleshooting.md#another-krill-holds-the-locks',
+    explains: ['krill-not-running'],
+  },
+  'krill-refused': {
+    means: 'A supervisor of an earlier release does not start Krill',
+    manual: 'troubleshooting.md#when-krill-does-not-start',
+    explains: ['krill-not-running'],
+  },
+
+  // Certificates, backups and logs.
+  'certificate-dates': {
+    means: "NGINX's certificate ends soon, has expired, or is not valid yet",
+    manual: 'certificates.md#in-every-mode',
+  },
+  'certificate-untrusted': {
+    means: "Clients cannot verify NGINX's certificate",
+    manual: 'certificates.md#in-every-mode',
+  },
+  'certificate-not-renewed': {
+    means: "The cluster's own authority does not renew a certificate",
+    manual: 'certificates.md#of-the-clusters-own-authority-tlsmode-private',
+  },
+  'certificate-not-issued': {
+    means: 'The public authority has issued no certificate',
+    manual: 'certificates.md#of-a-public-authority-tlsmode-acme',
+  },
+  'certificate-files-refused': {
+    means: 'Your certificate files are not used',
+    manual: 'certificates.md#your-own-tlsmode-own',
+  },
+  'certificate-files-lost': {
+    means: 'No server has your certificate files',
+    manual: 'certificates.md#your-own-tlsmode-own',
+  },
+  'backup-fails': {
+    means: 'A node makes no backups',
+    manual: 'backup-and-restore.md#backup',
+  },
+  'backup-not-copied': {
+    means: 'Backups do not reach `backup.remote`',
+    manual: 'backup-and-restore.md#off-site',
+  },
+  'logs-not-copied': {
+    means: 'Logs do not reach `log.remote`',
+    manual: 'logs.md#keep-logs-elsewhere',
+  },
+  'logs-not-rotated': {
+    means: 'The access logs are not rotated',
+    manual: 'logs.md#logs',
+  },
+
+  // Without a code of its own.
+  other: {
+    means: 'An earlier release has sent only a text, or Krill has too many problems to list',
+    manual: 'reference.md#faults',
+    explains: ['service-missing'],
+  },
+} as const;
+
+export type FaultCode = keyof typeof table;
+
+/** All codes of this release. Programs rely on them, so a code never gets another meaning. */
+export const faultCodes: Readonly<Record<FaultCode, Row<FaultCode>>> = table;
+
+/** A code of a later release has the row of `other`. */
+export const rowOf = (code: string): Row<string> =>
+  faultCodes[Object.hasOwn(faultCodes, code) ? (code as FaultCode) : 'other'];
