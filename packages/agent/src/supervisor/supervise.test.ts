@@ -125,7 +125,8 @@ test('after a failed write, Krill starts again in the same container', async () 
     `#!/bin/sh\n[ -e ${once} ] && exec sleep 60\ntouch ${once}; exit 74\n`,
   );
   const supervisor = stage.start();
-  await supervisor.says('Krill has ended: exit code 74\nstarting Krill');
+  const again = /Krill has ended: exit code 74\n\d+ starting Krill/;
+  await eventually(() => again.test(supervisor.said), 'the second start');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
 });
