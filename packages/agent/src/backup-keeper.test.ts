@@ -2,12 +2,11 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { parseIp } from '@krillmanager/core';
+import { hourMs, parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { backupKeeper } from './backup-keeper.ts';
 import { problemIn } from './testing/problem-in.ts';
 
-const hourMs = 3_600_000;
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
 let directory: string;
 beforeEach(async () => {

@@ -6,6 +6,7 @@ import {
   type Fault,
   fault,
   type HostFiles,
+  hourMs,
   type Ip,
   messageOf,
   until,
@@ -15,7 +16,6 @@ import { watch } from './node/periodic.ts';
 import { ownAddress } from './node/view.ts';
 
 const lookEveryMs = 60_000;
-const hourMs = 3_600_000;
 /** A new cluster is left alone at first. After a failure the next attempt waits as long. */
 const restMs = hourMs;
 /** The number of nodes that make backups. */

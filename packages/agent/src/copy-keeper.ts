@@ -1,8 +1,8 @@
-import { type Clock, type ClusterSettings, messageOf } from '@krillmanager/core';
+import { type Clock, type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
 import type { copyBackups } from './backup-remote.ts';
 
 /** After a failure the next attempt waits as long. */
-const restMs = 3_600_000;
+const restMs = hourMs;
 
 /** A backup in `backup.directory`. */
 export interface MadeBackup {

@@ -1,6 +1,7 @@
 export { copyBackup } from './backup-remote.ts';
 export { type AcmePorts, readAcmeState } from './certificates/acme-state.ts';
-export { NotReady, type Obtained, obtainCertificate } from './certificates/public-certificate.ts';
+export { NotReady } from './certificates/order-certificate.ts';
+export { type Obtained, obtainCertificate } from './certificates/public-certificate.ts';
 export { httpAgents, isForeign } from './http/agents-client.ts';
 export { type InstalledRelease, installedRelease } from './installed-release.ts';
 export { krillCopy } from './krill-copy/fetch-copy.ts';

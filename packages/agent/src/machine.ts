@@ -1,7 +1,6 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isSea } from 'node:sea';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type NodeFacts, onVolume, paths, rootOnly, Secret } from '@krillmanager/core';
+import { hourMs, type NodeFacts, onVolume, paths, rootOnly, Secret } from '@krillmanager/core';
 import {
   containerLogs,
   containerMemory,
@@ -20,6 +19,7 @@ import {
   opensslCertificates,
   ownAddresses,
   runCommand,
+  systemClock,
   systemdUnits,
   thisHolder,
   type VolumeFilesOptions,
@@ -33,9 +33,9 @@ const volume: VolumeFilesOptions = { root: paths.volume, child: ourselves('volum
 const dockerSocket = { socketPath: '/run/docker.sock' } as const;
 
 /** For a large registry on a slow volume. */
-const backupMs = 3_600_000;
+const backupMs = hourMs;
 /** Long enough to upload the backlog after an outage of the remote. */
-const uploadMs = 12 * 3_600_000;
+const uploadMs = 12 * hourMs;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
 export const openMachine = () => ({
@@ -55,10 +55,7 @@ export const openMachine = () => ({
   units: systemdUnits(),
   certificates: opensslCertificates(),
   nodeCertificates: nodeCertificates(),
-  clock: {
-    now: () => Date.now(),
-    sleep: async (ms: number): Promise<void> => void (await sleep(ms)),
-  },
+  clock: systemClock,
   /** Runs `krillmanager backup`, which chooses the name of the archive in this directory. */
   backUp: async (directory: string): Promise<'made' | 'busy'> => {
     await hostFiles().directory(directory, { ...rootOnly, mode: 0o700 });

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { mebibyte, minuteMs } from '@krillmanager/core';
 
 type Collect = (options: {
   readonly type: 'major';
@@ -7,9 +8,8 @@ type Collect = (options: {
   readonly flavor: 'last-resort';
 }) => void;
 
-const minuteMs = 60_000;
 /** Below this growth, collecting is not worth it: it took a third of the agent's processor time. */
-const worthBytes = 4 * 2 ** 20;
+const worthBytes = 4 * mebibyte;
 
 /**
  * After a peak of work, V8 keeps free memory for the next one, which may be days away for the

@@ -1,11 +1,4 @@
-import {
-  agentPort,
-  fault,
-  krillUid,
-  nginxHealthPort,
-  openDirectory,
-  paths,
-} from '@krillmanager/core';
+import { agentPort, fault, krillUid, openDirectory, paths } from '@krillmanager/core';
 import { keptContext, migrateConnections, notifySystemd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import { lookOn, openParts } from './agent-parts.ts';
@@ -16,7 +9,6 @@ import { type PeerWatch, peerWatch } from './cluster/peer-watch.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import { admitKnown } from './http/admit-known.ts';
 import { askHistory, askPeer, httpAgents } from './http/agents-client.ts';
-import { fetchText } from './http/fetch-text.ts';
 import { serveHttp } from './http/serve.ts';
 import type { InstalledRelease } from './installed-release.ts';
 import type { Machine } from './machine.ts';
@@ -24,6 +16,7 @@ import { keepMemorySmall } from './memory-keeper.ts';
 import { krillMetrics } from './metrics/krill-metrics.ts';
 import { monitoringRoutes } from './metrics/monitoring-routes.ts';
 import { serviceUsage } from './metrics/service-usage.ts';
+import { nginxHealth } from './node/ask-nginx.ts';
 import { removalWatch } from './node/is-removed.ts';
 import { localStore } from './node/local-store.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './node/loop.ts';
@@ -151,7 +144,7 @@ const agentPorts = (
   removal: removalWatch(httpAgents(), { now: monotonicMs }, () => peers.outdated),
   lag: () => peers.lag,
   volume: machine.files,
-  nginxStatus: () => fetchText(`http://127.0.0.1:${nginxHealthPort}/healthz`),
+  nginxStatus: nginxHealth,
   images: Object.values(release.images),
   imageArchive: release.imageArchive,
 });

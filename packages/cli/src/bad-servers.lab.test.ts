@@ -1,12 +1,12 @@
 import { globSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost } from '../../testkit/src/lab.ts';
 import { unreadyServers } from './testing/unready-servers.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-refused', net: '10.66.0', net6: 'fd66::' });
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const minuteMs = 60_000;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const ip = (host: LabHost): string => `${lab.place.net}.${host.slice(1)}`;
 const slaves = [ip('h2'), ip('h3')];

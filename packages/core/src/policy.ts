@@ -1,3 +1,4 @@
+import { dayMs } from './model/units.ts';
 export const agentUnit = 'krillmanager-agent.service';
 
 /** How long a step waits before it fails; milliseconds. */
@@ -41,7 +42,7 @@ export const isLasting = (
   { notBeforeMs, notAfterMs }: { readonly notBeforeMs: number; readonly notAfterMs: number },
   days: number,
   nowMs: number,
-): boolean => notBeforeMs <= nowMs && notAfterMs - nowMs >= (days / 3) * 86_400_000;
+): boolean => notBeforeMs <= nowMs && notAfterMs - nowMs >= (days / 3) * dayMs;
 
 /** The "*" of a wildcard replaces exactly one label (RFC 9525, 6.3). */
 export const covers = (names: readonly string[], domain: string): boolean =>

@@ -3,10 +3,10 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { inLabHost, Lab } from '@krillmanager/testkit';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-host', net: '10.59.0', net6: 'fd59::' });
-const minuteMs = 60_000;
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const address = `${lab.place.net}.1`;
 const volume = '/var/lib/krillmanager/volume';

@@ -32,6 +32,7 @@ export { errorCode, orWhenMissing, readText, recallJson } from './files/read-tex
 export { pageRenderer, templateRenderer } from './files/render-template.ts';
 export { withWorkDirectory } from './files/work-directory.ts';
 export { type Archive, timeInName, writeArchive } from './files/write-archive.ts';
+export { writeDurably } from './files/write-durably.ts';
 export * from './firewall/firewall-record.ts';
 export type { Scope as FirewallScope } from './firewall/nft-ruleset.ts';
 export {
@@ -42,6 +43,8 @@ export {
 export { runOpenClusterPorts } from './firewall/run-open-cluster-ports.ts';
 export * from './lock/lock-file.ts';
 export { requireRoot, runCommand } from './run.ts';
+export { systemClock } from './system/clock.ts';
+export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';
 export { addressTowards, hasIpv6, migrateConnections, resolveName } from './system/network.ts';
 export { mostOpenFiles } from './system/open-files.ts';

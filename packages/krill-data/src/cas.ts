@@ -5,8 +5,9 @@ import { layout } from './layout.ts';
 
 /** The handles of all CAs. */
 export async function listCas(data: string): Promise<readonly string[]> {
-  const entries = await orWhenMissing([], readdir(join(data, layout.cas), { withFileTypes: true }));
-  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  const names = await orWhenMissing([], readdir(join(data, layout.cas)));
+  // Earlier Krills keep `version` and `.locks` beside them.
+  return names.filter((name) => name !== 'version' && !name.startsWith('.'));
 }
 
 /** Krill names the file of a single ROA by its prefix and AS, in hexadecimal. */

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { mebibyte } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
@@ -113,7 +114,7 @@ async function readWithoutObjects(file: string): Promise<string> {
   const parts: Buffer[] = [];
   const chunks: AsyncIterable<string> = createReadStream(file, {
     encoding: 'utf8',
-    highWaterMark: 2 ** 20,
+    highWaterMark: mebibyte,
   });
   for await (const chunk of chunks) {
     const short = chunk.replaceAll(/"[A-Za-z\d+/=]+"/g, (text) =>

@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { onVolume, type VolumeFiles } from '@krillmanager/core';
 import { layout } from './layout.ts';
 
@@ -15,9 +17,17 @@ export const parseTasks = (names: readonly string[]): readonly Task[] =>
     return kind === undefined ? [] : [{ name, dueMs: Number(due), kind }];
   });
 
+/** The CA whose objects this task sends to its repository. */
+export const publishedCa = ({ kind }: Task): string | undefined =>
+  /^sync_repo_(.+)$/.exec(kind)?.[1];
+
 /** A change passes two tasks: the CA sends it to the repository, and that makes a serial. */
-export const isPublishing = ({ kind }: Task): boolean =>
-  kind.startsWith('sync_repo_') || kind === 'update_rrdp_if_needed';
+const isPublishing = (task: Task): boolean =>
+  publishedCa(task) !== undefined || task.kind === 'update_rrdp_if_needed';
+
+/** The tasks that publish and have not begun, also those that have failed and are due later. */
+export const readPendingPublishing = async (data: string): Promise<readonly Task[]> =>
+  parseTasks(await readdir(join(data, layout.pendingTasks)).catch(() => [])).filter(isPublishing);
 
 /** These tasks issue the manifests that are due. */
 export const isIssuing = ({ kind }: Task): boolean =>

@@ -4,13 +4,13 @@ import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost } from './lab.ts';
 import { runProgram } from './run-program.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-test', net: '10.56.0', net6: 'fd56::' };
 const lab = new Lab(place);
 const program = fileURLToPath(new URL('../../../scripts/lab', import.meta.url));
-const minuteMs = 60_000;
 
 beforeAll(() => lab.down(), minuteMs);
 afterAll(() => lab.down(), minuteMs);

@@ -3,13 +3,13 @@ import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { Lab } from './lab.ts';
 import { earlierRelease, hasEarlierReleases } from './proof/earlier-releases.ts';
 import { runProgram } from './run-program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-package', net: '10.68.0', net6: 'fd68::' });
-const minuteMs = 60_000;
 const settings = '/var/lib/krillmanager/local/settings.json';
 const testUpgrade = hasEarlierReleases ? test : test.skip;
 let packages: readonly string[];

@@ -2,13 +2,12 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { type Release, type ServiceName, serviceNames } from '@krillmanager/core';
+import { minuteMs, type Release, type ServiceName, serviceNames } from '@krillmanager/core';
 import { Lab } from './lab.ts';
 import { runProgram } from './run-program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-release', net: '10.57.0', net6: 'fd57::' });
-const minuteMs = 60_000;
 const version = (json(`${root}package.json`) as { version: string }).version;
 const unpacked = `/root/krillmanager-${version}`;
 const archive = `${root}dist/krillmanager-${version}.tar.gz`;

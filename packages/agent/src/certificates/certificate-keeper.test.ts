@@ -6,6 +6,7 @@ import {
   type CertificateSource,
   type Certificates,
   type ClusterSettings,
+  dayMs,
   type KeyPair,
   onVolume,
   type VolumeFiles,
@@ -15,7 +16,6 @@ import type { View } from '../node/view.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { certificateKeeper } from './certificate-keeper.ts';
 
-const dayMs = 86_400_000;
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];
 const [krill = '', rrdp = '', rsync = ''] = names;
 

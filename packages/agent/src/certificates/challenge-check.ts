@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { request } from 'node:http';
-import { type Ip, messageOf } from '@krillmanager/core';
+import { bracketed, type Ip, messageOf } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
 
 const deadlineMs = 3000;
 
@@ -53,20 +53,14 @@ interface ChallengeAnswer {
   readonly text: string;
 }
 
-function askChallenge(ip: Ip, port: number, name: string, token: string): Promise<ChallengeAnswer> {
-  const path = `/.well-known/acme-challenge/${token}`;
+async function askChallenge(
+  ip: Ip,
+  port: number,
+  name: string,
+  token: string,
+): Promise<ChallengeAnswer> {
+  const url = `http://${bracketed(ip)}:${port}/.well-known/acme-challenge/${token}`;
   const headers = { host: name, 'user-agent': 'krillmanager-agent' };
-  const signal = AbortSignal.timeout(deadlineMs);
-  return new Promise((resolve, reject) => {
-    const asked = request({ host: ip, port, path, headers, agent: false, signal }, (answer) => {
-      answer.toArray().then((chunks: Buffer[]) => {
-        const text = Buffer.concat(chunks).toString('latin1');
-        resolve({ status: answer.statusCode ?? 0, text });
-      }, reject);
-    });
-    asked.on('error', (error) =>
-      reject(signal.aborted ? new Error(`nothing within ${deadlineMs / 1000} s`) : error),
-    );
-    asked.end();
-  });
+  const { status, body } = await askHttp(url, { headers, withinMs: deadlineMs });
+  return { status, text: body.toString('latin1') };
 }

@@ -3,7 +3,8 @@ import { volumeFault } from '../node/explain-error.ts';
 import { periodic } from '../node/periodic.ts';
 import type { View } from '../node/view.ts';
 import { type AcmePorts, readAcmeState } from './acme-state.ts';
-import { describeFailure, NotReady, obtainCertificate, tryNow } from './public-certificate.ts';
+import { describeFailure, NotReady, tryNow } from './order-certificate.ts';
+import { obtainCertificate } from './public-certificate.ts';
 
 interface KeeperPorts extends AcmePorts {
   readonly sharesTime: () => boolean;

@@ -1,9 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { dayMs, hourMs, minuteMs } from '@krillmanager/core';
 import { nextTry, suggestedRenewal, usualRenewal } from './renewal-time.ts';
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
 
 describe('a renewal', () => {
   test.each([

@@ -1,5 +1,4 @@
-const minuteMs = 60_000;
-const hourMs = 3_600_000;
+import { hourMs, minuteMs } from '@krillmanager/core';
 
 interface Lifetime {
   /** Milliseconds since the epoch. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Ip, parseIp } from '@krillmanager/core';
+import { type Ip, minuteMs, parseIp } from '@krillmanager/core';
 import {
   type Fitness,
   fitnessNow,
@@ -18,7 +18,6 @@ const well = (ip: Ip, change: Partial<SeenNode> = {}): SeenNode => ({
   skewMs: 0,
   ...change,
 });
-const minuteMs = 60_000;
 
 test.each<[string, readonly SeenNode[], readonly Fitness[]]>([
   ['all are well', [well(a), well(b), well(c)], ['ok', 'ok', 'ok']],

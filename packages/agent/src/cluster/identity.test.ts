@@ -2,13 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
+import { dayMs, onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
 import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
 import { type IdentityPorts, keepIdentity, readIdentity } from './identity.ts';
 import { signCertificate } from './leadership.ts';
 
 const ip = parseIp('10.55.0.2');
-const dayMs = 86_400_000;
 let scratch: string;
 let nowMs: number;
 let disk: Map<string, string>;

@@ -8,10 +8,9 @@ import {
   type NodeStatus,
   paths,
 } from '@krillmanager/core';
-import { hostFiles, recallJson } from '@krillmanager/host';
+import { askHttp, hostFiles, recallJson } from '@krillmanager/host';
 import type { PeerReport } from '../cluster/peer-watch.ts';
 import { asHistory, type History } from '../status-page/history.ts';
-import { deadlineMs, fetchText } from './fetch-text.ts';
 import { clusterHeader } from './serve.ts';
 
 /** By this header, agents recognise a server whose address is in no list, e.g. a removed one. */
@@ -21,6 +20,8 @@ async function clusterHeaders(): Promise<Readonly<Record<string, string>>> {
   return cluster === null ? {} : { [clusterHeader]: cluster.id };
 }
 
+/** Within this time, a server that is up accepts a connection. */
+const connectsWithinMs = 2000;
 /**
  * The time limit after the agent has accepted the connection, because its server may be busy. It is
  * longer than the agent's own time limits for NGINX, rsyncd, Docker and the volume.
@@ -47,12 +48,11 @@ export const askHistory = async (ip: Ip): Promise<History | null> =>
 
 /** True if the agent refuses this server: it belongs to a cluster that does not know this one. */
 export const isForeign = (ip: Ip, port: number = agentPort): Promise<boolean> =>
-  fetchText(urlOf(ip, port, '/facts'), busyMs, {}).then(
+  askHttp(urlOf(ip, port, '/facts'), { withinMs: busyMs, connectsWithinMs }).then(
+    ({ status }) => status === 403,
     () => false,
-    (error: Error) => error.message === refused,
   );
 
-const refused = 'status 403';
 const urlOf = (ip: Ip, port: number, path: string): string =>
   `http://${bracketed(ip)}:${port}${path}`;
 
@@ -60,11 +60,12 @@ async function ask<T>(
   ip: Ip,
   port: number,
   path: string,
-  withinMs = deadlineMs,
+  withinMs = connectsWithinMs,
 ): Promise<T | null> {
   try {
     const headers = await clusterHeaders();
-    return JSON.parse(await fetchText(urlOf(ip, port, path), withinMs, headers)) as T;
+    const answer = await askHttp(urlOf(ip, port, path), { withinMs, connectsWithinMs, headers });
+    return answer.status === 200 ? (JSON.parse(answer.body.toString()) as T) : null;
   } catch {
     return null;
   }

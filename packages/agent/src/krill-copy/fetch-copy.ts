@@ -1,7 +1,14 @@
 import { type IncomingMessage, request } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { clusterPort, type Ip, paths, supervisorReports, UserError } from '@krillmanager/core';
+import {
+  clusterPort,
+  type Ip,
+  mebibyte,
+  paths,
+  supervisorReports,
+  UserError,
+} from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { askAgent } from '../cluster/ask-agent.ts';
 import type { Route } from '../cluster/cluster-port.ts';
@@ -15,7 +22,7 @@ import { copyAtRest } from './copy-at-rest.ts';
 export const copyPath = '/krill-copy';
 const socket = `${paths.supervisor}/${supervisorReports.copies}`;
 const collectEveryMs = 100;
-const worthBytes = 16 * 2 ** 20;
+const worthBytes = 16 * mebibyte;
 
 /** GET /krill-copy on the cluster port: a copy of Krill's data; 404 if Krill does not run here. */
 export const copyRoute =

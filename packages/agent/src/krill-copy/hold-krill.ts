@@ -1,5 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import { onVolume, paths, UserError } from '@krillmanager/core';
+import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
+import { systemClock } from '@krillmanager/host';
 import { deadline } from '../supervisor/abortable.ts';
 import { keepLocks, type LockKeeper } from '../supervisor/lock-keeper.ts';
 import { contendEveryMs, unreachableMs } from '../supervisor/policy.ts';
@@ -11,15 +11,21 @@ import { TwoLocks } from '../supervisor/two-locks.ts';
  */
 export async function holdKrill(withinMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
   const guard = `${volume}/${onVolume.krillGuard}`;
-  for (const until = performance.now() + withinMs; ; await pause(contendEveryMs)) {
+  const contend = () => {
     const late = deadline(unreachableMs, 'the volume does not answer');
-    const locks = await TwoLocks.contend([`${guard}/lock.a`, `${guard}/lock.b`], late);
-    if (locks.held) return keepLocks(locks, () => 'unknown');
-    if (performance.now() < until) continue;
-    const taken = locks.why === 'taken';
-    throw new UserError(
-      taken ? "a Krill that does not answer holds Krill's locks" : `no locks: ${locks.said}`,
-      { hint: 'see "krillmanager status", and run the command again' },
-    );
-  }
+    return TwoLocks.contend([`${guard}/lock.a`, `${guard}/lock.b`], late);
+  };
+  let locks = await contend();
+  const isFree = async (): Promise<boolean> => {
+    locks = await contend();
+    return locks.held;
+  };
+  if (!locks.held)
+    await waitAWhile(isFree, { clock: systemClock, withinMs, everyMs: contendEveryMs });
+  if (locks.held) return keepLocks(locks, () => 'unknown');
+  const taken = locks.why === 'taken';
+  throw new UserError(
+    taken ? "a Krill that does not answer holds Krill's locks" : `no locks: ${locks.said}`,
+    { hint: 'see "krillmanager status", and run the command again' },
+  );
 }

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { type ContainerState, usualSettings } from '@krillmanager/core';
+import { type ContainerState, dayMs, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { problemIn } from '../testing/problem-in.ts';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
@@ -19,7 +19,6 @@ import { logRotation, makeAccessLog } from './log-rotation.ts';
 const log = { ...usualSettings.log, keepMiB: 64 };
 const largestBytes = 2 * 1024 * 1024;
 const noon = Date.parse('2026-11-21T12:00:00Z');
-const dayMs = 86_400_000;
 const line = '192.0.2.1 [2026-11-21T12:00:00.000+00:00] rrdp.example.net "GET / HTTP/1.1" 200\n';
 let directory: string;
 let nowMs: number;

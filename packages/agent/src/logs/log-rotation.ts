@@ -7,6 +7,7 @@ import {
   type ClusterSettings,
   type ContainerState,
   type Containers,
+  dayMs,
   fault,
   type HostFiles,
   type LogSettings,
@@ -23,7 +24,6 @@ import { lineTime } from './log-entry.ts';
 const workersUid = 33;
 /** The signal ends a program that has just started. It has opened the new files anyway. */
 const startedMs = 5000;
-const dayMs = 86_400_000;
 
 interface RotationPorts {
   readonly containers: Pick<Containers, 'signal'>;

@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { usualSettings } from '@krillmanager/core';
+import { minuteMs, usualSettings } from '@krillmanager/core';
 import { problemIn } from '../testing/problem-in.ts';
 import { logUpload } from './log-upload.ts';
-
-const minuteMs = 60_000;
 
 test('logs are copied every 9 minutes, and an hour without a copy is a problem', async () => {
   let [nowMs, runs] = [0, 0];

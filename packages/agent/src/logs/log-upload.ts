@@ -1,10 +1,17 @@
-import { type Clock, type ClusterSettings, type Fault, fault, messageOf } from '@krillmanager/core';
+import {
+  type Clock,
+  type ClusterSettings,
+  type Fault,
+  fault,
+  hourMs,
+  messageOf,
+} from '@krillmanager/core';
 import { isFresh, watch } from '../node/periodic.ts';
 
 /** The agent looks every 10 s, and no line waits longer than 10 minutes. */
 const everyMs = 9 * 60_000;
 /** A store may be away for a while. Nothing is lost meanwhile. */
-const patienceMs = 3_600_000;
+const patienceMs = hourMs;
 
 interface UploadPorts {
   readonly clock: Pick<Clock, 'now'>;

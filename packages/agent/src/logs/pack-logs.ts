@@ -3,7 +3,7 @@ import { type FileHandle, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { accessLogs, type LogSettings } from '@krillmanager/core';
+import { accessLogs, hourMs, type LogSettings } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { lineTime } from './log-entry.ts';
 import {
@@ -15,7 +15,6 @@ import {
   startOfTime,
 } from './log-file.ts';
 
-const hourMs = 3_600_000;
 /** This much of the first line identifies a log file, also after its rotation. */
 const firstLineBytes = 200;
 

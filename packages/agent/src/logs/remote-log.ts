@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { mebibyte } from '@krillmanager/core';
 import { linesOf } from '@krillmanager/host';
 import { askAgent } from '../cluster/ask-agent.ts';
 import type { Dial, Route } from '../cluster/cluster-port.ts';
@@ -31,7 +32,7 @@ async function* entriesOf(answer: IncomingMessage): LogStream {
 }
 
 const collectEveryMs = 100;
-const worthBytes = 16 * 2 ** 20;
+const worthBytes = 16 * mebibyte;
 
 /** GET /logs on the cluster port: one JSON object a line; 404 if the service has not run here. */
 export const logsRoute =

@@ -3,11 +3,11 @@ import { appendFile, mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { hourMs } from '@krillmanager/core';
 import { RemoteServer } from '../testing/remote-server.ts';
 import { uploadLogs } from './upload-logs.ts';
 
 const settings = { remote: 'store:bucket/logs', format: 'json', keepDays: 14 } as const;
-const hourMs = 3_600_000;
 /** rclone tries a few times before it gives up. */
 const timeoutMs = 120_000;
 let directory: string;

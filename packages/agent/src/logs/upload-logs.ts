@@ -1,12 +1,11 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { type LogSettings, mebibyte, messageOf, paths, rootOnly } from '@krillmanager/core';
+import { hourMs, type LogSettings, mebibyte, messageOf, paths, rootOnly } from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, recallJson } from '@krillmanager/host';
 import { localStore } from '../node/local-store.ts';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
-const hourMs = 3_600_000;
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
 const batchBytes = 64 * mebibyte;
 

@@ -1,8 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
-import { request } from 'node:https';
 import type { SecureContext, TLSSocket } from 'node:tls';
-import { describeCertificate } from '@krillmanager/host';
+import { dayMs, mebibyte, nginxHealthPort } from '@krillmanager/core';
+import { askHttp, describeCertificate } from '@krillmanager/host';
 
 const deadlineMs = 3000;
 
@@ -24,43 +23,36 @@ export interface NginxAnswer {
 export type ShownCertificate = ReturnType<typeof describeCertificate>;
 
 /** Requests as a client does. A certificate fault is an error, unless it is the validity period. */
-export function askNginx(
+export async function askNginx(
   { name, trust, port }: Door,
-  question: { readonly method: 'GET' | 'HEAD'; readonly path: string },
+  { method, path }: { readonly method: 'GET' | 'HEAD'; readonly path: string },
 ): Promise<NginxAnswer> {
-  const call = {
-    ...{ host: '127.0.0.1', port, servername: name, secureContext: trust, agent: false },
+  let presented: Omit<NginxAnswer, 'status' | 'text'> = {
+    certificate: null,
+    certificateProblem: null,
+  };
+  const { status, body } = await askHttp(`https://127.0.0.1:${port}${path}`, {
+    method,
+    servername: name,
+    secureContext: trust,
     headers: { host: name, 'user-agent': 'krillmanager-agent' },
-    timeout: deadlineMs,
+    withinMs: deadlineMs,
+    largestBytes: 16 * mebibyte,
     // The certificate is checked below.
     rejectUnauthorized: false,
-  };
-  return new Promise((resolve, reject) => {
-    const asked = request({ ...call, ...question }, (answer) => {
-      read(answer).then(resolve, (error: unknown) => {
-        asked.destroy();
-        reject(error);
-      });
-    });
-    asked.on('timeout', () => asked.destroy(new Error(`no answer within ${deadlineMs} ms`)));
-    asked.on('error', reject);
-    asked.end();
+    inspect: (answer) => {
+      const socket = answer.socket as TLSSocket;
+      // Node gives it only once.
+      const shown = socket.getPeerX509Certificate();
+      presented = {
+        certificateProblem: certificateProblem(socket, shown, Date.now()),
+        certificate: shown === undefined ? null : describeCertificate(shown),
+      };
+    },
   });
+  return { status, text: body.toString('latin1'), ...presented };
 }
 
-async function read(answer: IncomingMessage): Promise<NginxAnswer> {
-  // Checked first, because the connection may be gone once all is read.
-  const socket = answer.socket as TLSSocket;
-  // Node gives it only once.
-  const shown = socket.getPeerX509Certificate();
-  const problem = certificateProblem(socket, shown, Date.now());
-  const certificate = shown === undefined ? null : describeCertificate(shown);
-  const chunks: Buffer[] = await answer.toArray();
-  const text = Buffer.concat(chunks).toString('latin1');
-  return { status: answer.statusCode ?? 0, text, certificateProblem: problem, certificate };
-}
-
-const dayMs = 86_400_000;
 /** Certificates are normally renewed when 30 days are left, by the agents and by operators. */
 const lateMs = 14 * dayMs;
 
@@ -94,4 +86,12 @@ export function certificateTimeProblem(begin: Date, end: Date, nowMs: number): s
   if (leftMs <= 0) return `its certificate expired at ${end.toISOString()}`;
   const late = leftMs < Math.min(lateMs, (end.getTime() - begin.getTime()) / 3);
   return late ? `its certificate expires at ${end.toISOString()}, and it was not renewed` : null;
+}
+
+/** NGINX's own answer, which names the files that it has loaded. @throws Error if there is none */
+export async function nginxHealth(): Promise<string> {
+  const url = `http://127.0.0.1:${nginxHealthPort}/healthz`;
+  const { status, body } = await askHttp(url, { withinMs: deadlineMs });
+  if (status !== 200) throw new Error(`status ${status}`);
+  return body.toString();
 }

@@ -1,4 +1,4 @@
-import { describeFault, fault } from '@krillmanager/core';
+import { describeFault, fault, hourMs } from '@krillmanager/core';
 import { lagAfterMs } from '../cluster/peer-watch.ts';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
@@ -51,7 +51,7 @@ const workingMs = 120_000;
 const catchUpMs = 60_000;
 const againMs = 600_000;
 /** The pause before an action that did not help is tried again. */
-const inVainMs = 3_600_000;
+const inVainMs = hourMs;
 
 /**
  * For a node that stays behind the others although all its services run. Its volume client may

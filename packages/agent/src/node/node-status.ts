@@ -1,6 +1,7 @@
 import {
   type ContainerSpec,
   certificateDays,
+  dayMs,
   describeFault,
   type Fault,
   type HeldUpdate,
@@ -97,7 +98,7 @@ function certificateOf({
 }: StatusSources): Pick<NodeStatus, 'certificate'> {
   if (!certificate) return {};
   const mode = view.memory.settings?.tls.mode;
-  const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * 86_400_000;
+  const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
   const atMs = mode === 'private' ? dueMs : renewAtMs;
   const renewAt = atMs === null ? null : new Date(atMs).toISOString();
   return { certificate: { ...certificate, renewAt } };

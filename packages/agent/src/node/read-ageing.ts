@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Fault, fault, paths } from '@krillmanager/core';
+import { type Fault, fault, hourMs, paths } from '@krillmanager/core';
 import { volumeFault } from './explain-error.ts';
 import { printable, readReport } from './read-reports.ts';
 
@@ -9,7 +9,7 @@ const freshMs = 30_000;
 const lastingMs = 120_000;
 const errorMaxLength = 500;
 /** Krill renews a manifest 8 hours before it expires. */
-const soonMs = 4 * 3_600_000;
+const soonMs = 4 * hourMs;
 
 /** How the served content becomes outdated; null if it does not. */
 export interface Ageing {

@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
-import { sessionAndSerial, usualSettings } from '@krillmanager/core';
+import { dayMs, sessionAndSerial, usualSettings } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
 import { servedContent, servedFrontDoor } from './served-content.ts';
 
@@ -34,8 +34,6 @@ describe('session and serial of a notification', () => {
     expect(() => sessionAndSerial(text)).toThrow('not a notification');
   });
 });
-
-const dayMs = 86_400_000;
 
 /** What the agent finds if NGINX presents a certificate that was issued this many days ago. */
 async function foundWith(ageDays: number, days: number, signers = 1) {

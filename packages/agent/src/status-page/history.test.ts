@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
+import { minuteMs } from '@krillmanager/core';
 import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
 import { daySlots, type History, record, slotMs } from './history.ts';
 import { first, nowMs, second, statusOf, third } from './testing/example-cluster.ts';
@@ -15,7 +16,6 @@ const together: SeenByHeartbeats = {
   majority: true,
   nodes: { [second]: seen(100), [third]: seen(100) },
 };
-const minuteMs = 60_000;
 
 /** What is known after these looks, a minute apart. */
 function after(

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { hourMs } from '@krillmanager/core';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
 import { event, first, historyOf, nowMs, second, third } from './testing/example-cluster.ts';
-
-const hourMs = 3_600_000;
 
 test('what two nodes saw of a third one is shown once', () => {
   const histories = [

@@ -3,6 +3,8 @@ import {
   type ClusterFault,
   type ClusterSummary,
   count,
+  dayMs,
+  durationText,
   hasPart,
   type Ip,
   isInHeadline,
@@ -11,11 +13,11 @@ import {
   paths,
   servingNames,
   summarise,
+  timeText,
 } from '@krillmanager/core';
 import type { History, HistoryEvent } from './history.ts';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
 import { serialPlots } from './serial-plot.ts';
-import { durationText, timeText } from './times.ts';
 
 export interface PageSources {
   /** The node that makes the page. */
@@ -161,8 +163,6 @@ function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone:
     ? { text: 'all run', tone: 'ok' }
     : { text: `not well: ${missing.join(', ')}`, tone: 'bad' };
 }
-
-const dayMs = 86_400_000;
 
 function certificateOf({ certificate }: NodeStatus, nowMs: number) {
   if (certificate === undefined) return { text: 'none', tone: 'note' as Tone };

@@ -1,6 +1,7 @@
-import { readdir, readFile, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { listCas } from '@krillmanager/krill-data';
 import type { Places } from './paths.ts';
 import { progressEveryMs, standstillMs } from './policy.ts';
 import { replaceRecord } from './records.ts';
@@ -64,7 +65,7 @@ export async function describeStart(pid: number, proc = '/proc'): Promise<string
 /** The same for a Krill that creates a test bed with this many CAs. */
 export async function describeTestbed(pid: number, data: string, cas: number): Promise<string> {
   // One more CA is the parent of the others.
-  const made = await readdir(join(data, 'cas')).catch(() => []);
+  const made = await listCas(data).catch(() => []);
   const done = Math.max(0, made.length - 1);
   return `Krill makes its test bed: ${done} of ${cas} CAs, ${await describeStart(pid)}`;
 }

@@ -8,6 +8,7 @@ import {
   paths,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
+import { listCas } from '@krillmanager/krill-data';
 import type { Places } from './paths.ts';
 import { readRecord } from './records.ts';
 import { Refusal } from './refusal.ts';
@@ -97,7 +98,7 @@ export async function permission(places: Places): Promise<Permission> {
   const record = await readRecord<{ state: unknown; mode?: unknown }>(places.state);
   const settings = await readRecord<ClusterSettings>(places.settings);
   // In every mode, an initialised Krill has a certificate authority.
-  const authorities = await orWhenMissing([], readdir(`${places.data}/cas`));
+  const authorities = await listCas(places.data);
   const permitted = (await readRecord<object>(places.permit)) !== null;
   const state = record === null ? 'absent' : record.state;
   const hasContent = authorities.length > 0;

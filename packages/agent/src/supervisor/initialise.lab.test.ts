@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { inLabHost, Lab } from '../../../testkit/src/lab.ts';
 
 const lab = new Lab({
@@ -8,7 +9,6 @@ const lab = new Lab({
   net: '10.62.0',
   net6: 'fd62::',
 });
-const minuteMs = 60_000;
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const supervisor = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
 const socket = 'KRILL_CLI_SERVER=unix:///tmp/krill.sock';

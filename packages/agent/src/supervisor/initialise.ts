@@ -1,9 +1,9 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterSettings, KrillSettings } from '@krillmanager/core';
+import { writeDurably } from '@krillmanager/host';
 import { type KrillAnswers, krillc } from './krill-process.ts';
 import type { Places } from './paths.ts';
-import { writeDurably } from './records.ts';
 
 const askEveryMs = 100;
 

@@ -6,11 +6,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { findEmptyFiles } from '@krillmanager/krill-data';
+import { askForSerial, findEmptyFiles, takeUpTasks } from '@krillmanager/krill-data';
 import { isFull } from '../../../testkit/src/counts.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { type Finished, runProgram } from '../../../testkit/src/run-program.ts';
-import { askForSerial, takeUpTasks } from './krill-tasks.ts';
 
 const cargoTool = fileURLToPath(new URL('../../../../scripts/cargo-tool', import.meta.url));
 /** Another directory with krill and krillc shows what a Krill without our patches does. */
@@ -68,8 +67,8 @@ async function restart(): Promise<void> {
   krill.kill('SIGKILL');
   await ended;
   const data = join(root, 'data');
-  await takeUpTasks({ data });
-  await askForSerial({ data }, new AbortController().signal);
+  await takeUpTasks(data);
+  await askForSerial(data, new AbortController().signal);
   await start();
 }
 

@@ -1,5 +1,3 @@
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type ClusterSettings,
   type Ip,
@@ -7,9 +5,8 @@ import {
   krillPort,
   limits,
   settingsForKrill,
-  snapshotPath,
 } from '@krillmanager/core';
-import { readText } from '@krillmanager/host';
+import { snapshotBytes } from '@krillmanager/krill-data';
 import type { Permission } from './guard.ts';
 import type { Places } from './paths.ts';
 
@@ -47,21 +44,6 @@ export async function secondsBetweenSerials(
   const makesTestbed = as !== 'run' && krill.mode === 'testbed';
   const bytes = makesTestbed
     ? krill.cas * (krill.roas + ownObjects) * objectBytes
-    : await snapshotBytes(places);
+    : await snapshotBytes(places.data);
   return Math.floor(bytes / snapshotBytesPerSecond);
-}
-
-/**
- * The size of the last published snapshot; 0 if there is none. Restored data has no files yet, but
- * Krill's record of the objects, which is as large.
- */
-async function snapshotBytes({ data }: Pick<Places, 'data'>): Promise<number> {
-  const rrdp = join(data, 'repo', 'rrdp');
-  const notification = await readText(join(rrdp, 'notification.xml')).catch(() => '');
-  const path = snapshotPath(notification);
-  const record = join(data, 'pubd_objects', '0', 'snapshot.json');
-  return stat(path === null ? record : join(rrdp, path)).then(
-    ({ size }) => size,
-    () => 0,
-  );
 }

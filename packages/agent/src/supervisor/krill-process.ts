@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { mebibyte } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
 import { krillStopMs } from './policy.ts';
 
 interface KrillEnd {
@@ -61,24 +62,22 @@ export type KrillAnswers = (path: string, method?: 'GET' | 'POST') => Promise<Bu
 
 /** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
 const patienceMs = 10_000;
+/** A CA with many ROAs or children has long answers. */
+const largestBytes = 128 * mebibyte;
 
 /** Krill's own socket needs no token, because this process's user is the administrator there. */
 export const krillAnswerAt =
   (socketPath: string): KrillAnswers =>
   (path, method = 'GET') =>
-    new Promise((resolve) => {
-      const options = { socketPath, path, method, agent: false, timeout: patienceMs };
-      const asked = request(options, (answer) => {
-        const given = answer.toArray().then((chunks) => Buffer.concat(chunks));
-        given.then(
-          (body) => resolve(answer.statusCode === 200 ? body : null),
-          () => resolve(null),
-        );
-      });
-      asked.on('timeout', () => asked.destroy());
-      asked.on('error', () => resolve(null));
-      asked.end();
-    });
+    askHttp(`http://localhost${path}`, {
+      socketPath,
+      method,
+      withinMs: patienceMs,
+      largestBytes,
+    }).then(
+      ({ status, body }) => (status === 200 ? body : null),
+      () => null,
+    );
 
 /**
  * The output of krillc, which uses the same socket.

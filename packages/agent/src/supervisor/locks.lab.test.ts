@@ -1,14 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { volumeOptions } from '@krillmanager/core';
+import { minuteMs, volumeOptions } from '@krillmanager/core';
 import { counts } from '../../../testkit/src/counts.ts';
 import { inLabHost, Lab, type LabHost } from '../../../testkit/src/lab.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-locks', net: '10.61.0', net6: 'fd61::' });
 const hosts = ['h1', 'h2', 'h3'] as const;
 const rounds = counts.brickRounds;
-const minuteMs = 60_000;
 const here = (path: string) => inLabHost(fileURLToPath(new URL(path, import.meta.url)));
 const contender = inLabHost(fileURLToPath(new URL('./testing/lab-contender.ts', import.meta.url)));
 const ipOf = (host: LabHost) => `${lab.place.net}.${host.slice(1)}`;

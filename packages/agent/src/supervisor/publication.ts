@@ -1,7 +1,5 @@
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
-import { orWhenMissing, readText } from '@krillmanager/host';
+import { publishedCa, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
 import type { KrillAnswers } from './krill-process.ts';
 import type { Places } from './paths.ts';
 
@@ -31,8 +29,7 @@ export async function readPublication(
   // It is read from the volume, not from Krill: with restored data, Krill may write and read a place
   // that no service uses. A version that is written in between is newer than the recorded one, which
   // is no fault.
-  const file = join(data, 'repo', 'rrdp', 'notification.xml');
-  const notification = await orWhenMissing(null, readText(file));
+  const notification = await readNotification(data);
   const { session, serial, last_update: recordedAt } = JSON.parse(stats.toString('utf8'));
   return {
     recorded: { session, serial },
@@ -44,9 +41,6 @@ export async function readPublication(
 /** Files with a higher serial are from before a restore. Publishing would not help. */
 export const isUnwritten = ({ recorded, written }: Publication): boolean =>
   recorded.session !== written.session || recorded.serial > written.serial;
-
-/** Tasks of Krill 0.16 that publish. A task's file name contains its due time and its kind. */
-const publishing = /^(\d+)-(?:sync_repo_(?<ca>.+)|update_rrdp_if_needed)$/;
 
 /** A task that is due later than this has failed: Krill repeats it after 5 minutes or an hour. */
 const soonMs = 2000;
@@ -60,11 +54,10 @@ export async function waitingChanges(
   { data }: Pick<Places, 'data'>,
   delayMs: number,
 ): Promise<ReadonlyMap<string, Fault>> {
-  const names = await readdir(join(data, 'tasks', 'pending')).catch(() => []);
-  const tasks = names.flatMap((name) => {
-    const [, due, ca] = publishing.exec(name) ?? [];
-    return due === undefined ? [] : [{ name, dueMs: Number(due), ca }];
-  });
+  const tasks = (await readPendingPublishing(data)).map((task) => ({
+    ...task,
+    ca: publishedCa(task),
+  }));
   const now = Date.now();
   const [next] = tasks.filter(({ dueMs }) => dueMs <= now).toSorted((a, b) => a.dueMs - b.dueMs);
   const failed = tasks.filter(

@@ -1,11 +1,12 @@
 import { renameSync, writeFileSync } from 'node:fs';
-import { open, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import {
   describeEmptyFiles,
   describeFault,
   type Fault,
   fault,
+  hourMs,
   type KrillRefusal,
   otherFault,
 } from '@krillmanager/core';
@@ -29,37 +30,6 @@ export async function readRecord<T extends object>(path: string): Promise<T | nu
   throw new Refusal('krill-record-damaged', `${path} is damaged`, {
     todo: `if krill/data on the volume is complete, remove krill/guard/${basename(path)} there: the next message says how to get a new one`,
   });
-}
-
-interface Durably {
-  readonly mode: number;
-  /** If aborted in time, the file at the path stays unchanged. */
-  readonly wanted: AbortSignal;
-}
-
-/**
- * Temporary file, fsync, rename, fsync: the file has either the old or the new content. The second
- * fsync is on the file, because GlusterFS 10 and 11 ignore an fsync of a directory. It makes the
- * file's name durable too.
- */
-export async function writeDurably(
-  path: string,
-  content: string | Buffer,
-  { mode, wanted }: Durably,
-): Promise<void> {
-  const temporary = `${path}.new`;
-  const file = await open(temporary, 'w', mode);
-  try {
-    await file.chmod(mode);
-    await file.writeFile(content);
-    await file.sync();
-    // The volume may have hung until now, and another Krill may hold the locks.
-    wanted.throwIfAborted();
-    await rename(temporary, path);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }
 
 /** Replaces the file as a whole, so that a reader finds the old or the new record. */
@@ -115,7 +85,7 @@ interface Ends {
 }
 
 /** Krill ran elsewhere or nowhere since then. Reading large data takes a quarter of an hour. */
-const forgottenMs = 3_600_000;
+const forgottenMs = hourMs;
 
 /** Counts another end. @returns whether Krill has ended before */
 export async function countEnd(places: Places, how: string): Promise<boolean> {

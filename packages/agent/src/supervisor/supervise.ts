@@ -1,7 +1,15 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, messageOf } from '@krillmanager/core';
-import { ownAddresses } from '@krillmanager/host';
+import { ownAddresses, writeDurably } from '@krillmanager/host';
+import {
+  adoptRepository,
+  askForSerial,
+  dropEmptyPublication,
+  findLeftovers,
+  forgetContacts,
+  takeUpTasks,
+} from '@krillmanager/krill-data';
 import { deadline, unless } from './abortable.ts';
 import { contend } from './contend.ts';
 import {
@@ -17,18 +25,10 @@ import {
 } from './guard.ts';
 import { beginInitialisation } from './initialise.ts';
 import { krillView, secondsBetweenSerials } from './krill-configuration.ts';
-import {
-  adoptRepository,
-  dropEmptyPublication,
-  findLeftovers,
-  forgetContacts,
-} from './krill-data.ts';
 import { type KrillAnswers, krillAnswerAt } from './krill-process.ts';
-import { askForSerial, takeUpTasks } from './krill-tasks.ts';
 import { keepLocks, type MajoritySeen, majoritySeenIn } from './lock-keeper.ts';
 import { type Places, placesBelow } from './paths.ts';
 import { holdersEndMs, lookEveryMs, preparationMs, refusalEveryMs } from './policy.ts';
-import { writeDurably } from './records.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
 import { runKrill } from './run-krill.ts';
@@ -131,7 +131,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */
 async function adopt({ places, say }: Supervision, wanted: AbortSignal): Promise<void> {
-  const before = await unless(wanted, adoptRepository(places, wanted));
+  const before = await unless(wanted, adoptRepository(places.data, wanted));
   if (before !== null) say(`Krill's data was moved: its repository was in ${before}`);
 }
 
@@ -162,13 +162,13 @@ async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<T
   const seconds = await secondsBetweenSerials(places, settings.krill, as);
   await configure(supervision, settings, seconds, wanted);
   if (as !== 'run') await beginInitialisation(places, settings, wanted);
-  const hasLostTasks = await takeUpTasks(places);
+  const hasLostTasks = await takeUpTasks(places.data);
   if (as === 'run' && settings.krill.mode !== 'third-party') {
-    await dropEmptyPublication(places);
-    await askForSerial(places, wanted);
+    await dropEmptyPublication(places.data);
+    await askForSerial(places.data, wanted);
   }
-  await forgetContacts(places);
-  const removeLeftovers = await findLeftovers(places);
+  await forgetContacts(places.data);
+  const removeLeftovers = await findLeftovers(places.data);
   await rm(places.refusal, { force: true });
   return { settings, as, delayMs: seconds * 1000, hasLostTasks, removeLeftovers };
 }

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type CaProgress, type Fault, fault, type KrillSettings } from '@krillmanager/core';
-import { readText } from '@krillmanager/host';
+import { type CaProgress, dayMs, type Fault, fault, type KrillSettings } from '@krillmanager/core';
+import { readText, writeDurably } from '@krillmanager/host';
 import { unless } from './abortable.ts';
 import type { KrillAnswers } from './krill-process.ts';
-import { replaceRecord, withTexts, writeDurably } from './records.ts';
+import { replaceRecord, withTexts } from './records.ts';
 import type { Supervision } from './supervise.ts';
 
 /**
@@ -94,7 +94,7 @@ interface CaReport extends CaProgress {
 }
 
 /** Parents normally renew weeks earlier. */
-const soonMs = 7 * 86_400_000;
+const soonMs = 7 * dayMs;
 
 interface Judged {
   readonly ca: string;

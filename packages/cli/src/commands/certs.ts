@@ -1,4 +1,10 @@
-import { type Answers, type Ip, type ServedCertificate, statusOfAll } from '@krillmanager/core';
+import {
+  type Answers,
+  type Ip,
+  type ServedCertificate,
+  statusOfAll,
+  timeText,
+} from '@krillmanager/core';
 import { table } from '../render/table.ts';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
@@ -31,14 +37,11 @@ export const certificatesText = (found: ReturnType<typeof certificatesOf>): stri
           : [
               node,
               `from ${issuer}`,
-              `until ${day(notAfter)}`,
-              renewAt === null ? 'no date of renewal' : `renewed ${day(renewAt)}`,
+              `until ${timeText(Date.parse(notAfter))}`,
+              renewAt === null ? 'no date of renewal' : `renewed ${timeText(Date.parse(renewAt))}`,
               names.join(' '),
             ],
       ),
     ),
     '',
   ].join('\n');
-
-/** e.g. 2026-11-21 20:10 UTC. */
-const day = (time: string): string => `${time.slice(0, 16).replace('T', ' ')} UTC`;

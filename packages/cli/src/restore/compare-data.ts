@@ -3,6 +3,7 @@ import {
   type ClusterSettings,
   type KrillData,
   messageOf,
+  timeText,
   type UnpackedData,
   UserError,
 } from '@krillmanager/core';
@@ -59,7 +60,7 @@ const missing = (from: ReadonlySet<string>, others: ReadonlySet<string>): string
 
 export function describeChange(change: DataChange): string[] {
   const { madeAt, objects, added, removed, unreadable } = change;
-  const state = `Krill gets the state of ${madeAt.slice(0, 16).replace('T', ' ')} UTC; all later changes are lost`;
+  const state = `Krill gets the state of ${timeText(Date.parse(madeAt))}; all later changes are lost`;
   if (unreadable !== undefined) {
     return [
       state,

@@ -2,6 +2,7 @@ import {
   type CaProgress,
   type ClusterFault,
   describeFault,
+  hourMs,
   isInHeadline,
   nextSteps,
   paths,
@@ -51,8 +52,6 @@ function next(ca: CaProgress): readonly string[] {
     ? []
     : ['', '  Next:', ...steps.flatMap(([what, how]) => [`  ${what}`, `    ${how}`])];
 }
-
-const hourMs = 3_600_000;
 
 function lastBackup({ at, nodes, copiedAt }: NonNullable<ClusterStatus['backup']>): string {
   const copy =

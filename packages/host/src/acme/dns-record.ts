@@ -1,6 +1,7 @@
 import { Resolver, resolve4, resolveNs } from 'node:dns/promises';
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitAWhile } from '@krillmanager/core';
 import { runCommand } from '../run.ts';
+import { systemClock } from '../system/clock.ts';
 
 const hookMs = 120_000;
 const visibleMs = 120_000;
@@ -33,16 +34,14 @@ export async function withDnsRecord<T>(
  */
 async function untilVisible(name: string, value: string): Promise<void> {
   const servers = await serversOf(name);
-  const endMs = Date.now() + visibleMs;
   const isVisible = async (server: string): Promise<boolean> => {
     const resolver = new Resolver({ timeout: askEveryMs, tries: 1 });
     resolver.setServers([server]);
     const records = await resolver.resolveTxt(name).catch(() => []);
     return records.some((record) => record.join('') === value);
   };
-  while (!(await Promise.all(servers.map(isVisible))).every(Boolean) && Date.now() < endMs) {
-    await pause(askEveryMs);
-  }
+  const isEverywhere = async () => (await Promise.all(servers.map(isVisible))).every(Boolean);
+  await waitAWhile(isEverywhere, { clock: systemClock, withinMs: visibleMs, everyMs: askEveryMs });
 }
 
 /** The addresses of the name servers of the closest zone; empty if there is no answer. */

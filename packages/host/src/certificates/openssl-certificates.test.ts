@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { KeyPair } from '@krillmanager/core';
+import { dayMs } from '@krillmanager/core';
 import { runCommand } from '../run.ts';
 import { opensslCertificates } from './openssl-certificates.ts';
 
 const names = ['krill.lab', 'rrdp.lab', '10.55.0.1', 'fd55::1'];
-const dayMs = 86_400_000;
 let scratch: string;
 let authority: KeyPair;
 let server: KeyPair;

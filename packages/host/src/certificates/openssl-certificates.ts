@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
   type Certificates,
+  dayMs,
   type Ip,
   isIp,
   type KeyPair,
@@ -23,7 +24,6 @@ export interface OpensslOptions {
 
 /** Certificates are valid from this long ago, because the clocks of clients differ. */
 const backdatedMs = 5 * 60_000;
-const dayMs = 24 * 60 * 60_000;
 const commonNameLength = 64;
 
 interface Scratch {

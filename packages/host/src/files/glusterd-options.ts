@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Glusterd,
   type HostFiles,
@@ -10,8 +9,10 @@ import {
   readableToAll,
   rootOnly,
   type Units,
+  waitAWhile,
 } from '@krillmanager/core';
 import { type Argv, runCommand } from '../run.ts';
+import { systemClock } from '../system/clock.ts';
 import { systemctl } from '../system/systemd-units.ts';
 
 const volfile = '/etc/glusterfs/glusterd.vol';
@@ -148,19 +149,15 @@ export async function takePlace(
     await files.directory(paths.brick, { mode: 0o755, uid: 0, gid: 0 });
   });
   // If this server restarts while a peer accepts it, that peer never counts it as a member.
-  const deadlineMs = performance.now() + acceptedWithinMs;
-  while (performance.now() < deadlineMs) {
-    const hasVolume = (await recorded(files, 'vols')).length > 0;
-    if (hasVolume && (await isAccepted().catch(() => false))) break;
-    await sleep(acceptedLookMs);
-  }
+  const isMember = async () => (await recorded(files, 'vols')).length > 0 && (await isAccepted());
+  await waitAWhile(isMember, { clock: systemClock, withinMs: acceptedWithinMs, everyMs: 500 });
   // glusterd looks for the copy's directory only when it reads the volume from its own records.
   // Before that, it refuses to fill the copy.
   await whileStopped(run, async () => undefined);
 }
 
 /** The peers usually accept it, and tell their volumes, within a few seconds. */
-const [acceptedWithinMs, acceptedLookMs] = [120_000, 500];
+const acceptedWithinMs = 120_000;
 
 /** "Peer in Cluster" of glusterd's friend state machine (glusterd-sm.h). */
 const peerInCluster = 3;

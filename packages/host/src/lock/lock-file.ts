@@ -1,6 +1,7 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
+import { hourMs } from '@krillmanager/core';
 import { runCommand } from '../run.ts';
 
 /** The process that holds a lock, for messages to others that want it. */
@@ -40,7 +41,7 @@ export const thisHolder = (command: string): LockHolder => ({
 /** flock's exit code if another process holds the lock. */
 const heldByAnother = 1;
 /** An hour: a flock killed on a hanging volume blocks the volume's client (docs/adr/0003). */
-const answerDeadlineMs = 3_600_000;
+const answerDeadlineMs = hourMs;
 
 /**
  * A lock between processes on a local disk, or between hosts on GlusterFS. If the volume hangs, the

@@ -1,9 +1,9 @@
-import { UserError } from '@krillmanager/core';
+import { hourMs, UserError } from '@krillmanager/core';
 import { errorCode } from '../files/read-text.ts';
 import { runCommand } from '../run.ts';
 
 /** rclone itself ends much earlier if the other side does not answer. */
-const deadlineMs = 6 * 3_600_000;
+const deadlineMs = 6 * hourMs;
 
 /** The callers try again later, so a failure is reported soon. */
 const usual = [

@@ -1,6 +1,7 @@
 import { readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { hourMs } from '@krillmanager/core';
 import { readRepository } from '../repository.ts';
 import { caObjects, repository, revision, session } from '../testing/sample-data.ts';
 import { put, root } from '../testing/test-directory.ts';
@@ -10,7 +11,6 @@ import { checkManifests, outdateChanged, raiseManifests } from './raise-manifest
 const read = async (name: string) => JSON.parse(await readFile(join(root, name), 'utf8'));
 const revisionOf = async (name: string) =>
   (await read(`old/ca_objects/${name}`)).classes[0].keys.current_set.revision;
-const hourMs = 3_600_000;
 const raise = (madeAtMs = 0, nowMs = hourMs) =>
   raiseManifests(join(root, 'old'), join(root, 'present'), { madeAtMs, nowMs });
 

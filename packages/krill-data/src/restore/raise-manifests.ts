@@ -1,5 +1,6 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hourMs } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
@@ -14,7 +15,7 @@ const clocksDifferMs = 60_000;
 
 /** Every five minutes, Krill issues the manifests that end within eight hours. */
 const roundMs = 5 * 60_000;
-const issuedBeforeMs = 8 * 3_600_000;
+const issuedBeforeMs = 8 * hourMs;
 /** With many more, Krill would not answer for minutes. */
 const manifestsPerRound = 100;
 

@@ -5,6 +5,7 @@ import {
   hostName,
   type Ip,
   isAccepted,
+  minuteMs,
   type PoolRecord,
   parseIp,
 } from '@krillmanager/core';
@@ -23,7 +24,6 @@ const lab = new Lab({
   net: '10.58.0',
   net6: 'fd58::',
 });
-const minuteMs = 60_000;
 const clock: Clock = {
   now: () => Date.now(),
   sleep: async (ms) => {

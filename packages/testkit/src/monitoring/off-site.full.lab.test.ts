@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { Cluster } from '../proof/cluster.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
@@ -6,7 +7,6 @@ import { eventually } from '../proof/until.ts';
 const place = { dir: '/var/tmp/krillmanager-lab-off-site', net: '10.86.0', net6: 'fd86::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
-const minuteMs = 60_000;
 const store = '/srv/store';
 
 jest.setTimeout(10 * minuteMs);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { addRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
 import { RelyingParty, type Validation } from './relying-party.ts';
@@ -8,7 +9,6 @@ import { eventually } from './until.ts';
 const place = { dir: '/var/tmp/krillmanager-lab-backup', net: '10.69.0', net6: 'fd69::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
-const minuteMs = 60_000;
 const first = smallTestbed.cas * smallTestbed.roas;
 
 jest.setTimeout(10 * minuteMs);

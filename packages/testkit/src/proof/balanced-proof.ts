@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { counts } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { fetched } from '../web/fetched.ts';
@@ -14,7 +15,6 @@ import { eventually } from './until.ts';
 const everyMs = 1000;
 /** The AS of the ROA that is published and withdrawn in turn. */
 const comesAndGoes = ' AS64990';
-const minuteMs = 60_000;
 const notification = 'rrdp.lab/rrdp/notification.xml';
 
 /** Validators keep their caches and reach a different node with each connection or request. */

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { fetched } from '../web/fetched.ts';
 import { describeBalanced } from './balanced-proof.ts';
@@ -15,7 +16,6 @@ const dir = '/var/tmp/krillmanager-lab-proof';
 const cluster = new Cluster({ dir, net: '10.60.0', net6: 'fd60::' });
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 
 jest.setTimeout(5 * minuteMs);
 

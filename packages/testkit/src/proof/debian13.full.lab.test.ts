@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
@@ -11,7 +12,6 @@ const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const roas = smallTestbed.cas * smallTestbed.roas;
-const minuteMs = 60_000;
 
 jest.setTimeout(10 * minuteMs);
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -11,7 +12,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-drain', net: '10.83.0', net6: 'f
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 let krills: LabHost = 'h1';
 let others: readonly LabHost[] = [];
 

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
@@ -17,7 +18,6 @@ const cluster = new Cluster({
 });
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 let witness: KrillWitness;
 /** AS numbers of the ROAs that Krill has acknowledged. */
 const acknowledged: number[] = [];

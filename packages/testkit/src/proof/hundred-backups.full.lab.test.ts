@@ -7,6 +7,7 @@ import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { makeBackup, writeCopy } from '@krillmanager/krill-data';
 import { standStillOf } from '../../../agent/src/krill-copy/stand-still.ts';
 import { eventually } from './until.ts';
@@ -14,7 +15,6 @@ import { eventually } from './until.ts';
 const run = promisify(execFile);
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const registry = { cas: 3, roas: 30 };
-const minuteMs = 60_000;
 
 jest.setTimeout(60 * minuteMs);
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { isFull } from '../counts.ts';
 import { endState } from './killed/end-state.ts';
 import { guardProofs } from './killed/guard-proofs.ts';
@@ -12,7 +13,6 @@ import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-killed', net: '10.72.0', net6: 'fd72::' };
 const cluster = new OwnCluster(place);
-const minuteMs = 60_000;
 
 jest.setTimeout(10 * minuteMs);
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { fetchNotification } from './client.ts';
@@ -8,8 +9,6 @@ import { type Offer, parseOffer } from './mixed-client.ts';
 import { type MixedOutcome, mixNodes } from './mixed-nodes.ts';
 import { whileAsking } from './undisturbed.ts';
 import { eventually } from './until.ts';
-
-const minuteMs = 60_000;
 
 /** An action on a host. */
 type Deed = (host: LabHost) => Promise<unknown>;

@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { Cluster } from './cluster.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-moved', net: '10.74.0', net6: 'fd74::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
-const minuteMs = 60_000;
 
 jest.setTimeout(10 * minuteMs);
 

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { sessionAt } from './added-roas.ts';
@@ -12,7 +13,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-power', net: '10.88.0', net6: 'f
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 let ledger: RoaLedger;
 
 jest.setTimeout(15 * minuteMs);
@@ -113,6 +113,8 @@ async function replaceAndCut(): Promise<void> {
   await change();
   await cluster.prepareSlave('h3');
   await cluster.init('--yes');
+  const storage = async () => (await cluster.status('h1')).nodes.map((node) => node.storage);
+  await eventually(storage, (all) => all.every((each) => each === 'ok'), 5 * minuteMs);
   await change();
   await lab.kill(...hosts);
   // Without h2, every read and write needs the new copy.

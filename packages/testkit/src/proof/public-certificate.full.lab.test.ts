@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { Pebble } from '../web/pebble.ts';
 import { Cluster } from './cluster.ts';
@@ -15,7 +16,6 @@ const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const scratch = mkdtempSync(join(tmpdir(), 'public-'));
 const pebble = new Pebble(cluster.outside, scratch);
-const minuteMs = 60_000;
 /** The host to which the names lead in the DNS. */
 let target: LabHost = 'h2';
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, type StatusJson } from './cluster.ts';
@@ -10,7 +11,6 @@ import { eventually } from './until.ts';
 const place = { dir: '/var/tmp/krillmanager-lab-recover', net: '10.82.0', net6: 'fd82::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
-const minuteMs = 60_000;
 const first = smallTestbed.cas * smallTestbed.roas;
 let session: string | undefined;
 let added: readonly string[] = [];

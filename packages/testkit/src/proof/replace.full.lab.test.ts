@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -12,7 +13,6 @@ const cluster = new Cluster(place);
 const { lab } = cluster;
 const all: readonly LabHost[] = ['h1', 'h2', 'h3', 'h4'];
 const first = smallTestbed.cas * smallTestbed.roas;
-const minuteMs = 60_000;
 
 jest.setTimeout(15 * minuteMs);
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { paths } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { objectsOf, putRegistry } from '../registry/put-registry.ts';
 import { Cluster } from './cluster.ts';
@@ -18,7 +18,6 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const registry = { cas: 1000, roas: 7 };
 /** The number of payloads that relying parties have at first. */
 let served = 0;
-const minuteMs = 60_000;
 /** How long there is one change per second. */
 const steadySeconds = 600;
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
@@ -10,7 +11,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-sequence', net: '10.65.0', net6:
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const roas = smallTestbed.cas * smallTestbed.roas;
-const minuteMs = 60_000;
 
 jest.setTimeout(20 * minuteMs);
 

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -11,7 +12,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-to-debian13', net: '10.79.0', ne
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const first = smallTestbed.cas * smallTestbed.roas;
-const minuteMs = 60_000;
 let session: string | undefined;
 let adding: ReturnType<typeof addRoas>;
 

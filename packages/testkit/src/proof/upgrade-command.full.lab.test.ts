@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { changedRelease } from './changed-release.ts';
@@ -12,7 +13,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-releases', net: '10.87.0', net6:
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 const first = smallTestbed.cas * smallTestbed.roas;
 
 jest.setTimeout(20 * minuteMs);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, ownRelease } from './cluster.ts';
@@ -12,7 +13,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const minuteMs = 60_000;
 
 jest.setTimeout(20 * minuteMs);
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@
 import { type AcmePorts, obtainCertificate, readAcmeState } from '@krillmanager/agent';
 import {
   type ClusterSettings,
+  hourMs,
   onVolume,
   parseIp,
   usualSettings,
@@ -23,7 +24,6 @@ jest.setTimeout(120_000);
 
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'] as const;
 const [first, second] = ['127.0.18.1', '127.0.18.2'];
-const hourMs = 3_600_000;
 const ports = { ...usualSettings.ports, http: 18_081, https: 18_444 };
 const eabKey = Buffer.from('a key that the authority gave its customer').toString('base64url');
 

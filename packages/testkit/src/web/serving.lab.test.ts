@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillmanager/core';
 import { Lab } from '../lab.ts';
 import { eventually } from '../proof/until.ts';
 import { runProgram } from '../run-program.ts';
@@ -27,7 +27,6 @@ const nodes = [h1, h2];
 const publication = new Publication(lab, nodes);
 const scratch = mkdtempSync(join(tmpdir(), 'serving-'));
 const authority = join(scratch, 'ca.pem');
-const minuteMs = 60_000;
 const notification = 'https://rrdp.lab/rrdp/notification.xml';
 
 let settings: ClusterSettings;

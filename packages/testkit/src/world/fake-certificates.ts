@@ -1,4 +1,4 @@
-import { type Certificates, type Clock, type KeyPair, Secret } from '@krillmanager/core';
+import { type Certificates, type Clock, dayMs, type KeyPair, Secret } from '@krillmanager/core';
 
 interface Content {
   readonly names: readonly string[];
@@ -7,8 +7,6 @@ interface Content {
   readonly serial: number;
   readonly issuer: number | null;
 }
-
-const dayMs = 86_400_000;
 
 /** Certificates that contain only their description. Each has its own serial number. */
 export function fakeCertificates(clock: Clock): Certificates {

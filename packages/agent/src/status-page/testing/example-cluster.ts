@@ -1,4 +1,4 @@
-import { type Ip, type NodeStatus, parseIp, servingNames } from '@krillmanager/core';
+import { hourMs, type Ip, type NodeStatus, parseIp, servingNames } from '@krillmanager/core';
 import { type History, type HistoryEvent, slotMs } from '../history.ts';
 
 /** All that follows is invented. */
@@ -6,7 +6,6 @@ export const nowMs = Date.parse('2026-12-23T07:31:12Z');
 export const ips: readonly Ip[] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
 export const [first, second, third] = ips as readonly [Ip, Ip, Ip];
 
-const hourMs = 3_600_000;
 const part = (name: string) => ({ name, id: name, running: true, healthy: true });
 const cluster = { id: '8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11', epoch: 1 };
 

@@ -1,4 +1,5 @@
 import type { KeyPair } from '@krillmanager/core';
+import { dayMs } from '@krillmanager/core';
 import {
   authorityExtensions,
   type CertificateRequest,
@@ -6,8 +7,6 @@ import {
   issue,
   serverExtensions,
 } from '../openssl-certificates.ts';
-
-const dayMs = 86_400_000;
 
 interface Times {
   readonly days?: number;

@@ -1,9 +1,8 @@
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../../lab.ts';
 import type { Cluster } from '../cluster.ts';
 import { eventually } from '../until.ts';
 import type { Scene } from './faults.ts';
-
-const minuteMs = 60_000;
 
 /** Waits until the cluster is well, and finds the hosts of Krill and of the Swarm's leader. */
 export async function findScene(

@@ -1,10 +1,10 @@
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../../lab.ts';
 import { eventually } from '../until.ts';
 import type { OwnCluster } from './own-cluster.ts';
 
 const volume = '/var/lib/krillmanager/volume';
-const minuteMs = 60_000;
 const krill = `${volume}/krill`;
 
 interface Situation {

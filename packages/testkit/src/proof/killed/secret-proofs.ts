@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
 import { joinSecretFile, type OwnCluster } from './own-cluster.ts';
 import {
   filesWith,
@@ -13,8 +14,6 @@ export interface Formation {
   readonly said: string;
   readonly material: JoinMaterialSeen | null;
 }
-
-const minuteMs = 60_000;
 
 /**
  * The files that must contain secrets on every node: in its copy of the volume, for NGINX, and from

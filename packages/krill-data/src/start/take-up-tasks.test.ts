@@ -2,23 +2,21 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { askForSerial, takeUpTasks } from './krill-tasks.ts';
-import { placesBelow } from './paths.ts';
+import { askForSerial, takeUpTasks } from './take-up-tasks.ts';
 
 let root: string;
 let tasks: string;
-const places = () => placesBelow(root);
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'tasks-'));
-  tasks = join(places().data, 'tasks');
-  await takeUpTasks(places());
+  tasks = join(root, 'tasks');
+  await takeUpTasks(root);
 });
 afterEach(() => rm(root, { recursive: true }));
 
 test('what a Krill that died was doing is to be done again', async () => {
   await writeFile(join(tasks, 'running', '1797521034482-update_rrdp_if_needed'), '{}');
-  expect(await takeUpTasks(places())).toBe(false);
+  expect(await takeUpTasks(root)).toBe(false);
   expect(await readdir(join(tasks, 'running'))).toEqual(['keep']);
   expect(await readdir(join(tasks, 'pending'))).toEqual(['1797521034482-update_rrdp_if_needed']);
 });
@@ -30,24 +28,24 @@ test('what writes files for all CAs waits for a minute, the rest does not', asyn
   for (const name of [`${now - 1}-${republish}`, ...others]) {
     await writeFile(join(tasks, 'pending', name), '{}');
   }
-  await takeUpTasks(places(), now);
+  await takeUpTasks(root, now);
   const left = (await readdir(join(tasks, 'pending'))).toSorted();
   expect(left).toEqual([...others, `${now + 60_000}-${republish}`].toSorted());
 });
 
 test('manifests that were issued when Krill died may lack their tasks', async () => {
   await writeFile(join(tasks, 'running', '1797521034482-all_cas_republish_if_needed'), '{}');
-  expect(await takeUpTasks(places())).toBe(true);
+  expect(await takeUpTasks(root)).toBe(true);
 });
 
 test('an empty task is dropped, because it would block all others', async () => {
   await writeFile(join(tasks, 'pending', '1797521034482-sync_repo_main'), '');
-  expect(await takeUpTasks(places())).toBe(true);
+  expect(await takeUpTasks(root)).toBe(true);
   expect(await readdir(join(tasks, 'pending'))).toEqual([]);
 });
 
 test('Krill is asked for a serial once', async () => {
-  for (const _ of [1, 2]) await askForSerial(places(), new AbortController().signal);
+  for (const _ of [1, 2]) await askForSerial(root, new AbortController().signal);
   expect(await readdir(join(tasks, 'pending'))).toEqual([
     expect.stringMatching(/^\d{13}-update_rrdp_if_needed$/),
   ]);

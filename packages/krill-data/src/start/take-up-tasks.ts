@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Places } from './paths.ts';
-import { writeDurably } from './records.ts';
+import { writeDurably } from '@krillmanager/host';
+import { layout } from '../layout.ts';
 
 /**
  * Tasks of Krill 0.16 that write a file for each CA, whether it changed or not. Krill publishes
@@ -23,12 +23,9 @@ const kept = 'keep';
  * Krill publishes first. Call it only with the locks held, before Krill starts.
  * @returns whether a CA may have objects that no task will publish
  */
-export async function takeUpTasks(
-  { data }: Pick<Places, 'data'>,
-  now = Date.now(),
-): Promise<boolean> {
-  const running = join(data, 'tasks', 'running');
-  const pending = join(data, 'tasks', 'pending');
+export async function takeUpTasks(data: string, now = Date.now()): Promise<boolean> {
+  const running = join(data, layout.runningTasks);
+  const pending = join(data, layout.pendingTasks);
   for (const each of [join(running, kept), pending]) await mkdir(each, { recursive: true });
   const left = (await readdir(running)).filter((task) => task !== kept);
   for (const task of left) await rename(join(running, task), join(pending, task));
@@ -60,11 +57,8 @@ async function dropEmpty(pending: string): Promise<number> {
  * Krill first stores what a publisher sends, and then the task that makes a serial of it. It may have
  * died in between. Call it only with the locks held, before a Krill with a repository starts.
  */
-export async function askForSerial(
-  { data }: Pick<Places, 'data'>,
-  wanted: AbortSignal,
-): Promise<void> {
-  const pending = join(data, 'tasks', 'pending');
+export async function askForSerial(data: string, wanted: AbortSignal): Promise<void> {
+  const pending = join(data, layout.pendingTasks);
   const kind = '-update_rrdp_if_needed';
   if ((await readdir(pending)).some((task) => task.endsWith(kind))) return;
   const task = JSON.stringify({ type: 'rrdp_update_if_needed' });

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { dropEmptyPublication, findLeftovers, forgetContacts } from './krill-data.ts';
+import { dropEmptyPublication, findLeftovers, forgetContacts } from './tidy-data.ts';
 
 let data: string;
 
@@ -19,24 +19,24 @@ async function heardOf(cas: number): Promise<void> {
 
 test('the contacts of many CAs are removed', async () => {
   await heardOf(101);
-  await forgetContacts({ data });
+  await forgetContacts(data);
   expect(await readdir(data)).toEqual(['.tmp']);
   expect(await readdir(join(data, '.tmp'))).toHaveLength(1);
-  await (await findLeftovers({ data }))();
+  await (await findLeftovers(data))();
   expect(await readdir(join(data, '.tmp'))).toEqual([]);
 });
 
 test('the contacts of few CAs stay', async () => {
-  await forgetContacts({ data });
+  await forgetContacts(data);
   await heardOf(100);
-  await forgetContacts({ data });
-  await (await findLeftovers({ data }))();
+  await forgetContacts(data);
+  await (await findLeftovers(data))();
   expect(await readdir(join(data, 'status'))).toHaveLength(100);
 });
 
 test('the temporary files of a running Krill are no leftovers', async () => {
   await writeFile(join(data, '.tmp', '.tmpOld'), '');
-  const removeLeftovers = await findLeftovers({ data });
+  const removeLeftovers = await findLeftovers(data);
   await writeFile(join(data, '.tmp', '.tmpNew'), '');
   await removeLeftovers();
   expect(await readdir(join(data, '.tmp'))).toEqual(['.tmpNew']);
@@ -53,6 +53,6 @@ test.each([
   await mkdir(join(rrdp, 's/2/ab'), { recursive: true });
   await writeFile(join(rrdp, 's/2/ab/snapshot.xml'), snapshot);
   await writeFile(join(rrdp, 'notification.xml'), notification);
-  await dropEmptyPublication({ data });
+  await dropEmptyPublication(data);
   expect((await readdir(rrdp)).toSorted()).toEqual(left);
 });

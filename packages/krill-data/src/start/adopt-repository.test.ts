@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { adoptRepository } from './krill-data.ts';
+import { adoptRepository } from './adopt-repository.ts';
 
 let data: string;
 const file = () => join(data, 'pubd_objects/0/snapshot.json');
@@ -30,15 +30,15 @@ test.each([0, 5000, 100_000])(
   'a repository from another path is adopted, %d bytes',
   async (size) => {
     await writeFile(file(), record('/srv/old//repo', size));
-    expect(await adoptRepository({ data }, never)).toBe('/srv/old//repo');
+    expect(await adoptRepository(data, never)).toBe('/srv/old//repo');
     expect(await readFile(file(), 'utf8')).toBe(record('/var/krill/data/repo', size));
-    expect(await adoptRepository({ data }, never)).toBe(null);
+    expect(await adoptRepository(data, never)).toBe(null);
   },
 );
 
 test('a repository at the right path does not change, and a missing one is ignored', async () => {
-  expect(await adoptRepository({ data }, never)).toBe(null);
+  expect(await adoptRepository(data, never)).toBe(null);
   await writeFile(file(), record('/var/krill/data//repo', 1));
-  expect(await adoptRepository({ data }, never)).toBe(null);
+  expect(await adoptRepository(data, never)).toBe(null);
   expect(await readFile(file(), 'utf8')).toBe(record('/var/krill/data//repo', 1));
 });

@@ -1,0 +1,32 @@
+import { open, rename } from 'node:fs/promises';
+
+interface Durably {
+  readonly mode: number;
+  /** If aborted in time, the file at the path stays unchanged. */
+  readonly wanted: AbortSignal;
+}
+
+/**
+ * Temporary file, fsync, rename, fsync: the file has either the old or the new content. The second
+ * fsync is on the file, because GlusterFS 10 and 11 ignore an fsync of a directory. It makes the
+ * file's name durable too.
+ */
+export async function writeDurably(
+  path: string,
+  content: string | Buffer,
+  { mode, wanted }: Durably,
+): Promise<void> {
+  const temporary = `${path}.new`;
+  const file = await open(temporary, 'w', mode);
+  try {
+    await file.chmod(mode);
+    await file.writeFile(content);
+    await file.sync();
+    // The volume may have hung until now, and another Krill may hold the locks.
+    wanted.throwIfAborted();
+    await rename(temporary, path);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}

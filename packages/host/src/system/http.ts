@@ -1,0 +1,70 @@
+import { once } from 'node:events';
+import { request as http, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { request as https, type RequestOptions } from 'node:https';
+import type { SecureContext } from 'node:tls';
+import { mebibyte } from '@krillmanager/core';
+
+export interface HttpQuestion extends RequestOptions {
+  /** For the whole answer. */
+  readonly withinMs: number;
+  /** A server that is down is detected earlier. */
+  readonly connectsWithinMs?: number;
+  /** One MiB if absent. */
+  readonly largestBytes?: number;
+  readonly body?: string;
+  readonly secureContext?: SecureContext;
+  /** Sees the answer while its connection is open. If it throws, the request fails. */
+  readonly inspect?: (answer: IncomingMessage) => void;
+}
+
+export interface HttpAnswer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+/** A short request, over a connection of its own. @throws Error unless the whole answer comes in time */
+export async function askHttp(url: string, question: HttpQuestion): Promise<HttpAnswer> {
+  const {
+    withinMs,
+    connectsWithinMs,
+    largestBytes = mebibyte,
+    body,
+    inspect,
+    ...options
+  } = question;
+  const signal = AbortSignal.timeout(withinMs);
+  const asked = (url.startsWith('https:') ? https : http)(url, {
+    ...options,
+    agent: false,
+    signal,
+  });
+  if (connectsWithinMs !== undefined) {
+    const gone = setTimeout(() => asked.destroy(new Error('no connection')), connectsWithinMs);
+    const met = (): void => clearTimeout(gone);
+    asked.once('close', met).once('socket', (socket) => socket.once('connect', met));
+  }
+  try {
+    const answered = once(asked, 'response') as Promise<[IncomingMessage]>;
+    // Once there is an answer, its own end tells of a failure.
+    asked.on('error', () => undefined).end(body);
+    const [answer] = await answered;
+    inspect?.(answer);
+    const { statusCode: status = 0, headers } = answer;
+    return { status, headers, body: await readAtMost(answer, largestBytes) };
+  } catch (cause) {
+    asked.destroy();
+    throw signal.aborted ? new Error(`no answer within ${withinMs / 1000} s`, { cause }) : cause;
+  }
+}
+
+async function readAtMost(answer: AsyncIterable<Buffer>, largestBytes: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of answer) {
+    length += chunk.length;
+    if (length > largestBytes) throw new Error('its answer is too long');
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,47 @@
+import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { snapshotPath } from '@krillmanager/core';
+import { orWhenMissing, readText } from '@krillmanager/host';
+import { layout } from '../layout.ts';
+
+/** Krill reads the files of this many CAs within a second. */
+const fewCas = 100;
+
+/**
+ * Krill stores when each CA last contacted its parents and its repository. It reads these files
+ * only when it starts, several for each CA, one after the other. With many CAs, that is most of its
+ * start. Krill also works without them, and records the next contact again. Call it only with the
+ * locks held, before Krill starts.
+ */
+export async function forgetContacts(data: string): Promise<void> {
+  const status = join(data, layout.contacts);
+  const known = await readdir(status).catch(() => []);
+  if (known.length > fewCas)
+    await rename(status, join(data, layout.temporary, `status-${Date.now()}`));
+}
+
+/**
+ * Finds what earlier Krills left in the directory for temporary files. Call it before Krill starts.
+ * @returns a function that deletes it. That takes long, so it is best done once Krill answers.
+ */
+export async function findLeftovers(data: string): Promise<() => Promise<void>> {
+  const temporary = join(data, layout.temporary);
+  const names = await readdir(temporary).catch(() => []);
+  return async () => {
+    for (const name of names) await rm(join(temporary, name), { recursive: true, force: true });
+  };
+}
+
+/**
+ * Krill takes its notification for proof that all its files are written. An earlier release may have
+ * left them empty. Without the notification, Krill writes them all again. Call it only with the locks
+ * held, before Krill starts.
+ */
+export async function dropEmptyPublication(data: string): Promise<void> {
+  const rrdp = join(data, layout.rrdp);
+  const notification = join(rrdp, 'notification.xml');
+  const text = await orWhenMissing(null, readText(notification));
+  if (text === null) return;
+  const snapshot = join(rrdp, snapshotPath(text) ?? 'notification.xml');
+  if ((await orWhenMissing(null, stat(snapshot)))?.size === 0) await rm(notification);
+}
