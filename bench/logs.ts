@@ -55,7 +55,10 @@ function identityAt(ip: string): Identity {
 async function runAgent(): Promise<void> {
   const ip = parseIp(text);
   await openClusterPort({
-    ...{ self: ip, port, identity: identityAt(ip), isNode: () => true },
+    self: ip,
+    port,
+    identity: identityAt(ip),
+    isNode: () => true,
     state: () => ({ volume: true, majority: true, manager: true }),
     routes: { '/logs': logsRoute(logPorts()) },
   });
@@ -64,13 +67,18 @@ async function runAgent(): Promise<void> {
 
 async function runCommand(): Promise<void> {
   const query = {
-    ...{ source: 'nginx', follow: false, tail: null, since: null, until: null },
+    source: 'nginx',
+    follow: false,
+    tail: null,
+    since: null,
+    until: null,
     ...JSON.parse(text),
   };
   const identity = identityAt(self);
   const own = await localLog(logPorts(), query, new AbortController().signal);
   const others = peers.map(async (peer) => ({
-    ...{ ip: peer, problem: null },
+    ip: peer,
+    problem: null,
     entries: await remoteLog({ self, peer, port, identity }, query),
   }));
   await showLogs(

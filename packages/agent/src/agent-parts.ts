@@ -1,27 +1,27 @@
 import type { Logger } from 'pino';
-import { backupKeeper } from './backup-keeper.ts';
-import { copyBackups } from './backup-remote.ts';
+import { backupKeeper } from './backup/backup-keeper.ts';
+import { exportPath, exportRoute } from './backup/fetch-export.ts';
+import { uploadBackups } from './backup/off-site.ts';
 import { certificateKeeper } from './certificates/certificate-keeper.ts';
 import { publicCertificateKeeper } from './certificates/public-certificate-keeper.ts';
 import { servedCertificateWatch } from './certificates/served-certificate-watch.ts';
 import { clusterLink, type LinkPorts } from './cluster/cluster-link.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { reachWatch } from './cluster/reach-watch.ts';
-import { diskWatch } from './disk-watch.ts';
 import { firewallKeeper } from './firewall/firewall-keeper.ts';
-import type { InstalledRelease } from './installed-release.ts';
-import { copyPath, copyRoute } from './krill-copy/fetch-copy.ts';
 import { logRotation } from './logs/log-rotation.ts';
 import { logUpload } from './logs/log-upload.ts';
 import { logsRoute } from './logs/remote-log.ts';
 import type { Machine } from './machine.ts';
 import { requestCounts } from './metrics/request-counts.ts';
+import { diskWatch } from './node/disk-watch.ts';
 import type { Tick } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
+import { storagePreparation } from './node/prepare-storage.ts';
 import { rsyncPlaces, rsyncWatch } from './node/rsync-watch.ts';
 import { storageWatch } from './node/storage-watch.ts';
-import { storagePreparation } from './prepare-storage.ts';
+import type { InstalledRelease } from './release/installed-release.ts';
 import { releaseKeeper } from './release/release-keeper.ts';
 
 /** Parts that work beside the loop. Each one gets every view of the node. */
@@ -33,7 +33,7 @@ export function openParts(
   log: Logger,
 ) {
   const say = (line: string) => log.info(line);
-  const routes = { '/logs': logsRoute(machine), [copyPath]: copyRoute() };
+  const routes = { '/logs': logsRoute(machine), [exportPath]: exportRoute() };
   const link = clusterLink(ports, routes, log);
   return {
     link,
@@ -54,7 +54,7 @@ export function openParts(
     logs: logRotation(machine),
     requests: requestCounts(machine.clock),
     logUpload: logUpload(machine),
-    backups: backupKeeper({ ...machine, copyBackups, others: () => link.seen().nodes }, say),
+    backups: backupKeeper({ ...machine, uploadBackups, others: () => link.seen().nodes }, say),
     releases: releaseKeeper(machine, release),
   };
 }

@@ -11,7 +11,8 @@ function scene(problem?: string, spare: Spare | null = null) {
   const machine = {
     clock: { now: () => 0, sleep: nothing },
     containers: {
-      ...{ list: none, singletons: none },
+      list: none,
+      singletons: none,
       info: async () => {
         asked.facts += 1;
         return null;

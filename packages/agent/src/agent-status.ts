@@ -9,11 +9,11 @@ import {
 import type { ContextOf } from '@krillmanager/host';
 import type { Parts } from './agent-parts.ts';
 import { httpAgents } from './http/agents-client.ts';
-import type { InstalledRelease } from './installed-release.ts';
 import type { Machine } from './machine.ts';
 import type { Tick } from './node/loop.ts';
 import { statusNow } from './node/status-now.ts';
 import { ownAddress } from './node/view.ts';
+import type { InstalledRelease } from './release/installed-release.ts';
 import { describeReturn } from './release/release-keeper.ts';
 
 /** What the agent knows between two looks. */
@@ -49,7 +49,11 @@ export async function agentStatus(
   const { installation } = parts.releases;
   const others = Object.values(parts).flatMap(({ faults }): readonly Fault[] => faults);
   const status = await statusNow(machine, {
-    ...{ release, tick, doing, contextOf, storage: storage.health },
+    release,
+    tick,
+    doing,
+    contextOf,
+    storage: storage.health,
     faults: blind === null ? others : [blind, ...others],
     notes: [
       storage.note,

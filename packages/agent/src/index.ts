@@ -1,11 +1,9 @@
-export { copyBackup } from './backup-remote.ts';
+export { fetchExport } from './backup/fetch-export.ts';
+export { uploadBackup } from './backup/off-site.ts';
 export { type AcmePorts, readAcmeState } from './certificates/acme-state.ts';
 export { NotReady } from './certificates/order-certificate.ts';
 export { type Obtained, obtainCertificate } from './certificates/public-certificate.ts';
 export { httpAgents, isForeign } from './http/agents-client.ts';
-export { type InstalledRelease, installedRelease } from './installed-release.ts';
-export { krillCopy } from './krill-copy/fetch-copy.ts';
-export { holdKrill } from './krill-copy/hold-krill.ts';
 export { clusterLogs, type NodeLog } from './logs/cluster-logs.ts';
 export {
   isLogSource,
@@ -28,5 +26,7 @@ export {
   runReleaseChange,
   unpackRelease,
 } from './release/change-release.ts';
+export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
 export { runAgent } from './run-agent.ts';
+export { holdKrill } from './supervisor/hold-krill.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';

@@ -10,7 +10,6 @@ import { feedWatchdog } from './feed-watchdog.ts';
 import { admitKnown } from './http/admit-known.ts';
 import { askHistory, askPeer, httpAgents } from './http/agents-client.ts';
 import { serveHttp } from './http/serve.ts';
-import type { InstalledRelease } from './installed-release.ts';
 import type { Machine } from './machine.ts';
 import { keepMemorySmall } from './memory-keeper.ts';
 import { krillMetrics } from './metrics/krill-metrics.ts';
@@ -25,6 +24,7 @@ import { monotonicMs } from './node/periodic.ts';
 import { readServedVersion } from './node/read-reports.ts';
 import { ownAddress } from './node/view.ts';
 import { watchKrillsEnd } from './node/watch-krills-end.ts';
+import type { InstalledRelease } from './release/installed-release.ts';
 import { historyKeeper } from './status-page/history-keeper.ts';
 import { statusPage } from './status-page/status-page.ts';
 
@@ -81,9 +81,14 @@ export async function runAgent(
   });
   const nodes = () => known.tick?.view.memory.settings?.nodes ?? [];
   const page = statusPage({
-    ...{ nodes, templates: release.templates, clock: machine.clock, doing: () => known.doing },
+    nodes,
+    templates: release.templates,
+    clock: machine.clock,
+    doing: () => known.doing,
     self: () => ownAddress(nodes(), machine.addresses()),
-    ...{ status: httpAgents().status, history: askHistory, ownHistory: history.history },
+    status: httpAgents().status,
+    history: askHistory,
+    ownHistory: history.history,
   });
   const server = await serveHttp(
     { ...routes, ...monitoring, ...page },

@@ -117,8 +117,8 @@ export const supervisorReports = {
   start: 'start.json',
   /** Why Krill was killed, written at that moment. */
   killed: 'killed',
-  /** The socket of a running Krill's supervisor that gives copies of Krill's data. */
-  copies: 'copies.sock',
+  /** The socket of a running Krill's supervisor that gives exports of Krill's data. */
+  exports: 'copies.sock',
 } as const;
 
 export const volumeName = 'krillmanager';

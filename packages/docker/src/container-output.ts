@@ -80,12 +80,18 @@ export function containerLogs(socket: DockerSocket): ReadContainerLog {
 function openLog(docker: Dockerode, id: string, request: LogRequest): Promise<Readable> {
   const { follow, tail, since } = request;
   const options = {
-    ...{ stdout: true, stderr: true, timestamps: true, follow },
+    stdout: true,
+    stderr: true,
+    timestamps: true,
+    follow,
     ...(tail !== null && { tail }),
     ...(since !== null && { since: Math.floor(Date.parse(since) / 1000) }),
   };
   const asked = {
-    ...{ path: `/containers/${id}/logs?`, method: 'GET', options, isStream: true },
+    path: `/containers/${id}/logs?`,
+    method: 'GET',
+    options,
+    isStream: true,
     statusCodes: { 200: true },
   };
   return new Promise((resolve, reject) => {

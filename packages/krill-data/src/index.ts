@@ -2,7 +2,12 @@ export { backupList } from './archive/backup-list.ts';
 export { changedFiles } from './archive/changed-files.ts';
 export { type BackupSource, backupName, makeBackup } from './archive/make-backup.ts';
 export { type OpenedBackup, openBackup } from './archive/open-backup.ts';
-export { type CopyList, copyList, type StandStill, writeCopy } from './archive/write-copy.ts';
+export {
+  type ExportList,
+  exportList,
+  type StandStill,
+  writeExport,
+} from './archive/write-export.ts';
 export { describeObject, listCas } from './cas.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';

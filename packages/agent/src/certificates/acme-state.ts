@@ -73,7 +73,10 @@ export async function readSituation({ files, certificates }: AcmePorts): Promise
   const pem = await files.read(onVolume.certificate);
   const isWhole = isPair(pem ?? '', (await files.read(onVolume.certificateKey)) ?? '');
   return {
-    ...{ settings, tls: settings.tls, account, state: await readAcmeState(files) },
+    settings,
+    tls: settings.tls,
+    account,
+    state: await readAcmeState(files),
     names: [...new Set(Object.values(settings.domains))].sort(),
     served:
       pem !== null && isWhole

@@ -87,7 +87,10 @@ async function keep(
   });
   const clock = { now: () => Date.now(), sleep: async () => undefined };
   const ports = {
-    ...{ files, certificates: certificatesAt(0), clock, volumeLock },
+    files,
+    certificates: certificatesAt(0),
+    clock,
+    volumeLock,
     sharesTime: () => sharesTime,
   };
   const keeper = certificateKeeper(ports, (line) => said.push(line));

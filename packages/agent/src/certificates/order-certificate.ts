@@ -56,7 +56,9 @@ export async function suggestion(now: Situation, served: Served, ports: AcmePort
 
 const clientOf = ({ tls, account }: Situation, { scratch }: AcmePorts): AcmeClient =>
   acmeClient({
-    ...{ directory: tls.directory, email: tls.email, key: account.key },
+    directory: tls.directory,
+    email: tls.email,
+    key: account.key,
     authority: account.authority,
     dnsHook: tls.dnsHook ?? null,
     binding:

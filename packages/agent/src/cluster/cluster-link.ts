@@ -96,7 +96,10 @@ export function clusterLink(
 
   const meet = async (current: Identity, own: Ip): Promise<void> => {
     server ??= await openClusterPort({
-      ...{ self: own, port: clusterPort, identity: current, routes },
+      self: own,
+      port: clusterPort,
+      identity: current,
+      routes,
       isNode: (ip) => nodes.includes(ip),
       state: () => ({ ...state, majority: majority() }),
     });

@@ -87,7 +87,11 @@ describe('what lasts', () => {
 
 const [self, other, third] = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp) as [Ip, Ip, Ip];
 const node = (ip: Ip, change: Partial<SeenNode> = {}): SeenNode => ({
-  ...{ ip, seen: true, volume: true, majority: true, skewMs: 0 },
+  ip,
+  seen: true,
+  volume: true,
+  majority: true,
+  skewMs: 0,
   ...change,
 });
 const ahead = { skewMs: 60_000 };

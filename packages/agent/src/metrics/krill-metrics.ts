@@ -21,8 +21,13 @@ export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = kri
   return async (): Promise<Answer> => {
     const ca = (await local.read(`${paths.serving}/tls/authority.pem`)) ?? '';
     const options = {
-      ...{ ...proxy, servername: krillTlsName, secureContext: contextOf({ ca }), agent: false },
-      ...{ path: '/metrics', headers: { host: krillTlsName }, timeout: deadlineMs },
+      ...proxy,
+      servername: krillTlsName,
+      secureContext: contextOf({ ca }),
+      agent: false,
+      path: '/metrics',
+      headers: { host: krillTlsName },
+      timeout: deadlineMs,
     };
     return new Promise((resolve) => {
       const fail = (why: string) =>

@@ -39,13 +39,19 @@ function scene(found: Partial<Monitored> = {}) {
   const seen = { seenMs: 100, skewMs: -1500, volume: true, majority: true, manager: true };
   const routes = monitoringRoutes(
     {
-      ...{ status: async () => status, settings: () => settings, clock: { now: () => 0 } },
-      ...{ others: () => ({ 'fd55::2': seen, '10.0.0.3': null }), disks: () => [disk] },
+      status: async () => status,
+      settings: () => settings,
+      clock: { now: () => 0 },
+      others: () => ({ 'fd55::2': seen, '10.0.0.3': null }),
+      disks: () => [disk],
       copies: () => ({ count: 3, online: 2, healPending: 7 }),
       usage: async () => [
         {
-          ...{ service: 'nginx', memory_bytes: 10, memory_limit_bytes: 20 },
-          ...{ open_files: undefined, open_files_limit: 99 },
+          service: 'nginx',
+          memory_bytes: 10,
+          memory_limit_bytes: 20,
+          open_files: undefined,
+          open_files_limit: 99,
         },
       ],
       krill: async () => ({ status: 503, body: {} }),

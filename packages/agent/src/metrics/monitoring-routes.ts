@@ -76,7 +76,12 @@ async function lookAround(
   const most = settings()?.rsync.maxConnections;
   const hours = settings()?.backup.everyHours;
   return {
-    ...{ status, health, others: others(), disks: disks(), copies: copies(), usage: used },
+    status,
+    health,
+    others: others(),
+    disks: disks(),
+    copies: copies(),
+    usage: used,
     publishedAt: notification === null ? undefined : notification.mtimeMs / 1000,
     backupEverySeconds: hours && hours * 3600,
     connections: most === undefined ? null : { open, most },

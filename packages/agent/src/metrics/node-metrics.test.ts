@@ -7,13 +7,25 @@ import { nodeMetrics } from './node-metrics.ts';
 import { requestCounts } from './request-counts.ts';
 
 const status = {
-  ...{ release: 'r', parts: [], problems: [], session: null, serial: null, storage: 'ok' },
+  release: 'r',
+  parts: [],
+  problems: [],
+  session: null,
+  serial: null,
+  storage: 'ok',
   serving: { ready: true },
 } as unknown as NodeStatus;
 
 const found = {
-  ...{ status, health: {}, publishedAt: undefined, disks: [], connections: null },
-  ...{ others: {}, copies: null, usage: [], backupEverySeconds: undefined },
+  status,
+  health: {},
+  publishedAt: undefined,
+  disks: [],
+  connections: null,
+  others: {},
+  copies: null,
+  usage: [],
+  backupEverySeconds: undefined,
 };
 
 test('the faults of a node are counted by their code', async () => {

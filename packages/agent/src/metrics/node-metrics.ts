@@ -147,7 +147,8 @@ const usageMetrics = (usage: readonly ServiceUsage[]): readonly Metric[] =>
       ['open_files_limit', 'Files that a process of the service can open.'],
     ] as const
   ).map(([name, help]) => ({
-    ...{ name: `service_${name}`, help },
+    name: `service_${name}`,
+    help,
     samples: usage.map((each) => [{ service: each.service }, each[name]]),
   }));
 

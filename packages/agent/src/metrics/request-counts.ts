@@ -58,7 +58,8 @@ const sum = <Count extends { readonly kind: RequestKind }>(
   counts: readonly Count[],
   measure: (count: Count) => number,
 ): Metric => ({
-  ...{ name, help },
+  name,
+  help,
   samples: counts.map((count) => [{ ...count.kind }, measure(count)]),
 });
 

@@ -15,8 +15,8 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { type JoinRequest, requestPath } from '../cluster/requests.ts';
-import { loadImages } from '../load-images.ts';
 import { makeAccessLog } from '../logs/log-rotation.ts';
+import { loadImages } from '../release/load-images.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';

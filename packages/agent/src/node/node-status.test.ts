@@ -5,15 +5,21 @@ import { h1, settings, settled, volume } from './testing/settled-node.ts';
 import type { View } from './view.ts';
 
 const content = {
-  ...{ session: null, serial: null },
-  ...{ httpProblem: null, certificateProblem: null, rsyncProblem: null },
+  session: null,
+  serial: null,
+  httpProblem: null,
+  certificateProblem: null,
+  rsyncProblem: null,
 };
 
 /** The status that a member reports. */
 function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStatus {
   const view = {
     memory: { serving: { hash: 's', spec: { containers: [] } } },
-    ...{ addresses: [], containers: [], missingImages: [], tried: { failed: [] } },
+    addresses: [],
+    containers: [],
+    missingImages: [],
+    tried: { failed: [] },
     mount: { mounted: true, answering: true },
     volumeProblem: null,
     swarm: inNoSwarm,

@@ -15,7 +15,7 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { type JoinRequest, requestPath } from '../cluster/requests.ts';
-import { imagesToLoad } from '../load-images.ts';
+import { imagesToLoad } from '../release/load-images.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { readHeldUpdate, readReport } from './read-reports.ts';
@@ -89,9 +89,22 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     observeLag(ports),
   ]);
   return {
-    ...{ nowMs: ports.clock.now(), recruitedOver: ports.recruitedOver() },
-    ...{ memory, addresses, named, recruit, removed, family, pool, mount, volume, swarm },
-    ...{ containers, missingImages: missingImages ?? [], files, lag },
+    nowMs: ports.clock.now(),
+    recruitedOver: ports.recruitedOver(),
+    memory,
+    addresses,
+    named,
+    recruit,
+    removed,
+    family,
+    pool,
+    mount,
+    volume,
+    swarm,
+    containers,
+    missingImages: missingImages ?? [],
+    files,
+    lag,
     volumeProblem: unread.volumeProblem ?? volumeProblem,
   };
 }
@@ -124,7 +137,14 @@ async function seeVolume(
     isEvicted(volume, self === null ? addresses() : [self]),
   ]);
   return {
-    ...{ readAtMs, cluster, settings, join, member, askedAtMs, wanted, evicted },
+    readAtMs,
+    cluster,
+    settings,
+    join,
+    member,
+    askedAtMs,
+    wanted,
+    evicted,
     admitted: admitted ?? [],
   };
 }

@@ -134,7 +134,11 @@ export async function readHeldUpdate(
   if (typeof session !== 'string' || !Array.isArray(points)) return null;
   if (!isCount(serial) || !isCount(of) || !isCount(removed)) return null;
   return {
-    ...{ session: printable(session), serial, of, removed, points: textsIn(points) },
+    session: printable(session),
+    serial,
+    of,
+    removed,
+    points: textsIn(points),
     ...(Array.isArray(losses) && losses.every(isLoss) && { losses: losses.map(printableLoss) }),
     ...(typeof endsAt === 'string' && { endsAt: printable(endsAt) }),
   };

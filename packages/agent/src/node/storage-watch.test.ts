@@ -90,7 +90,8 @@ test('a full volume is reported, and its copies still count as up', async () => 
     volume: { write: async () => (full ? Promise.reject(new Error('ENOSPC')) : undefined) },
   } as unknown as NodePorts;
   const mounted = {
-    ...{ mount: { mounted: true, answering: true, sinceMs: 0 }, addresses: [self] },
+    mount: { mounted: true, answering: true, sinceMs: 0 },
+    addresses: [self],
     memory: { settings: { nodes: [self] } },
   } as unknown as View;
   const watch = storageWatch(ports, log);

@@ -17,11 +17,11 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { recallJson } from '@krillmanager/host';
-import type { InstalledRelease } from '../installed-release.ts';
 import { volumeFault } from '../node/explain-error.ts';
 import { monotonicMs, watch } from '../node/periodic.ts';
 import { ownAddress } from '../node/view.ts';
 import { installationOf } from './installation.ts';
+import type { InstalledRelease } from './installed-release.ts';
 
 /** The agent looks less often while it rests. */
 const lookEveryMs = 1000;

@@ -77,7 +77,8 @@ export function record(before: History | null, look: Look): History | null {
 }
 
 const startOf = (cluster: string, sinceMs: number): History => ({
-  ...{ cluster, sinceMs },
+  cluster,
+  sinceMs,
   serials: [],
   events: [],
   values: {},
@@ -101,7 +102,9 @@ function statesOf(
 ): readonly State[] {
   const { krillRefusal, storage, parts } = status;
   const state = (kind: State['kind'], text = '', fromMs = nowMs): State => ({
-    ...{ node: ip, kind, fromMs },
+    node: ip,
+    kind,
+    fromMs,
     text: text.slice(0, textMaxLength),
   });
   // While Krill moves, the next one waits for the locks of the last one.

@@ -32,7 +32,11 @@ async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: S
   await writeFile(join(state, 'health.json'), JSON.stringify(health));
   const ageing = await readAgeing(nowMs, state).finally(() => rm(state, { recursive: true }));
   return nodeStatus({
-    ...{ release: 'r', storage: 'ok', doing: 'nothing to do', held: null, krillRefusal: null },
+    release: 'r',
+    storage: 'ok',
+    doing: 'nothing to do',
+    held: null,
+    krillRefusal: null,
     view: {
       ...settled,
       memory: { ...settled.memory, settings: { ...settings, nodes: ips, krill } },
@@ -41,8 +45,11 @@ async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: S
       ...view,
     },
     content: {
-      ...{ session: 's', serial: 1742 },
-      ...{ httpProblem: null, certificateProblem: null, rsyncProblem: null },
+      session: 's',
+      serial: 1742,
+      httpProblem: null,
+      certificateProblem: null,
+      rsyncProblem: null,
     },
     ageing,
     krillAnswers: runsKrill,

@@ -70,7 +70,12 @@ const unknown = (doing: string, isMember: boolean) => ({
   name: '',
   since: '',
   serving: `Its agent: ${doing}`,
-  ...{ problems: [], notes: [], nodes: [], facts: [], next: [], events: [] },
+  problems: [],
+  notes: [],
+  nodes: [],
+  facts: [],
+  next: [],
+  events: [],
 });
 
 function headlineOf({ ok, stopped, copiesWhole, nodes }: ClusterSummary, problems: number) {
@@ -129,7 +134,10 @@ function nodeView(
   const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
   const silent = cell('unknown', 'quiet');
   return {
-    ...{ ip, tone, online, plot: plots.get(ip) ?? '' },
+    ip,
+    tone,
+    online,
+    plot: plots.get(ip) ?? '',
     runsKrill: status.krill.node === ip,
     serial: serial === null ? (online ? 'none' : 'unknown') : String(serial),
     cells: [
@@ -151,8 +159,12 @@ const copyTexts: Readonly<Record<Storage, string>> = {
   client: 'mounted, no copy',
 };
 const copyTones: Readonly<Record<Storage, Tone>> = {
-  ...{ ok: 'ok', client: 'ok', healing: 'note', absent: 'note' },
-  ...{ down: 'bad', rejected: 'bad' },
+  ok: 'ok',
+  client: 'ok',
+  healing: 'note',
+  absent: 'note',
+  down: 'bad',
+  rejected: 'bad',
 };
 
 function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone: Tone } {

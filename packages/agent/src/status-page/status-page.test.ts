@@ -39,7 +39,10 @@ beforeEach(async () => {
   histories = usualHistories();
   clockMs = nowMs;
   const page = statusPage({
-    ...{ templates, nodes: () => ips, self: () => first, doing: () => 'nothing to do' },
+    templates,
+    nodes: () => ips,
+    self: () => first,
+    doing: () => 'nothing to do',
     status: async (ip) => answers.get(ip) ?? null,
     history: async (ip) => histories.get(ip) ?? null,
     ownHistory: () => histories.get(first) ?? null,
@@ -101,7 +104,10 @@ const attack = `"'><img src=x onerror="window.got=1"></style></script><script>wi
 test('nothing that a name or a log line contains becomes markup', async () => {
   const own = statusOf(first);
   answers.set(first, {
-    ...{ ...own, problems: [`${attack}; see ${attack}`], notes: [attack], release: attack },
+    ...own,
+    problems: [`${attack}; see ${attack}`],
+    notes: [attack],
+    release: attack,
     domains: { krill: attack, rrdp: attack, rsync: attack },
   });
   answers.set(ips[1] as Ip, { ...statusOf(ips[1] as Ip), ca: { handle: attack, lacks: 'roas' } });

@@ -39,8 +39,11 @@ export function statusPage(ports: PagePorts): Pick<Routes, '/' | '/history'> {
   const make = async () => {
     const [answers, seen] = await Promise.all([statuses(nodes()), histories(nodes())]);
     const view = pageView({
-      ...{ self: self(), doing: doing(), nowMs: clock.now() },
-      ...{ answers, histories: seen },
+      self: self(),
+      doing: doing(),
+      nowMs: clock.now(),
+      answers,
+      histories: seen,
     });
     const body = render('page.eta', { ...view, style, script });
     return { body, headers: { ...usualHeaders, 'content-security-policy': policy(style, script) } };

@@ -35,8 +35,8 @@ export function placesBelow(root: string) {
     start: join(root, supervisorReports.inside, supervisorReports.start),
     /** A record that each supervisor on this node leaves for the next one. */
     ends: join(root, supervisorReports.inside, 'ends.json'),
-    /** The socket that gives copies of Krill's data. */
-    copies: join(root, supervisorReports.inside, supervisorReports.copies),
+    /** The socket that gives exports of Krill's data. */
+    exports: join(root, supervisorReports.inside, supervisorReports.exports),
     /** Why Krill was killed, for the node's agent. */
     killed: join(root, supervisorReports.inside, supervisorReports.killed),
   };

@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { describeEmptyFiles, messageOf } from '@krillmanager/core';
 import { findEmptyFiles } from '@krillmanager/krill-data';
-import { openCopyPort } from '../krill-copy/copy-port.ts';
+import { openExportPort } from '../backup/export-port.ts';
 import { unless } from './abortable.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
@@ -37,7 +37,7 @@ export async function runKrill(
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const watched = watchKrill(supervision, task, over);
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
-  if (failure === undefined) openCopyPort(supervision, krill, over);
+  if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
   const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
   const { code, how } = await krill.ended;

@@ -1,4 +1,4 @@
-import { copyBackup, localStore } from '@krillmanager/agent';
+import { localStore, uploadBackup } from '@krillmanager/agent';
 import { kilobytes, messageOf, paths, UserError } from '@krillmanager/core';
 import { backupName, makeBackup } from '@krillmanager/krill-data';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
@@ -49,9 +49,9 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   return 0;
 }
 
-async function copyTo(settings: Parameters<typeof copyBackup>[0], file: string, name: string) {
+async function copyTo(settings: Parameters<typeof uploadBackup>[0], file: string, name: string) {
   try {
-    return await copyBackup(settings, file, name);
+    return await uploadBackup(settings, file, name);
   } catch (cause) {
     throw new UserError(`${file} is complete, but it was not copied: ${messageOf(cause)}`, {
       hint: `see "rclone lsd ${settings.remote}"; --local makes a backup without a copy`,

@@ -21,7 +21,11 @@ test('each node is listed with its certificate, and also without one', () => {
   const found = certificatesOf(nodes, answers);
   expect(found[0]).toEqual({ node: first, ...certificate });
   expect(found[2]).toEqual({
-    ...{ node: third, names: null, issuer: null, notAfter: null, renewAt: null },
+    node: third,
+    names: null,
+    issuer: null,
+    notAfter: null,
+    renewAt: null,
   });
   expect(certificatesText(found)).toMatchInlineSnapshot(`
 "  10.0.0.1   from R12                                            until 2027-03-01 10:20 UTC  renewed 2027-02-01 01:02 UTC  krill.example.net rrdp.example.net

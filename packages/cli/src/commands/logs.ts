@@ -39,7 +39,9 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
 function queryOf(source: LogQuery['source'], options: Options): LogQuery {
   const { follow = false, tail, since, until } = options;
   const query = {
-    ...{ source, follow, tail: tail === undefined ? null : parseTail(tail) },
+    source,
+    follow,
+    tail: tail === undefined ? null : parseTail(tail),
     since: since === undefined ? null : parseLogTime('--since', since),
     until: until === undefined ? null : parseLogTime('--until', until),
   };

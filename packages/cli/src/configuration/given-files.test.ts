@@ -125,8 +125,11 @@ describe('files for a public certificate authority', () => {
         text: JSON.stringify({
           domains: 'krill.lab',
           tls: {
-            ...{ mode: 'acme', email: 'a@a.example', authority: at(authority) },
-            ...{ eabKeyId: 'id', eabKeyFile: at(eabKeyFile) },
+            mode: 'acme',
+            email: 'a@a.example',
+            authority: at(authority),
+            eabKeyId: 'id',
+            eabKeyFile: at(eabKeyFile),
           },
         }),
       },

@@ -30,7 +30,9 @@ export async function getPublicCertificate(machine: AcmeMachine, wish: Wish): Pr
     return end !== 'busy';
   };
   await until(attempt, {
-    ...{ clock, withinMs: takesMs, everyMs: 2000 },
+    clock,
+    withinMs: takesMs,
+    everyMs: 2000,
     what: 'the agent that orders a certificate',
     hint: 'see "krillmanager status"',
   });

@@ -17,8 +17,12 @@ export interface AddressResult {
 }
 
 export const unknownResult = {
-  ...{ publishedMs: null, headers: {}, certificate: null, ms: null },
-  ...{ problems: [], notes: [] },
+  publishedMs: null,
+  headers: {},
+  certificate: null,
+  ms: null,
+  problems: [],
+  notes: [],
 } as const;
 
 /** Text from a server, for a terminal. */

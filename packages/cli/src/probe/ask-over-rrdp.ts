@@ -55,7 +55,10 @@ export async function askOverRrdp(
       notified && snapshotProblem(address, notified, client),
     ]);
     return {
-      ...{ address, transport: 'rrdp', notified, ms },
+      address,
+      transport: 'rrdp',
+      notified,
+      ms,
       publishedMs: lastModified(headers),
       headers: relevant(headers),
       certificate: certificate === undefined ? null : describeCertificate(certificate),
@@ -74,7 +77,10 @@ function withoutAnswer(address: string, error: unknown): RrdpResult {
   // Many machines have IPv4 only. That is no fault of the server.
   const isHere = noRoute.includes(errorCode(error) ?? '');
   return {
-    ...{ ...unknownResult, address, transport: 'rrdp', notified: null },
+    ...unknownResult,
+    address,
+    transport: 'rrdp',
+    notified: null,
     problems: isHere ? [] : [why],
     notes: isHere ? [`this machine has no route to it: ${why}`] : [],
   };

@@ -38,7 +38,9 @@ export async function askOverRsync(
     const path = sample === null ? '/' : new URL(sample.uri).pathname;
     const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
     await promisify(execFile)('rsync', [...options, '--', ...wanted], {
-      ...{ signal: stop, timeout: 2 * seconds * 1000, killSignal: 'SIGKILL' },
+      signal: stop,
+      timeout: 2 * seconds * 1000,
+      killSignal: 'SIGKILL',
       env: { ...process.env, LC_ALL: 'C' },
     });
     const total = Math.round(performance.now() - began);

@@ -130,11 +130,15 @@ const publishedAt = (address: string, url: string, client: Client): Promise<numb
 function summary(result: AddressResult & { readonly notified?: Notified | null }) {
   const { address, transport, problems, notes, publishedMs, notified, ...details } = result;
   return {
-    ...{ address, transport, ok: problems.length === 0 },
+    address,
+    transport,
+    ok: problems.length === 0,
     session: notified?.session ?? null,
     serial: notified?.serial ?? null,
     publishedAt: publishedMs === null ? null : new Date(publishedMs).toISOString(),
     ageSeconds: publishedMs === null ? null : Math.round((Date.now() - publishedMs) / 1000),
-    ...{ problems, notes, ...details },
+    problems,
+    notes,
+    ...details,
   };
 }

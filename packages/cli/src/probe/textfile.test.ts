@@ -9,11 +9,21 @@ const uri = 'https://rrdp.example.net/rrdp/notification.xml';
 const unknown = { session: null, serial: null, publishedAt: null, ageSeconds: null };
 const silent = { ...unknown, headers: {}, certificate: null, ms: null, notes: [] };
 const result: ProbeResult = {
-  ...{ ok: false, uri, names: [], validUntil: '2026-12-24T00:00:00.000Z', problems: [] },
+  ok: false,
+  uri,
+  names: [],
+  validUntil: '2026-12-24T00:00:00.000Z',
+  problems: [],
   addresses: [
     {
-      ...{ ...silent, address: '192.0.2.1', transport: 'rrdp', ok: true, problems: [], serial: 12 },
-      ...{ publishedAt: '2026-12-23T00:00:00.000Z', ms: { total: 45 } },
+      ...silent,
+      address: '192.0.2.1',
+      transport: 'rrdp',
+      ok: true,
+      problems: [],
+      serial: 12,
+      publishedAt: '2026-12-23T00:00:00.000Z',
+      ms: { total: 45 },
       certificate: { names: [], issuer: 'Try', notAfter: '2027-01-01T00:00:00.000Z' },
     },
     { ...silent, address: '2001:db8::1', transport: 'rsync', ok: false, problems: ['refused'] },

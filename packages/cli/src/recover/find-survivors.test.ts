@@ -9,7 +9,9 @@ const local = {
   write: async (path: string, text: string) => void files.set(path, text),
 } as unknown as HostFiles;
 const machine = {
-  ...{ local, addresses: () => [h1], files: null as never },
+  local,
+  addresses: () => [h1],
+  files: null as never,
   mount: { state: async () => ({ mounted: true, answering: false, sinceMs: 1 }) } as never,
 };
 

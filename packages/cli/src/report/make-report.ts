@@ -89,7 +89,10 @@ async function runAll(commands: readonly Argv[], seconds: number): Promise<reado
 
 const noAnswer = 'no answer';
 const failed = (argv: Argv, problem: string, output = ''): Answer => ({
-  ...{ command: argv.join(' '), output, ended: problem, problem },
+  command: argv.join(' '),
+  output,
+  ended: problem,
+  problem,
 });
 
 /** What timeout(1) ends with if the program did not end, or was not found. */
@@ -105,7 +108,8 @@ async function answerOf(argv: Argv, seconds: number): Promise<Answer> {
   const limit = isOurs ? 3 * seconds : seconds;
   try {
     const { stdout, stderr, exitCode } = await runCommand(['timeout', `${limit}`, ...real], {
-      ...{ accept: anyCode, deadlineMs: (limit + 2) * 1000 },
+      accept: anyCode,
+      deadlineMs: (limit + 2) * 1000,
     });
     const output = stdout + stderr;
     if (exitCode === late) return failed(argv, `${noAnswer} within ${limit} s`, output);

@@ -58,7 +58,10 @@ test('a full report has no secret', async () => {
     commands: [['cat', join(root, 'leaks')] as const],
   }));
   const made = await makeReport(join(root, 'r.tar.gz'), {
-    ...{ name: 'r', parts, secrets: known, collected: () => {} },
+    name: 'r',
+    parts,
+    secrets: known,
+    collected: () => {},
   });
   expect(made.parts).toEqual(parts.map(({ file }) => ({ file, problem: null })));
   expect((await stat(made.file)).mode & 0o777).toBe(0o600);
@@ -95,7 +98,11 @@ test('a part that fails has the reason in its file, and the others go on', async
   const parts = Object.entries(commands).map(([file, its]) => ({ file, commands: its }));
   const seen: string[] = [];
   const made = await makeReport(join(root, '-x'), {
-    ...{ name: 'r', parts, secrets: [], collected: ({ file }) => seen.push(file), seconds: 1 },
+    name: 'r',
+    parts,
+    secrets: [],
+    collected: ({ file }) => seen.push(file),
+    seconds: 1,
   });
   expect(seen.toSorted()).toEqual(Object.keys(commands).toSorted());
   expect(made.parts.map(({ problem }) => problem)).toEqual([

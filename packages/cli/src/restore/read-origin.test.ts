@@ -41,7 +41,9 @@ test("a backup brings its cluster's configuration, without its nodes and files",
   const settings = {
     domains: { krill: 'k.test', rrdp: 'r.test', rsync: 's.test' },
     krill: { mode: 'own', ca: 'ca' },
-    ...{ tls: { mode: 'private' }, nodes: ['10.0.0.1'], release: '1' },
+    tls: { mode: 'private' },
+    nodes: ['10.0.0.1'],
+    release: '1',
   };
   const file = '# ours\ndomains: old.test\ntls: { mode: private }\nkrill: { adminTokenFile: /t }\n';
   await writeFile(join(content, 'volume/config/settings.json'), JSON.stringify(settings));

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import {
   collectFacts,
+  fetchExport,
   holdKrill,
   httpAgents,
   installedRelease,
   isForeign,
-  krillCopy,
   openMachine,
   tcpReaches,
 } from '@krillmanager/agent';
@@ -94,7 +94,7 @@ export function openCommandMachine() {
     },
     /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
     backupSource: async (krill: Ip | null) => ({
-      krill: await krillCopy(machine, krill),
+      krill: await fetchExport(machine, krill),
       volume: paths.volume as string,
     }),
 

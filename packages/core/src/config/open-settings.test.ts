@@ -41,7 +41,10 @@ describe('settings on disk', () => {
     const file = { name: 'km.yaml', text: configuration };
     expect(openSettings(format1)).toEqual({
       ...serviceSettings(parseConfiguration({ file })),
-      ...{ release, nodes, stopped, restarts },
+      release,
+      nodes,
+      stopped,
+      restarts,
     });
   });
 

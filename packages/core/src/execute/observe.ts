@@ -86,7 +86,14 @@ export async function observe(observation: Observation): Promise<Observed> {
     wrongSecret: present
       .filter((each) => !isTrusted(each.facts, joinSecret, ports))
       .map(({ ip }) => ip),
-    ...{ agentEnabled, named, swarm: membership, swarmNodes, services, peers, volume, online },
+    agentEnabled,
+    named,
+    swarm: membership,
+    swarmNodes,
+    services,
+    peers,
+    volume,
+    online,
     ...seen,
   };
 }

@@ -131,7 +131,8 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
   if (at === undefined) return null;
   const copies = nodes.map((ip) => answers.get(ip)?.lastCopiedBackup);
   return {
-    ...{ at, nodes: found.map(({ ip }) => ip) },
+    at,
+    nodes: found.map(({ ip }) => ip),
     /** The newest one that is known to be on `backup.remote`; absent without this key. */
     ...(copies.some((copy) => copy !== undefined) && {
       copiedAt: newest(copies.filter((copy) => typeof copy === 'string')) ?? null,

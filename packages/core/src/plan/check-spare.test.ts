@@ -124,7 +124,11 @@ test('does not guess the state of the copies', () => {
   const nodes = [1, 2, 3].map(ipOf);
   const status = new Map(nodes.map((ip) => [ip, statusOf(ip)]));
   const { problems } = checkSpare(ipOf(1), {
-    ...{ nodes, drained: [], status, storage: null, managers: 3 },
+    nodes,
+    drained: [],
+    status,
+    storage: null,
+    managers: 3,
   });
   expect(problems.map(({ message }) => message)).toEqual([
     'glusterd does not answer, so the state of the copies is unknown',

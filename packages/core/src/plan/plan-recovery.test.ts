@@ -15,7 +15,11 @@ const alone: Observed = {
   status: except(except(formed.status, h2, null), h3, null),
   peers: [h2, h3].map((ip) => ({ ...peer(ip), connected: false })),
   online: bricks.slice(0, 1),
-  ...{ swarm: headless, swarmNodes: [], services: [], mounted: false, contents: null },
+  swarm: headless,
+  swarmNodes: [],
+  services: [],
+  mounted: false,
+  contents: null,
 };
 const readable: Observed = { ...alone, mounted: true, contents: formed.contents };
 const kinds = (observed: Observed) => scope.plan(observed, wanted).steps.map(({ kind }) => kind);

@@ -36,7 +36,9 @@ function planRecovery(observed: Observed, desired: Desired, { epoch }: Recovery)
   const cluster = { ...present, epoch };
   const left: Observed = {
     ...observed,
-    ...{ swarm: inNoSwarm, swarmNodes: [], services: [] },
+    swarm: inNoSwarm,
+    swarmNodes: [],
+    services: [],
     contents: { ...contents, cluster },
   };
   const { steps } = planInit(left, desired);

@@ -24,7 +24,9 @@ const { volume, online, swarm } = formed;
 const alone = { swarm, swarmNodes: [swarmNode(h1)] };
 const shared = { swarm, swarmNodes: [swarmNode(h1), { ...swarmNode(h2), id: 'theirs' }] };
 const unfounded = {
-  ...{ volume, online, mounted: true },
+  volume,
+  online,
+  mounted: true,
   ...withContents({ cluster: null, settings: null, members: new Map() }),
 };
 

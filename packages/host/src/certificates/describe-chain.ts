@@ -44,7 +44,9 @@ export function endOfChain(
   const path = issuersOf(leaf, others);
   const top = path.at(-1) ?? leaf;
   const end = (kind: ChainEnd['kind']): ChainEnd => ({
-    ...{ kind, authority: issuerName(top), source: sourceOf(top) },
+    kind,
+    authority: issuerName(top),
+    source: sourceOf(top),
   });
   if (isSelfSigned(top)) return end(top === leaf ? 'self-signed' : 'private');
   if (served.some((each) => !isSelfSigned(each) && hasIssued(each, top))) return end('missing');

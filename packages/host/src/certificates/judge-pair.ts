@@ -50,7 +50,9 @@ export async function judgePair(
   const pair = { cert: certificates.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
   try {
     const { fault, warning } = await judgeAsClient((view) => verifyPair(pair, view), {
-      ...{ name: domains[0] ?? '', trust: await knownAuthorities(), served },
+      name: domains[0] ?? '',
+      trust: await knownAuthorities(),
+      served,
     });
     return { faults: fault ? [fault] : [], warnings: warning ? [...warnings, warning] : warnings };
   } catch (error) {

@@ -10,7 +10,8 @@ export const pageRenderer = (views: string): Render => rendererOf(views, true);
 
 function rendererOf(views: string, autoEscape: boolean): Render {
   const eta = new Eta({
-    ...{ views, autoEscape },
+    views,
+    autoEscape,
     autoTrim: false,
     // An agent that answers must not wait for its disk.
     cache: autoEscape,

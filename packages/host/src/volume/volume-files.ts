@@ -29,8 +29,12 @@ export function volumeFiles(options: VolumeFilesOptions): VolumeFiles {
     (...args: Parameters<VolumeFiles[Op]>) =>
       ask({ op, args }) as ReturnType<VolumeFiles[Op]>;
   return {
-    ...{ read: call('read'), list: call('list'), remove: call('remove'), rename: call('rename') },
-    ...{ directory: call('directory'), write: call('write') },
+    read: call('read'),
+    list: call('list'),
+    remove: call('remove'),
+    rename: call('rename'),
+    directory: call('directory'),
+    write: call('write'),
   };
 }
 

@@ -47,8 +47,13 @@ const volume = {
 async function make(krill: Readable, progress: (line: string) => void = () => undefined) {
   await put('volume', volume);
   return makeBackup(join(root, 'b.tgz'), {
-    ...{ krill, progress, volume: join(root, 'volume'), configuration: 'domains: a.test' },
-    ...{ release: '1', cluster: 'c', now: new Date('2026-12-23T03:04:05.678Z') },
+    krill,
+    progress,
+    volume: join(root, 'volume'),
+    configuration: 'domains: a.test',
+    release: '1',
+    cluster: 'c',
+    now: new Date('2026-12-23T03:04:05.678Z'),
   });
 }
 

@@ -20,7 +20,7 @@ import {
   hashesOf,
   volumePart,
 } from './backup-list.ts';
-import { type CopyList, copyList } from './write-copy.ts';
+import { type ExportList, exportList } from './write-export.ts';
 
 export interface Backup extends Archive {
   /** Objects in Krill's own repository. */
@@ -28,7 +28,7 @@ export interface Backup extends Archive {
 }
 
 export interface BackupSource {
-  /** See writeCopy. */
+  /** See writeExport. */
   readonly krill: Readable;
   /** The mount point of the volume. */
   readonly volume: string;
@@ -48,7 +48,7 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     const content = join(work, 'content');
     const data = join(content, volumePart, onVolume.krillData);
     await mkdir(data, { recursive: true });
-    await unpackCopy(Readable.from(withProgress(source)), data);
+    await unpackExport(Readable.from(withProgress(source)), data);
     await copySmall(source, work);
     await refuseLostData(join(content, volumePart));
     const objects = (await readRepository(data))?.objects.size ?? 0;
@@ -67,10 +67,10 @@ async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<B
   }
 }
 
-/** Later files of a copy replace earlier ones, and its list names those that are left. */
-async function unpackCopy(copy: Readable, data: string): Promise<void> {
+/** Later files of an export replace earlier ones, and its list names those that are left. */
+async function unpackExport(copy: Readable, data: string): Promise<void> {
   await runTar(['--extract', '--ignore-zeros', `--directory=${data}`], { input: copy });
-  const { files } = JSON.parse(await readText(join(data, copyList))) as CopyList;
+  const { files } = JSON.parse(await readText(join(data, exportList))) as ExportList;
   const listed = new Set(files);
   for (const found of await filesBelow(data)) {
     if (!listed.delete(found)) await rm(join(data, found));

@@ -57,7 +57,10 @@ NOTE: your data was not changed. Please downgrade your krill instance to your pr
 
 test("with a third party's repository, a CA still finds its parent in the same Krill", async () => {
   const parent = (at: string, key: string) => ({
-    ...{ type: 'rfc6492', service_uri: at, parent_handle: 'p', child_handle: 'ca' },
+    type: 'rfc6492',
+    service_uri: at,
+    parent_handle: 'p',
+    child_handle: 'ca',
     id_cert: { public_key: key, base64: '' },
   });
   const child = {

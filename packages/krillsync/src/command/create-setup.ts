@@ -24,7 +24,14 @@ export async function createSetup(
   }
   if (options.preValidate) gates.push(scriptsGate(options));
   return {
-    ...{ notification, stateDir, rrdpDir, maxTrees, minFree, gates, log, stop },
+    notification,
+    stateDir,
+    rrdpDir,
+    maxTrees,
+    minFree,
+    gates,
+    log,
+    stop,
     source: await openSource(options, version),
     rsync: options.rsyncDisable ? undefined : { dir, includesHost, everyMs: rsyncInterval * 1000 },
     maxDeltas: options.rrdpMaxDeltas,
@@ -41,7 +48,10 @@ async function openSource(options: Options, version: string | undefined): Promis
   if (source.kind === 'directory') return directorySource(source.dir);
   const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
   return httpsSource({
-    ...{ base: source.base, auth: source.auth, insecure, caFile },
+    base: source.base,
+    auth: source.auth,
+    insecure,
+    caFile,
     notification: notification.fileName,
     memory: sourceMemory(stateDir, dryRun),
     env: process.env,

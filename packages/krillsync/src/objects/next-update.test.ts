@@ -48,15 +48,21 @@ describe('the nextUpdate of a manifest', () => {
     writeFileSync(join(scene.root, 'a/z.roa'), manifest('20260202000000Z'));
     const newYear = Date.parse('2027-01-01T00:00:00Z') / 1000;
     expect(await at('2026-01-01')).toEqual({
-      ...{ until: expected, end: newYear, expired: 1 },
+      until: expected,
+      end: newYear,
+      expired: 1,
       lastExpired: 'a/abandoned.mft',
     });
     expect(await at('2026-12-25')).toEqual({
-      ...{ until: newYear, end: newYear, expired: 2 },
+      until: newYear,
+      end: newYear,
+      expired: 2,
       lastExpired: 'a/b/x.mft',
     });
     expect(await at('2027-02-01')).toEqual({
-      ...{ until: newYear, end: newYear, expired: 3 },
+      until: newYear,
+      end: newYear,
+      expired: 3,
       lastExpired: 'a/y.mft',
     });
     scene.remove();

@@ -179,7 +179,11 @@ export async function finish(
   const tree = rsync && cleaned.trees.get(currentTree(rsync.dir) ?? '');
   const { result, ...how } = done;
   return {
-    ...{ result, because, ...how, session, serial },
+    result,
+    because,
+    ...how,
+    session,
+    serial,
     deltas: deltas.length,
     rsyncSerial: (rsync && currentVersion(rsync)?.serial) ?? null,
     objects: tree?.objects ?? null,

@@ -63,7 +63,9 @@ function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candi
   };
   return new Promise((resolve, reject) => {
     const child = spawn(script, [], {
-      ...{ env, timeout: scriptMaxMs, signal: stop },
+      env,
+      timeout: scriptMaxMs,
+      signal: stop,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const said = [lastLine(child.stderr), lastLine(child.stdout)];

@@ -57,7 +57,9 @@ export function versionFiles(
   const snapshotHandler = (sink: ObjectSink): RrdpHandler =>
     objectHandler('snapshot', snapshot.uri, notification, sink);
   return {
-    ...{ notification, staged, pathOf },
+    notification,
+    staged,
+    pathOf,
     scanDelta: (delta: DeltaReference, sink: ObjectSink): Promise<void> => {
       const handler = objectHandler('delta', delta.uri, { session, serial: delta.serial }, sink);
       return scanFile(pathOf(delta), delta.uri, handler, stop);

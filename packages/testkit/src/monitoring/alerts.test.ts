@@ -98,13 +98,16 @@ const shortLived: Series = {
 };
 
 const expected = (expr: string, minutes: number, alert?: string) => ({
-  ...{ expr, eval_time: `${minutes}m` },
+  expr,
+  eval_time: `${minutes}m`,
   exp_samples: alert === undefined ? [] : [{ labels: `{alertname="${alert}"}`, value: 1 }],
 });
 const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
 
 const scenario = (name: string, series: Series, tests: readonly object[]) => ({
-  ...{ name, interval: '1m', promql_expr_test: tests },
+  name,
+  interval: '1m',
+  promql_expr_test: tests,
   input_series: Object.entries(series).map(([key, values]) => ({ series: key, values })),
 });
 

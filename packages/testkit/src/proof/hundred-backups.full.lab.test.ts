@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { makeBackup, writeCopy } from '@krillmanager/krill-data';
-import { standStillOf } from '../../../agent/src/krill-copy/stand-still.ts';
+import { makeBackup, writeExport } from '@krillmanager/krill-data';
+import { standStillOf } from '../../../agent/src/backup/stand-still.ts';
 import { eventually } from './until.ts';
 
 const run = promisify(execFile);
@@ -79,10 +79,17 @@ async function backUp(file: string): Promise<void> {
   const thaw = () => void krill.kill('SIGCONT');
   const [made] = await Promise.all([
     makeBackup(file, {
-      ...{ krill: copy, volume: join(work, 'volume'), configuration: null },
-      ...{ release: '1', cluster: 'c', now: new Date(), progress: () => undefined },
+      krill: copy,
+      volume: join(work, 'volume'),
+      configuration: null,
+      release: '1',
+      cluster: 'c',
+      now: new Date(),
+      progress: () => undefined,
     }),
-    writeCopy(join(work, 'data'), standStillOf({ pid, freeze, thaw }), copy).then(() => copy.end()),
+    writeExport(join(work, 'data'), standStillOf({ pid, freeze, thaw }), copy).then(() =>
+      copy.end(),
+    ),
   ]);
   expect(made.objects).toBeGreaterThan(registry.cas * registry.roas);
 }

@@ -35,7 +35,9 @@ async function recovered(): Promise<void> {
   const { code, stdout, stderr } = await recover('--yes', '--json');
   expect({ code, stderr }).toMatchObject({ code: 0 });
   expect(JSON.parse(stdout.trim().split('\n').at(-1) ?? '')).toMatchObject({
-    ...{ ok: true, epoch: 2, nodes: left.map((host) => cluster.ip(host)) },
+    ok: true,
+    epoch: 2,
+    nodes: left.map((host) => cluster.ip(host)),
     lost: ['10.82.0.2', '10.82.0.3'],
   });
 }

@@ -11,7 +11,10 @@ import { servingCertificates } from './serving-certificates.ts';
 const ip = '127.0.17.1';
 const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
 const settings: ClusterSettings = {
-  ...{ ...usualSettings, domains, release: 'r1', nodes: [parseIp(ip)] },
+  ...usualSettings,
+  domains,
+  release: 'r1',
+  nodes: [parseIp(ip)],
   ports: { ...usualSettings.ports, http: 18_080, https: 18_443 },
   krill: { mode: 'own', ca: 'ca' },
 };

@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type KrillData, krillUid, onVolume, type VolumeFiles } from '@krillmanager/core';
 import { filesBelow } from '@krillmanager/host';
-import { openKrillData, writeCopy } from '@krillmanager/krill-data';
+import { openKrillData, writeExport } from '@krillmanager/krill-data';
 import type { VolumeTree } from './volume-tree.ts';
 
 const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
@@ -58,7 +58,7 @@ export async function backupSourceOf(tree: VolumeTree | null, volume: string) {
   await writeTree(tree, volume);
   const copy = new PassThrough();
   const copied = buffer(copy);
-  await writeCopy(join(volume, onVolume.krillData), async () => ({ release: () => true }), copy);
+  await writeExport(join(volume, onVolume.krillData), async () => ({ release: () => true }), copy);
   copy.end();
   return { krill: new PassThrough().end(await copied), volume };
 }

@@ -10,9 +10,16 @@ const part = (name: string) => ({ name, id: name, running: true, healthy: true }
 const cluster = { id: '8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11', epoch: 1 };
 
 export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus => ({
-  ...{ ip, cluster, nodes: ips, release: '1.0.0-0123456789ab', mode: 'own' },
+  ip,
+  cluster,
+  nodes: ips,
+  release: '1.0.0-0123456789ab',
+  mode: 'own',
   domains: { krill: 'rpki.example.net', rrdp: 'rpki.example.net', rsync: 'rpki.example.net' },
-  ...{ storage: 'ok', swarm: 'manager', session: 's', serial: 1742 },
+  storage: 'ok',
+  swarm: 'manager',
+  session: 's',
+  serial: 1742,
   serving: { hash: 'h', healthy: true, ready: true },
   parts: [
     ...servingNames(true).map(part),
@@ -21,10 +28,13 @@ export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus =
   ...(ip === second && { ca: { handle: 'main', lacks: null } }),
   ...(ip !== third && { lastBackup: '2026-12-23T03:00:00Z' }),
   certificate: {
-    ...{ names: ['rpki.example.net'], issuer: "Let's Encrypt" },
-    ...{ notAfter: '2027-02-19T10:00:00Z', renewAt: '2027-01-20T10:00:00Z' },
+    names: ['rpki.example.net'],
+    issuer: "Let's Encrypt",
+    notAfter: '2027-02-19T10:00:00Z',
+    renewAt: '2027-01-20T10:00:00Z',
   },
-  ...{ problems: [], doing: 'nothing to do' },
+  problems: [],
+  doing: 'nothing to do',
   ...change,
 });
 
@@ -34,7 +44,9 @@ export const event = (
   [fromHours, toHours]: readonly [fromHours: number, toHours: number | null],
   text = '',
 ): HistoryEvent => ({
-  ...{ node, kind, text },
+  node,
+  kind,
+  text,
   fromMs: nowMs - fromHours * hourMs,
   toMs: toHours === null ? null : nowMs - toHours * hourMs,
 });

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { hourMs, parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
+import { problemIn } from '../testing/problem-in.ts';
 import { backupKeeper } from './backup-keeper.ts';
-import { problemIn } from './testing/problem-in.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
 let directory: string;
@@ -37,12 +37,12 @@ function keeper(own = nodes[1], change: object = {}) {
     return 'made' as const;
   };
   const local = { ...hostFiles(), directory: async () => undefined };
-  const copyBackups = async (_to: object, _from: string, names: readonly string[]) => {
+  const uploadBackups = async (_to: object, _from: string, names: readonly string[]) => {
     if (state.isAway) throw new Error('rclone: no route to host');
     copies.push(names.at(-1) ?? '');
   };
   const kept = backupKeeper(
-    { local, clock, backUp, copyBackups, others: () => others },
+    { local, clock, backUp, uploadBackups, others: () => others },
     () => undefined,
   );
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };

@@ -17,15 +17,15 @@ import type { Machine } from '../machine.ts';
 import { keepMemorySmall } from '../memory-keeper.ts';
 import { localStore } from '../node/local-store.ts';
 import { ownAddress } from '../node/view.ts';
-import { copyAtRest } from './copy-at-rest.ts';
+import { exportAtRest } from './export-at-rest.ts';
 
-export const copyPath = '/krill-copy';
-const socket = `${paths.supervisor}/${supervisorReports.copies}`;
+export const exportPath = '/krill-copy';
+const socket = `${paths.supervisor}/${supervisorReports.exports}`;
 const collectEveryMs = 100;
 const worthBytes = 16 * mebibyte;
 
-/** GET /krill-copy on the cluster port: a copy of Krill's data; 404 if Krill does not run here. */
-export const copyRoute =
+/** GET /krill-copy on the cluster port: an export of Krill's data; 404 if Krill does not run here. */
+export const exportRoute =
   (socketPath: string = socket): Route =>
   async (_query, to, gone) => {
     const answer = await askSupervisor(socketPath);
@@ -38,7 +38,7 @@ export const copyRoute =
 /** Null if no supervisor listens, because Krill does not run on this node. */
 const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
   new Promise((resolve, reject) => {
-    request({ socketPath, path: copyPath, agent: false })
+    request({ socketPath, path: exportPath, agent: false })
       .once('response', resolve)
       .once('error', (error) =>
         ['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '') ? resolve(null) : reject(error),
@@ -47,11 +47,11 @@ const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
   });
 
 /**
- * A copy of Krill's data, as tar archives (see writeCopy).
+ * An export of Krill's data, as tar archives (see writeExport).
  * @param krill the node on which Krill runs; null if it runs on none
  */
-export async function krillCopy(machine: AskingMachine, krill: Ip | null): Promise<Readable> {
-  if (krill === null) return copyAtRest();
+export async function fetchExport(machine: AskingMachine, krill: Ip | null): Promise<Readable> {
+  if (krill === null) return exportAtRest();
   const answer = await ask(machine, krill);
   if (answer?.statusCode === 200) return completely(answer);
   answer?.resume();
@@ -77,10 +77,10 @@ async function ask({ local, addresses }: AskingMachine, krill: Ip) {
       hint: `run the command on ${krill}, or see "krillmanager status"`,
     });
   }
-  return askAgent({ self, peer: krill, port: clusterPort, identity }, copyPath);
+  return askAgent({ self, peer: krill, port: clusterPort, identity }, exportPath);
 }
 
-/** A connection that ends early must not look like the end of the copy. */
+/** A connection that ends early must not look like the end of the export. */
 async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
   yield* answer as AsyncIterable<Buffer>;
   if (!answer.complete) throw new Error('the connection was lost');

@@ -1,7 +1,7 @@
 import { type Fault, fault, paths } from '@krillmanager/core';
 import { type DiskRoom, diskFacts } from '@krillmanager/host';
-import type { Machine } from './machine.ts';
-import { watch } from './node/periodic.ts';
+import type { Machine } from '../machine.ts';
+import { watch } from './periodic.ts';
 
 const everyMs = 30_000;
 /** Below 5 %, krillsync frees space itself. At 1 %, GlusterFS refuses writes. */

@@ -17,7 +17,7 @@ afterEach(() => stage.end());
 
 const copy = (): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
-    const asked = request({ socketPath: stage.places.copies, agent: false });
+    const asked = request({ socketPath: stage.places.exports, agent: false });
     asked.once('response', resolve).once('error', reject).end();
   });
 
@@ -27,7 +27,7 @@ const stateOf = (pid: number): string =>
 test('the supervisor copies the data, one copy at a time, and Krill goes on', async () => {
   const { supervisor, krill } = await stage.running();
   await writeFile(join(stage.places.data, 'cas/ca/command-0.json'), '{"first":"command"}');
-  await eventually(() => existsSync(stage.places.copies), 'the socket');
+  await eventually(() => existsSync(stage.places.exports), 'the socket');
   const answers = await Promise.all([copy(), copy()]);
   expect(answers.map(({ statusCode }) => statusCode).toSorted()).toEqual([200, 409]);
   const texts = await Promise.all(answers.map((answer) => text(answer)));
@@ -38,10 +38,10 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
 
 test('Krill goes on if the reader disappears, and ends with its supervisor', async () => {
   const { supervisor, krill } = await stage.running();
-  // Too much for the socket's buffers, so that the copy waits for its reader.
+  // Too much for the socket's buffers, so that the export waits for its reader.
   await mkdir(join(stage.places.data, 'ca_objects'));
   await writeFile(join(stage.places.data, 'ca_objects/a.json'), Buffer.alloc(20_000_000));
-  await eventually(() => existsSync(stage.places.copies), 'the socket');
+  await eventually(() => existsSync(stage.places.exports), 'the socket');
   (await copy()).destroy();
   await supervisor.says("Krill's data was not copied");
   expect(stateOf(krill)).not.toBe('T');

@@ -2,8 +2,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { copyBackup, copyBackups } from './backup-remote.ts';
-import { RemoteServer, remoteKinds } from './testing/remote-server.ts';
+import { RemoteServer, remoteKinds } from '../testing/remote-server.ts';
+import { uploadBackup, uploadBackups } from './off-site.ts';
 
 /** rclone tries a few times before it gives up. */
 const timeoutMs = 120_000;
@@ -30,7 +30,7 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   });
 
   const copy = (...days: number[]) =>
-    copyBackups(settings, join(directory, 'backups'), days.map(name));
+    uploadBackups(settings, join(directory, 'backups'), days.map(name));
 
   test('the newest backups are copied, and the oldest there are deleted', async () => {
     await copy(1, 2);
@@ -58,14 +58,14 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   test('one archive is copied under the name of a backup', async () => {
     const file = join(directory, 'krill.tgz');
     await writeFile(file, 'by hand');
-    expect(await copyBackup({ ...settings, keepRemote: 0 }, file, name(6))).toBe(
+    expect(await uploadBackup({ ...settings, keepRemote: 0 }, file, name(6))).toBe(
       `store:bucket/krill/${hostname()}/${name(6)}`,
     );
     expect(there()).toHaveLength(4);
   });
 
   test('a remote that rclone does not know is named', async () => {
-    const unknown = copyBackups({ ...settings, remote: 'other:' }, directory, []);
+    const unknown = uploadBackups({ ...settings, remote: 'other:' }, directory, []);
     await expect(unknown).rejects.toThrow(/"other:.*didn't find section in config file/);
   });
 });

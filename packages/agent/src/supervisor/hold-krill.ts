@@ -1,9 +1,9 @@
 import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { systemClock } from '@krillmanager/host';
-import { deadline } from '../supervisor/abortable.ts';
-import { keepLocks, type LockKeeper } from '../supervisor/lock-keeper.ts';
-import { contendEveryMs, unreachableMs } from '../supervisor/policy.ts';
-import { TwoLocks } from '../supervisor/two-locks.ts';
+import { deadline } from './abortable.ts';
+import { keepLocks, type LockKeeper } from './lock-keeper.ts';
+import { contendEveryMs, unreachableMs } from './policy.ts';
+import { TwoLocks } from './two-locks.ts';
 
 /**
  * Takes the locks of a Krill that does not run, so that none starts.

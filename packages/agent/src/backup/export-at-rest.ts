@@ -1,14 +1,14 @@
 import { PassThrough, type Readable } from 'node:stream';
 import { onVolume, paths } from '@krillmanager/core';
-import { writeCopy } from '@krillmanager/krill-data';
-import { holdKrill } from './hold-krill.ts';
+import { writeExport } from '@krillmanager/krill-data';
+import { holdKrill } from '../supervisor/hold-krill.ts';
 
-/** Copies the data of a Krill that does not run, and keeps it from starting meanwhile. */
-export async function copyAtRest(volume: string = paths.volume): Promise<Readable> {
+/** Exports the data of a Krill that does not run, and keeps it from starting meanwhile. */
+export async function exportAtRest(volume: string = paths.volume): Promise<Readable> {
   const held = await holdKrill(0, volume);
   const standStill = async () => ({ release: () => !held.lost.aborted });
   const copy = new PassThrough();
-  void writeCopy(`${volume}/${onVolume.krillData}`, standStill, copy)
+  void writeExport(`${volume}/${onVolume.krillData}`, standStill, copy)
     .then(
       () => copy.end(),
       (error: Error) => copy.destroy(error),

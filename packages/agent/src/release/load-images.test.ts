@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { FakeHostFiles } from '../../testkit/src/world/fake-host-files.ts';
+import { FakeHostFiles } from '../../../testkit/src/world/fake-host-files.ts';
 import { imagesToLoad, loadImages } from './load-images.ts';
 
 /** A dockerd that keeps the layers that it has, whatever their content is. */

@@ -1,16 +1,16 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { messageOf } from '@krillmanager/core';
-import { writeCopy } from '@krillmanager/krill-data';
+import { writeExport } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../supervisor/krill-process.ts';
 import type { Supervision } from '../supervisor/supervise.ts';
 import { standStillOf } from './stand-still.ts';
 
 /**
- * Gives copies of Krill's data to this node's agent and to root, over a socket, while Krill runs.
+ * Gives exports of Krill's data to this node's agent and to root, over a socket, while Krill runs.
  * @param over aborted when Krill has ended
  */
-export function openCopyPort(
+export function openExportPort(
   { places, say }: Pick<Supervision, 'places' | 'say'>,
   krill: KrillProcess,
   over: AbortSignal,
@@ -21,7 +21,7 @@ export function openCopyPort(
     busy = true;
     try {
       to.writeHead(200, { 'content-type': 'application/x-tar' }).flushHeaders();
-      const { files, stoodStillMs } = await writeCopy(places.data, standStillOf(krill), to);
+      const { files, stoodStillMs } = await writeExport(places.data, standStillOf(krill), to);
       to.end();
       say(
         `Krill's data was copied: ${files.length} files; Krill stood still for ${stoodStillMs} ms`,
@@ -34,10 +34,10 @@ export function openCopyPort(
     }
   };
   const server = createServer((_request, to) => void copy(to));
-  // Krill is more important than its copies.
+  // Krill is more important than its exports.
   server.on('error', (error) => say(`Krill's data cannot be copied: ${messageOf(error)}`));
-  rmSync(places.copies, { force: true });
-  server.listen(places.copies, () => chmodSync(places.copies, 0o600));
+  rmSync(places.exports, { force: true });
+  server.listen(places.exports, () => chmodSync(places.exports, 0o600));
   const close = (): void => {
     server.close();
     server.closeAllConnections();

@@ -1,11 +1,15 @@
 import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
+import type { Machine } from '../machine.ts';
+import { problemIn } from '../testing/problem-in.ts';
 import { diskWatch } from './disk-watch.ts';
-import type { Machine } from './machine.ts';
-import { problemIn } from './testing/problem-in.ts';
 
 const disk = (path: string, change: Partial<DiskRoom> = {}): DiskRoom => ({
-  ...{ path, freeBytes: 50, totalBytes: 100, freeInodes: 50, totalInodes: 100 },
+  path,
+  freeBytes: 50,
+  totalBytes: 100,
+  freeInodes: 50,
+  totalInodes: 100,
   ...change,
 });
 

@@ -8,7 +8,7 @@ type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & { readonly
 const remoteBackups = (remote: string): string => below(remote, hostname());
 
 /** Copies the newest backups of a directory, unless they are there. Deletes the oldest there. */
-export async function copyBackups(
+export async function uploadBackups(
   settings: BackupSettings,
   directory: string,
   names: readonly string[],
@@ -20,7 +20,7 @@ export async function copyBackups(
 }
 
 /** Copies one archive under the name that backups have. */
-export async function copyBackup(settings: BackupSettings, file: string, name: string) {
+export async function uploadBackup(settings: BackupSettings, file: string, name: string) {
   const copy = `${remoteBackups(settings.remote)}/${name}`;
   await rclone(['copyto', file, copy]);
   await deleteOldest(settings);

@@ -6,11 +6,11 @@ import { pipeline } from 'node:stream/promises';
 import { runTar } from '@krillmanager/host';
 import { changedFiles } from './changed-files.ts';
 
-/** The last file of a copy. It lists all files that belong to it. */
-export const copyList = 'copy.json';
+/** The last file of an export. It lists all files that belong to it. */
+export const exportList = 'copy.json';
 
-export interface CopyList {
-  /** Paths below Krill's data directory. Other files of the copy were removed meanwhile. */
+export interface ExportList {
+  /** Paths below Krill's data directory. Other files of the export were removed meanwhile. */
   readonly files: readonly string[];
   /** How long Krill stood still. */
   readonly stoodStillMs: number;
@@ -20,15 +20,15 @@ export interface CopyList {
 export type StandStill = () => Promise<{ readonly release: () => boolean }>;
 
 /**
- * Writes a copy of Krill's data, as of one moment: tar archives, one after the other. A later file
+ * Writes an export of Krill's data, as of one moment: tar archives, one after the other. A later file
  * replaces an earlier one. Krill works while most of its files are read. It stands still only while
  * the last changes are read.
  */
-export async function writeCopy(
+export async function writeExport(
   data: string,
   standStill: StandStill,
   to: Writable,
-): Promise<CopyList> {
+): Promise<ExportList> {
   const findChanged = changedFiles(data);
   // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
   let unread: ReadonlySet<string> = new Set();
@@ -74,11 +74,11 @@ async function readLastChanges(
   return { last, files, stoodStillMs };
 }
 
-async function writeList(list: CopyList, to: Writable): Promise<void> {
+async function writeList(list: ExportList, to: Writable): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'copy-'));
   try {
-    await writeFile(join(directory, copyList), JSON.stringify(list));
-    await archive(directory, [copyList], (tar) => pipeline(tar, to, { end: false }));
+    await writeFile(join(directory, exportList), JSON.stringify(list));
+    await archive(directory, [exportList], (tar) => pipeline(tar, to, { end: false }));
   } finally {
     await rm(directory, { recursive: true });
   }

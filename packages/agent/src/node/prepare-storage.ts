@@ -2,8 +2,8 @@ import { dirname } from 'node:path';
 import { fault, messageOf, openDirectory, paths } from '@krillmanager/core';
 import { syncGlusterdWrites, tuneGlusterd } from '@krillmanager/host';
 import type { Logger } from 'pino';
-import type { Machine } from './machine.ts';
-import { watch } from './node/periodic.ts';
+import type { Machine } from '../machine.ts';
+import { watch } from './periodic.ts';
 
 const againAfterMs = 60_000;
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { HostFiles, Units } from '@krillmanager/core';
+import { problemIn } from '../testing/problem-in.ts';
 import { storagePreparation } from './prepare-storage.ts';
-import { problemIn } from './testing/problem-in.ts';
 
 const volfile = 'volume management\nend-volume\n';
 const fails = (why: string) => async () => Promise.reject(new Error(why));

@@ -11,9 +11,9 @@ import {
   messageOf,
   until,
 } from '@krillmanager/core';
-import { type CopyPorts, copyKeeper, type MadeBackup } from './copy-keeper.ts';
-import { watch } from './node/periodic.ts';
-import { ownAddress } from './node/view.ts';
+import { watch } from '../node/periodic.ts';
+import { ownAddress } from '../node/view.ts';
+import { type MadeBackup, type OffSitePorts, offSiteKeeper } from './off-site-keeper.ts';
 
 const lookEveryMs = 60_000;
 /** A new cluster is left alone at first. After a failure the next attempt waits as long. */
@@ -23,7 +23,7 @@ const keepers = 2;
 /** If a node does not answer for this long, the next one in the list makes backups in its place. */
 const awayMs = hourMs;
 
-interface BackupPorts extends CopyPorts {
+interface BackupPorts extends OffSitePorts {
   readonly clock: Clock;
   readonly local: Pick<HostFiles, 'directory' | 'list'>;
   /** Busy: Krill gives one copy at a time, and another backup has it. */
@@ -48,7 +48,7 @@ interface Seen {
 export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
   const { local, clock, others } = ports;
   const startedAtMs = clock.now();
-  const copy = copyKeeper(ports, say);
+  const copy = offSiteKeeper(ports, say);
   let triedAtMs = startedAtMs;
   let failure = '';
 
@@ -126,7 +126,9 @@ const backupFails = (what: string): Fault =>
 /** Agents that started together want their backups at the same time. */
 const backUpInTurn = ({ backUp, clock }: BackupPorts, directory: string): Promise<void> =>
   until(async () => (await backUp(directory)) === 'made', {
-    ...{ clock, withinMs: restMs, everyMs: lookEveryMs },
+    clock,
+    withinMs: restMs,
+    everyMs: lookEveryMs,
     what: 'another backup to end',
   });
 

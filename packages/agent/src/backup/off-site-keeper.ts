@@ -1,5 +1,5 @@
 import { type Clock, type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
-import type { copyBackups } from './backup-remote.ts';
+import type { uploadBackups } from './off-site.ts';
 
 /** After a failure the next attempt waits as long. */
 const restMs = hourMs;
@@ -11,13 +11,13 @@ export interface MadeBackup {
   readonly at: string;
 }
 
-export interface CopyPorts {
+export interface OffSitePorts {
   readonly clock: Pick<Clock, 'now'>;
-  readonly copyBackups: typeof copyBackups;
+  readonly uploadBackups: typeof uploadBackups;
 }
 
 /** Copies backups to `backup.remote`: a new one at once, and all that are missing there. */
-export function copyKeeper({ clock, copyBackups }: CopyPorts, say: (line: string) => void) {
+export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line: string) => void) {
   let tried = { what: '', atMs: 0 };
   let copied: { readonly remote: string; readonly at: string } | null = null;
   let failure: string | null = null;
@@ -34,7 +34,7 @@ export function copyKeeper({ clock, copyBackups }: CopyPorts, say: (line: string
     if (tried.what !== what || !mayWait) {
       tried = { what, atMs: clock.now() };
       const names = made.map(({ name }) => name);
-      failure = await copyBackups({ remote, keepRemote }, directory, names).then(
+      failure = await uploadBackups({ remote, keepRemote }, directory, names).then(
         () => null,
         messageOf,
       );

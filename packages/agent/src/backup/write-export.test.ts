@@ -9,11 +9,11 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import {
-  type CopyList,
   changedFiles,
-  copyList,
+  type ExportList,
+  exportList,
   type StandStill,
-  writeCopy,
+  writeExport,
 } from '@krillmanager/krill-data';
 import { eventually } from '../supervisor/testing/eventually.ts';
 import { standStillOf } from './stand-still.ts';
@@ -46,14 +46,14 @@ async function copied(standStill: StandStill, begun = (): void => undefined): Pr
   const stream = new PassThrough();
   const unpacked = Promise.all([pipeline(stream, tar.stdin), once(tar, 'close')]);
   stream.once('data', begun);
-  await writeCopy(data, standStill, stream);
+  await writeExport(data, standStill, stream);
   stream.end();
   await unpacked;
   return to;
 }
 
-const listOf = async (copy: string): Promise<CopyList> =>
-  JSON.parse(await readFile(join(copy, copyList), 'utf8'));
+const listOf = async (copy: string): Promise<ExportList> =>
+  JSON.parse(await readFile(join(copy, exportList), 'utf8'));
 
 test('only what changed is read again', async () => {
   await store('cas/a/command-0.json', '0');
@@ -92,7 +92,11 @@ test('a file is read again if tar could not read it to its end', async () => {
 });
 
 test('there is no copy if Krill went on too early', async () => {
-  const copy = writeCopy(data, async () => ({ release: () => false }), new PassThrough().resume());
+  const copy = writeExport(
+    data,
+    async () => ({ release: () => false }),
+    new PassThrough().resume(),
+  );
   await expect(copy).rejects.toThrow('the volume is slow');
 });
 
