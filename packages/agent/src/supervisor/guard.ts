@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import {
   type ClusterRecord,
   type ClusterSettings,
@@ -78,17 +79,21 @@ export async function assertPresentData({ krill, data }: Places): Promise<void> 
  * others may be enough.
  */
 export async function hasRoom({ state }: Places): Promise<boolean> {
-  const file = `${state}.${randomUUID()}`;
+  const guard = dirname(state);
   try {
-    await writeFile(file, 'room', { flush: true });
+    await writeFile(join(guard, `${probe}${randomUUID()}`), 'room', { flush: true });
     return true;
   } catch (error) {
     if (isFull(error)) return false;
     throw error;
   } finally {
-    await rm(file, { force: true }).catch(() => undefined);
+    // A file that only one copy has taken cannot be removed before it is healed.
+    const left = (await readdir(guard).catch(() => [])).filter((name) => name.startsWith(probe));
+    for (const name of left) await rm(join(guard, name), { force: true }).catch(() => undefined);
   }
 }
+
+const probe = '.room.';
 
 export const isFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');

@@ -53,11 +53,16 @@ export async function fetchFrom<T>(
   const began = performance.now();
   const passed = () => Math.round(performance.now() - began);
   const ms = { connect: 0, tls: 0 };
-  const asked = request(url, {
-    ...{ method, signal, lookup: alwaysTo(address), secureContext: trust, agent: false },
+  const options = {
+    method,
+    signal,
+    lookup: alwaysTo(address),
+    secureContext: trust,
+    agent: false,
     headers: { 'user-agent': 'krillmanager-probe', ...(gzip && { 'accept-encoding': 'gzip' }) },
     rejectUnauthorized: false,
-  });
+  };
+  const asked = request(url, options);
   // An error after the response also fails the reading of the body.
   asked.on('error', () => undefined);
   asked.once('socket', (socket) => {

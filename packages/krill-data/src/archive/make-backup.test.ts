@@ -38,6 +38,7 @@ const volume = {
   'krill/data/cas/a/command-0.json': {},
   'krill/guard/admin-token': {},
   'krill/guard/lock.a': {},
+  'krill/guard/.room.1': {},
   'krill/ta/ta.tal': {},
   'nodes/10.0.0.1/member.json': {},
   'tls/server.key': {},

@@ -97,7 +97,9 @@ async function refuseLostData(volume: string): Promise<void> {
 /** In another process, because the volume may hang. */
 async function copySmall({ volume, configuration }: BackupSource, work: string): Promise<void> {
   const archive = join(work, 'small');
-  const source = [`--directory=${volume}`, '--exclude=lock.?', ...small];
+  // A full disk may leave a temporary file that cannot be read, because only one copy has it.
+  const left = ['lock.?', '.*', '*.new'].map((pattern) => `--exclude=${pattern}`);
+  const source = [`--directory=${volume}`, ...left, ...small];
   // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
   await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], deadlineMs: 30_000 });
   await runTar([
