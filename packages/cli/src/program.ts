@@ -100,6 +100,7 @@ export async function runProgram(
     .configureOutput({
       outputError: () => {},
       writeOut: (text) => machine.stdout.write(text),
+      getOutHelpWidth: () => machine.stdout.columns ?? 80,
       writeErr: (text) => machine.stderr.write(text),
     })
     .exitOverride()

@@ -1,0 +1,38 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { PassThrough } from 'node:stream';
+import { expect, test } from '@jest/globals';
+import { runProgram } from './program.ts';
+import { openCommandMachine } from './run/machine.ts';
+
+const file = 'docs/commands.md';
+
+const intro = `# Commands
+
+This page is made from \`krillmanager help COMMAND\`. [krillsync](krillsync.md) has its own page. The
+[reference](reference.md) has exit codes and the fields of \`--json\`.
+`;
+
+async function helpOf(words: readonly string[]): Promise<string> {
+  const stdout = new PassThrough();
+  const loadRrdp = () => Promise.reject(new Error('help does not need it'));
+  await runProgram(['help', ...words], { ...openCommandMachine(), stdout }, loadRrdp);
+  return String(stdout.read());
+}
+
+/** The section of a command, and those of the commands below it. */
+async function sectionsOf(words: readonly string[]): Promise<readonly string[]> {
+  const help = await helpOf(words);
+  const listed = /^Commands:\n((?:.+\n)+)/m.exec(help)?.[1] ?? '';
+  const sections = [`## ${words.join(' ') || 'krillmanager'}\n\n\`\`\`\n${help.trim()}\n\`\`\`\n`];
+  for (const name of listed.match(/(?<=^ {2})[a-z]+/gm) ?? []) {
+    if (name !== 'help') sections.push(...(await sectionsOf([...words, name])));
+  }
+  return sections;
+}
+
+/** With KRILLMANAGER_WRITE=1, the test writes the page instead of comparing it. */
+test('the manual has the help of all commands', async () => {
+  const page = [intro, ...(await sectionsOf([]))].join('\n');
+  if (process.env['KRILLMANAGER_WRITE'] === '1') writeFileSync(file, page);
+  else expect(readFileSync(file, 'utf8')).toBe(page);
+});
