@@ -39,7 +39,7 @@ status_table() {
 
 status_json() {
   local host separator=''
-  printf '{"dir":"%s","bridge":"%s","hosts":[' "$LAB_DIR" "$bridge"
+  printf '{"dir":"%s","bridge":"%s","cgroup":"%s","hosts":[' "$LAB_DIR" "$bridge" "$lab_cgroup"
   for host in $(known_hosts); do
     printf '%s' "$separator"
     host_json "$host"

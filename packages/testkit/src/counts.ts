@@ -6,10 +6,8 @@ export const counts = {
   mixedRounds: isFull ? 10_000 : 300,
   /** The same, while one of the nodes has a fault. */
   mixedRoundsInTrouble: isFull ? 2_000 : 100,
-  /** How often the power of Krill's host fails right after an answer of its API. */
-  powerCuts: isFull ? 50 : 2,
-  /** How often the power of all nodes fails after a change, and how often in the middle of one. */
-  blackouts: isFull ? 20 : 1,
+  /** No fault of the drill begins after this time. */
+  drillMinutes: isFull ? 60 : 3,
   /** How long the volume hangs while the agent is watched. */
   hangMs: isFull ? 60_000 : 15_000,
   /** rsync clients that are in mid-transfer when the tree switches. */

@@ -28,6 +28,8 @@ export type LabHostStatus = {
 export type LabStatus = {
   readonly dir: string;
   readonly bridge: string;
+  /** The group below which each host has its own. */
+  readonly cgroup: string;
   readonly hosts: readonly LabHostStatus[];
 };
 
@@ -166,6 +168,11 @@ export class Lab {
 
   async thaw(host: LabHost): Promise<void> {
     await this.#must(['thaw', host]);
+  }
+
+  /** Gives the host only this share of one core. 100 ends the limit. */
+  async starve(host: LabHost, percent: number): Promise<void> {
+    await this.#must(['starve', host, String(percent)]);
   }
 
   /** Gives a host that is off a new, empty disk. */

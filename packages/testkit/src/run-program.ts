@@ -13,13 +13,15 @@ export type RunOptions = {
   /** The program is killed after this time. The result then contains SIGKILL. */
   readonly deadlineMs: number;
   readonly stdin?: string | Uint8Array;
+  /** Asks the program to end. */
+  readonly stop?: AbortSignal;
 };
 
 /** Runs a program to its end. Rejects only if it cannot be started. */
 export function runProgram(
   file: string,
   argv: readonly string[],
-  { env, deadlineMs, stdin }: RunOptions,
+  { env, deadlineMs, stdin, stop }: RunOptions,
 ): Promise<Finished> {
   return new Promise((resolve, reject) => {
     const child = spawn(file, argv, { env, timeout: deadlineMs, killSignal: 'SIGKILL' });
@@ -27,6 +29,7 @@ export function runProgram(
     const stderr: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
+    stop?.addEventListener('abort', () => child.kill(), { once: true });
     child.on('error', reject);
     child.on('close', (code, signal) =>
       resolve({ code, signal, stdout: text(stdout), stderr: text(stderr) }),

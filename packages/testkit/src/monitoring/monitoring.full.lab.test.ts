@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { faultsNamed } from '../drill/deal-faults.ts';
+import type { Fault } from '../drill/faults.ts';
+import { seeded } from '../drill/random.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
-import { allFaults, fewFaults } from '../proof/faults/faults.ts';
-import { findScene } from '../proof/faults/find-scene.ts';
 import { eventually } from '../proof/until.ts';
 import { dashboard, Prometheus, type Target } from './prometheus.ts';
 
@@ -77,27 +78,49 @@ async function alertsEnd(): Promise<void> {
   );
 }
 
-test.each(fewFaults)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
-  const scene = await findScene(cluster, hosts);
-  await fault.strike(scene);
+/** Strikes the host that runs Krill. @returns what ends the fault */
+async function strike(fault: Fault) {
+  const krill = cluster.hostOf((await cluster.wellAgain('h1', 4 * minute)).krill.node ?? '');
+  const mend = await fault.strike({
+    cluster,
+    krill,
+    hosts: [krill, ...hosts.filter((host) => host !== krill)],
+    random: seeded(fault.name),
+    frozen: () => undefined,
+    command: async () => false,
+  });
+  return async () => mend?.();
+}
+
+const lasting = faultsNamed('power-one', 'cable');
+
+test.each(lasting)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
+  const mend = await strike(fault);
   const firing = await eventually(
     () => prometheus.fired(15),
     (found) => found.length > 0,
     4 * minute,
-  ).finally(() => fault.mend(scene));
+  ).finally(mend);
   expect(firing).toEqual(['KrillManagerNodeDown']);
   await alertsEnd();
 });
 
-const shortFaults = allFaults.filter((fault) => !fewFaults.includes(fault));
+const shortFaults = faultsNamed(
+  'kill-agent',
+  'kill-brick',
+  'kill-glusterd',
+  'kill-dockerd',
+  'kill-volume-client',
+  'freeze-volume-client',
+  'freeze-host',
+);
 
 test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', async (fault) => {
-  const scene = await findScene(cluster, hosts);
   const began = Date.now();
-  await fault.strike(scene);
+  const mend = await strike(fault);
   // Prometheus looks every 10 s.
   await pause(20_000);
-  await fault.mend(scene);
+  await mend();
   await alertsEnd();
   expect(await prometheus.fired(secondsSince(began), 'critical')).toEqual([]);
 });

@@ -43,10 +43,10 @@ function askContinuously(what: string, ask: () => Promise<string>): ContinuousCl
 }
 
 /** @throws Error unless the daemon sends its greeting, its modules and the end of the list. */
-function listModules(ip: string): Promise<string> {
+export function listModules(ip: string, withinMs = deadlineMs): Promise<string> {
   return new Promise((resolve, reject) => {
     let said = '';
-    const socket = connect({ host: ip, port: 873, timeout: deadlineMs });
+    const socket = connect({ host: ip, port: 873, timeout: withinMs });
     socket.once('data', () => socket.write('@RSYNCD: 31.0\n#list\n'));
     socket.on('data', (chunk) => {
       said += chunk.toString('latin1');

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { IpFamily } from '@krillmanager/core';
+import type { ClusterFault, IpFamily } from '@krillmanager/core';
 import { Lab, type LabHost, type LabPlace } from '../lab.ts';
 import { runProgram } from '../run-program.ts';
 import {
@@ -36,6 +36,7 @@ export interface StatusJson {
     readonly notes: readonly string[];
   }[];
   readonly problems: readonly string[];
+  readonly faults?: readonly ClusterFault[];
   readonly services: readonly { name: string; running: number; desired: number }[];
   readonly krill: { readonly node: string | null };
   readonly uris: Readonly<Record<'ui' | 'api' | 'rrdp' | 'rsync', string | null>>;

@@ -57,7 +57,8 @@ export class RelyingParty {
     furnish(this.#scratch, repository);
   }
 
-  async run(): Promise<Validation> {
+  /** @param stop ends the validator early */
+  async run(stop?: AbortSignal): Promise<Validation> {
     const { name, transport } = this;
     const { authority, routinator } = this.#repository;
     rmSync(join(this.#scratch, 'out/csv'), { force: true });
@@ -70,6 +71,7 @@ export class RelyingParty {
         PATH: `${routinator}:${process.env['PATH']}`,
       },
       deadlineMs,
+      ...(stop && { stop }),
     });
     const log = finished.stderr + finished.stdout;
     const { code, signal } = finished;
@@ -85,7 +87,7 @@ export class RelyingParty {
 
 /**
  * Runs FORT as a server, which validates once a minute. Unlike a new one, it asks with the time of
- * its last fetch. Its port is on loopback.
+ * its last fetch. Its port is on loopback; 0 takes a free one.
  */
 export function runningFort(repository: Repository, port: number) {
   const scratch = mkdtempSync(join(tmpdir(), 'relying-party-'));

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { faultsNamed } from '../drill/deal-faults.ts';
+import { Drill } from '../drill/drill.ts';
+import { History } from '../drill/history.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, ownRelease } from './cluster.ts';
 import { earlierRelease, hasEarlierReleases } from './earlier-releases.ts';
-import { RoaLedger } from './roa-ledger.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 
@@ -75,12 +77,10 @@ describeUpgrade('a cluster of release 9a20383', () => {
   });
 
   test('then loses nothing in a power cut', async () => {
-    const ledger = new RoaLedger(cluster, await cluster.adminToken());
     // What the earlier Krill has written reaches the disks within half a minute.
     for (const host of hosts) await lab.sh(host, 'sync -f /srv');
-    expect(await ledger.change('h1')).toBe(true);
-    await lab.kill(...hosts);
-    await lab.up(hosts.length);
-    await ledger.verify(hosts, 5 * minuteMs);
+    const drill = await Drill.open(cluster, hosts, 1, new History('upgrade'));
+    await drill.round(faultsNamed('power-all')).finally(() => drill.close());
+    expect(drill.violations).toEqual([]);
   });
 });

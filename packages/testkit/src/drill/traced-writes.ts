@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 
 /** The beginning of a system call that changes Krill's data. */
 export interface TracedWrite {
@@ -36,6 +36,8 @@ export class TracedWrites {
   }
 
   read(): readonly TracedWrite[] {
+    // Krill may have ended before strace began.
+    if (!existsSync(this.#file)) return [];
     return parseTrace(readFileSync(this.#file, 'utf8')).map((write) => ({
       ...write,
       pid: this.pid,

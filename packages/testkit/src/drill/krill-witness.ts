@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LabHost } from '../../lab.ts';
-import { isAble, networkOf, ProcessFinder } from './processes.ts';
+import type { LabHost } from '../lab.ts';
+import { hostOf, isAble, ProcessFinder } from './processes.ts';
 import { type TracedWrite, TracedWrites } from './traced-writes.ts';
 
 /** A Krill of the cluster, from its first sighting until it could no longer act. */
@@ -33,7 +33,7 @@ const lookEveryMs = 100;
  * records their writes on the volume with strace. All hosts share this machine's clock.
  */
 export class KrillWitness {
-  readonly #hosts: ReadonlyMap<string, LabHost>;
+  readonly #cgroup: string;
   readonly #directory = mkdtempSync(join(tmpdir(), 'witness-'));
   readonly #finder = new ProcessFinder('krill');
   readonly #seen = new Map<number, SeenKrill>();
@@ -43,16 +43,17 @@ export class KrillWitness {
   #two = 0;
   #looks = 0;
 
-  /** @param hosts the machine's pid of each host's pid 1 */
-  constructor(hosts: ReadonlyMap<LabHost, number>) {
-    this.#hosts = new Map([...hosts].map(([host, pid]) => [networkOf(pid), host]));
+  /** @param cgroup that of the lab */
+  constructor(cgroup: string) {
+    this.#cgroup = cgroup;
     this.#look();
     this.#timer = setInterval(() => this.#look(), lookEveryMs);
   }
 
+  /** After a thaw, the supervisor needs a moment to end its Krill. That Krill must write nothing. */
   frozen(host: LabHost, is: boolean): void {
     if (is) this.#frozen.add(host);
-    else this.#frozen.delete(host);
+    else setTimeout(() => this.#frozen.delete(host), 3000);
   }
 
   /** The live Krill. Null if there is none. */
@@ -89,7 +90,7 @@ export class KrillWitness {
   }
 
   #meet(pid: number, fromMs: number): void {
-    const host = this.#hosts.get(networkOf(pid));
+    const host = hostOf(pid, this.#cgroup);
     if (host === undefined || this.#seen.has(pid)) return;
     this.#seen.set(pid, { pid, host, fromMs, untilMs: null });
     this.#traces.push(new TracedWrites(pid, join(this.#directory, String(pid))));

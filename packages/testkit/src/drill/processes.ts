@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import type { LabHost } from '../lab.ts';
 
 /** A process gets its name soon after its start, or never. */
 const settledMs = 2000;
@@ -29,17 +30,9 @@ export class ProcessFinder {
   }
 }
 
-/**
- * All processes of a host have the same network namespace, even those of containers on the host's
- * network.
- */
-export const networkOf = (pid: number): string => {
-  try {
-    return readlinkSync(`/proc/${pid}/ns/net`);
-  } catch {
-    return '';
-  }
-};
+/** The host of a process, if it runs in the lab with this cgroup. */
+export const hostOf = (pid: number, cgroup: string): LabHost | undefined =>
+  new RegExp(`/${cgroup}/(h\\d+)\\b`).exec(read(`/proc/${pid}/cgroup`))?.[1] as LabHost | undefined;
 
 const sigkill = 1n << 8n;
 

@@ -1,0 +1,119 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
+import { counts } from '../counts.ts';
+import type { LabHost } from '../lab.ts';
+import { sessionAt } from '../proof/added-roas.ts';
+import { Cluster } from '../proof/cluster.ts';
+import { probeLiveness } from '../proof/liveness.ts';
+import { smallTestbed } from '../proof/small-testbed.ts';
+import { eventually } from '../proof/until.ts';
+import { allFaults } from './deal-faults.ts';
+import { Drill } from './drill.ts';
+import { History } from './history.ts';
+import { describeDrill, runDrill } from './run-drill.ts';
+
+const place = { dir: '/var/tmp/krillmanager-lab-faults', net: '10.70.0', net6: 'fd70::' };
+const cluster = new Cluster(place);
+const { lab } = cluster;
+const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+jest.setTimeout(15 * minuteMs);
+
+beforeAll(async () => {
+  await cluster.prepare(hosts, smallTestbed.configuration);
+  await cluster.init();
+}, 40 * minuteMs);
+
+afterAll(() => lab.down(), minuteMs);
+
+test(
+  'a drill with a fixed seed breaks no rule',
+  async () => {
+    const seed = 1;
+    const drill = await Drill.open(cluster, hosts, seed, new History('test'));
+    const plan = { seed, minutes: counts.drillMinutes, among: allFaults, say };
+    const result = await runDrill(drill, plan).finally(() => drill.close());
+    say(describeDrill(result));
+    expect(result.violations).toEqual([]);
+    expect(result.writes.accepted).toBeGreaterThan(10);
+  },
+  (counts.drillMinutes + 25) * minuteMs,
+);
+
+// The drill does not make these faults, or does not look at these promises.
+
+test('while the volume hangs, the agent answers, is ready, and its heartbeats go on', async () => {
+  const status = await cluster.wellAgain();
+  const host = hosts.find((each) => cluster.ip(each) !== status.krill.node) ?? 'h1';
+  const client = '$(pgrep --full "[p]rocess-name fuse")';
+  const stop = () => lab.tryExec(host, ['sh', '-c', `kill -STOP ${client}`]);
+  await stop();
+  // The agent mounts the volume again, so each new client is stopped too.
+  const again = setInterval(stop, 5000);
+  const hung = await probeLiveness(cluster.ip(host), counts.hangMs, status.cluster.id);
+  clearInterval(again);
+  await pause(500);
+  await lab.sh(host, `kill -CONT ${client} || true`);
+  expect(hung).toMatchObject({ failures: [], notReady: 0, majorityLost: 0 });
+  expect(hung.medianMs).toBeLessThan(100);
+  // This limit detects a blocked event loop, but tolerates the noise of a busy machine.
+  expect(hung.maxMs).toBeLessThan(1500);
+  await cluster.wellAgain('h1', 4 * minuteMs);
+});
+
+test('drain moves Krill away, and undrain takes the server back', async () => {
+  const krill = cluster.hostOf((await cluster.wellAgain()).krill.node ?? '');
+  await lab.exec(krill, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
+  expect((await cluster.status(krill)).krill.node).not.toBe(cluster.ip(krill));
+  await lab.exec(krill, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
+});
+
+const payloads = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+
+test('data that an earlier release has damaged is named, and its cure lasts', async () => {
+  const saved = await payloads();
+  await lab.exec('h1', ['krillmanager', 'backup']);
+  const file = await lab.sh(
+    'h1',
+    `krillc roas update --ca benchmark-0 --add '10.0.0.0/24 => 64999' >&2
+     cd /var/lib/krillmanager/volume/krill/data; file=$(ls -v cas/benchmark-0/command-* | tail -1)
+     truncate -s 0 $file; sync $file; printf %s $file`,
+  );
+  // The backup has to outlast this, too.
+  await lab.kill(...hosts);
+  await lab.up(hosts.length);
+  const cure = /is damaged: (\S+) is empty.* on (\S+), run "(krillmanager restore \/\S+)"/;
+  const named = await eventually(
+    async () => cure.exec((await cluster.status('h1')).problems.join()),
+    Boolean,
+    5 * minuteMs,
+  );
+  const [, empty, ip = '', command = ''] = named ?? [];
+  expect(empty).toBe(file);
+  await lab.sh(cluster.hostOf(ip), `${command} --yes`, { deadlineMs: 5 * minuteMs });
+  expect(await payloads()).toEqual(saved);
+});
+
+test('two servers are lost for good: recover goes on with every ROA', async () => {
+  const whole = async () => (await cluster.status('h1')).copiesWhole;
+  await eventually(whole, Boolean, 2 * minuteMs);
+  const [before, session] = [await payloads(), await sessionAt(cluster, 'h1')];
+  await cluster.krillc(
+    'h1',
+    'roas',
+    'update',
+    '--ca',
+    'benchmark-0',
+    '--add',
+    '10.0.0.0/24 => 64998',
+  );
+  // The restored data has to outlast the power cut of h1.
+  await lab.kill(...hosts);
+  await lab.boot('h1');
+  await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { deadlineMs: 8 * minuteMs });
+  expect((await cluster.wellAgain()).nodes).toMatchObject([{ ip: cluster.ip('h1'), session }]);
+  const wanted = [...before, '10.0.0.0/24 => AS64998'].toSorted().join();
+  await eventually(payloads, (found) => found.join() === wanted, minuteMs);
+});

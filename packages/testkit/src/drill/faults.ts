@@ -1,0 +1,206 @@
+import { paths } from '@krillmanager/core';
+import type { LabHost } from '../lab.ts';
+import type { Cluster } from '../proof/cluster.ts';
+import type { Random } from './random.ts';
+
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly random: Random;
+  /** All hosts. A fault strikes the first ones. */
+  readonly hosts: readonly [LabHost, ...LabHost[]];
+  /** The host that ran Krill before the faults. */
+  readonly krill: LabHost;
+  /** Says that a host stands still, or goes on. */
+  readonly frozen: (host: LabHost, is: boolean) => void;
+  /** Starts an operator's command. It may fail, because other faults strike meanwhile. */
+  readonly command: (host: LabHost, line: string) => Promise<boolean>;
+}
+
+type Mend = () => Promise<unknown>;
+
+export interface Fault {
+  readonly name: string;
+  /** How many hosts it strikes; one if absent. */
+  readonly strikes?: number | 'all';
+  /** The least size of the cluster; one if absent. */
+  readonly needs?: number;
+  /** The hosts that it strikes need not serve meanwhile. */
+  readonly endsServing?: true;
+  /** It leaves its hosts without a shell, so it strikes after another fault. */
+  readonly isLast?: true;
+  /** It destroys data of one copy. Two of these at once would leave no majority. */
+  readonly destroys?: true;
+  /** How often it is in a deck of faults; once if absent. */
+  readonly weight?: number;
+  /** @returns what an operator does to end it. Nothing, if the cluster has to mend it */
+  readonly strike: (scene: Scene) => Promise<Mend | undefined>;
+}
+
+/** Another fault may have ended the process, or a boot may have undone the change. */
+const run = async ({ cluster }: Scene, host: LabHost, script: string): Promise<undefined> =>
+  void (await cluster.lab.tryExec(host, ['sh', '-c', script]));
+
+const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fault => ({
+  name,
+  strikes,
+  endsServing: true,
+  isLast: true,
+  ...more,
+  strike: async ({ cluster: { lab }, hosts }) => {
+    await lab.kill(...(strikes === 'all' ? hosts : hosts.slice(0, strikes)));
+    return () => lab.up(hosts.length);
+  },
+});
+
+const daemons = {
+  agent: '--full "^[^ ]*krillmanager agent$"',
+  dockerd: '--exact dockerd',
+  containerd: '--exact containerd',
+  glusterd: '--exact glusterd',
+  brick: '--exact glusterfsd',
+  'volume-client': '--full "[p]rocess-name fuse"',
+  'self-heal': '--full "[p]rocess-name glustershd"',
+  krill: '--exact krill',
+  supervisor: '--oldest --full "^[^ ]*krillmanager krill-supervisor"',
+  krillsync: '--oldest --full "^[^ ]*(krillmanager )?krillsync "',
+  nginx: '--exact nginx',
+  rsyncd: '--exact rsync',
+};
+
+/** A dockerd that starts ends all containers. */
+const servers = { kill: ['dockerd', 'nginx', 'rsyncd'], freeze: ['nginx', 'rsyncd'] };
+
+const signalled = (what: 'kill' | 'freeze', [daemon, pattern]: [string, string]): Fault => ({
+  name: `${what}-${daemon}`,
+  ...(servers[what].includes(daemon) && { endsServing: true }),
+  strike: async (scene) => {
+    const host = ['krill', 'supervisor'].includes(daemon) ? scene.krill : scene.hosts[0];
+    const { stdout } = await scene.cluster.lab.tryExec(host, ['sh', '-c', `pgrep ${pattern}`]);
+    const pids = stdout.replaceAll('\n', ' ');
+    await run(scene, host, `kill -${what === 'kill' ? 'KILL' : 'STOP'} ${pids}`);
+    return what === 'kill' ? undefined : () => run(scene, host, `kill -CONT ${pids}`);
+  },
+});
+
+/** Takes all room, and also what becomes free later. */
+const fill = `systemd-run --quiet --unit=fill sh -c 'while :; do
+  for size in 1G 16M 256K 4K; do
+    while fallocate -o $(stat -c %s /srv/filler || echo 0) -l $size /srv/filler; do :; done
+  done 2>/dev/null; sleep 0.2; done'`;
+
+const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
+  name,
+  strikes,
+  needs,
+  strike: async (scene) => {
+    const hosts = strikes === 'all' ? scene.hosts : [scene.hosts[0]];
+    await Promise.all(hosts.map((host) => run(scene, host, fill)));
+    return () =>
+      Promise.all(hosts.map((host) => run(scene, host, 'systemctl stop fill; rm /srv/filler')));
+  },
+});
+
+const data = `${paths.brick}/krill/data`;
+/** As if the last comparison of the copies was a day ago. */
+const dayPasses = `rm -f ${paths.local}/compared.json`;
+
+const damage = (name: string, script: string): Fault => ({
+  name,
+  needs: 3,
+  destroys: true,
+  strike: async (scene) => {
+    const host = scene.hosts.find((each) => Number(each.slice(1)) <= 3) ?? 'h1';
+    await run(scene, host, script);
+    return async () => {
+      await run(scene, host, dayPasses);
+    };
+  },
+});
+
+export const faults: readonly Fault[] = [
+  power('power-one', 1, { needs: 3, weight: 2 }),
+  power('power-two', 2, { needs: 3 }),
+  power('power-all', 'all', { weight: 8 }),
+  {
+    name: 'cable',
+    endsServing: true,
+    weight: 2,
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.cut(host);
+      return () => lab.join(host);
+    },
+  },
+  {
+    // Two nodes do not see each other, and the others see both.
+    name: 'partition',
+    strikes: 2,
+    needs: 3,
+    weight: 2,
+    strike: async (scene) => {
+      const [host, other = host] = scene.hosts;
+      const ip = scene.cluster.ip(other);
+      const rules = (verb: string) =>
+        `iptables -${verb} INPUT -s ${ip} -j DROP; iptables -${verb} OUTPUT -d ${ip} -j DROP`;
+      await run(scene, host, rules('I'));
+      return () => run(scene, host, rules('D'));
+    },
+  },
+  {
+    // As a paused virtual machine. Without the cut, its kernel would keep its connections.
+    name: 'freeze-host',
+    endsServing: true,
+    isLast: true,
+    strike: async ({ cluster: { lab }, hosts: [host], frozen }) => {
+      await lab.cut(host);
+      frozen(host, true);
+      await lab.freeze(host);
+      return async () => {
+        await lab.join(host);
+        await lab.thaw(host);
+        frozen(host, false);
+      };
+    },
+  },
+  ...Object.entries(daemons).flatMap((each) => [
+    signalled('kill', each),
+    signalled('freeze', each),
+  ]),
+  fullDisk('full-disk', 1, 3),
+  fullDisk('full-disks', 'all', 1),
+  {
+    name: 'starved',
+    isLast: true,
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.starve(host, 5);
+      return () => lab.starve(host, 100);
+    },
+  },
+  {
+    name: 'swarm-drained',
+    needs: 3,
+    strike: (scene) => {
+      const spare = scene.hosts.filter((host) => host !== scene.krill);
+      const script = spare.map((host) => `docker node update --availability drain ${host}`);
+      return run(scene, 'h1', script.join('; '));
+    },
+  },
+  damage(
+    'other-bytes',
+    `dd if=/dev/zero of=${data}/cas/benchmark-0/command-1.json bs=64 count=1 conv=notrunc`,
+  ),
+  damage(
+    'other-gfid',
+    `setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) ${data}/repo/rrdp/notification.xml`,
+  ),
+  {
+    name: 'empty-peer-files',
+    needs: 3,
+    destroys: true,
+    strike: (scene) =>
+      run(
+        scene,
+        scene.hosts[0],
+        'systemctl stop glusterd; truncate -s0 /var/lib/glusterd/peers/*; systemctl start glusterd',
+      ),
+  },
+];

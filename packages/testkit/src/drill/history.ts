@@ -1,0 +1,46 @@
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import type { LabHost } from '../lab.ts';
+
+/** What happened in a drill, or what was seen. */
+export type Happening = Readonly<
+  | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[] }
+  /** An operator's command. `isCure`: `status` has named it. */
+  | { kind: 'command'; host: LabHost; line: string; isCure: boolean; error?: string }
+  /** A change through Krill's API, after which Krill should have this fact, or not have it. */
+  | { kind: 'write'; fact: string; isTrue: boolean; outcome: 'accepted' | 'refused' | 'unanswered' }
+  /** All that Krill has, while nothing is written. */
+  | { kind: 'listed'; facts: readonly string[] }
+  /** From `down` until `up`, a host need not answer. */
+  | { kind: 'down' | 'up'; host: LabHost }
+  | { kind: 'failed'; host: LabHost; beganMs: number; error: string }
+  | { kind: 'served'; host: LabHost; session: string; serial: number; hash: string }
+  | { kind: 'manifest'; host: LabHost; session: string; uri: string; number: number }
+  /** How often two Krills could act, and how many writes came after those of a later Krill. */
+  | { kind: 'krills'; two: number; late: number }
+  /** The end of the wait after the faults. `problems` is empty if the cluster became well. */
+  | { kind: 'settled'; problems: readonly string[] }
+  | { kind: 'validated'; by: string; missing: readonly string[]; extra: readonly string[] }
+>;
+
+export type Entry = Happening & { readonly atMs: number };
+
+/** It outlasts the lab. */
+const directory = '/var/tmp/krillmanager-drills';
+
+/** Each entry goes to the file at once, one JSON object a line. So a killed drill leaves it, too. */
+export class History {
+  readonly entries: Entry[] = [];
+  readonly file: string;
+
+  constructor(name: string) {
+    this.file = `${directory}/${name}.jsonl`;
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(this.file, '');
+  }
+
+  record(happening: Happening): void {
+    const entry = { atMs: Date.now(), ...happening };
+    this.entries.push(entry);
+    appendFileSync(this.file, `${JSON.stringify(entry)}\n`);
+  }
+}

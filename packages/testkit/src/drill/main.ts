@@ -1,0 +1,81 @@
+import { randomInt } from 'node:crypto';
+import { parseArgs } from 'node:util';
+import { messageOf } from '@krillmanager/core';
+import type { LabHost } from '../lab.ts';
+import { Cluster } from '../proof/cluster.ts';
+import { smallTestbed } from '../proof/small-testbed.ts';
+import { allFaults, faultsNamed } from './deal-faults.ts';
+import { Drill } from './drill.ts';
+import { History } from './history.ts';
+import { describeDrill, runDrill } from './run-drill.ts';
+
+const usage = `Usage: scripts/drill [--nodes 1|3|5] [--minutes N] [--seed N] [--json] [--only FAULT,…] [--release FILE]
+
+Forms a cluster in a lab of its own, and strikes it with random faults. Exit code 1: a rule was broken.
+Then the lab stays up, for a look. LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
+
+  --nodes N       default: 3
+  --minutes N     no fault begins after this time (default: 10)
+  --seed N        the same seed gives the same faults (default: a random one)
+  --only FAULT,…  these faults only: ${allFaults.map(({ name }) => name).join(' ')}
+  --release FILE  the archive of another release
+
+Example: scripts/drill --nodes 1 --minutes 5 --only power-all,full-disks
+`;
+
+function readOptions() {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean' } as const;
+  const { values } = parseArgs({
+    options: {
+      nodes: text,
+      minutes: text,
+      seed: text,
+      only: text,
+      release: text,
+      json: flag,
+      help: flag,
+    },
+  });
+  const whole = (name: 'nodes' | 'minutes' | 'seed', usual: number): number => {
+    if (/^\d{1,9}$/.test(values[name] ?? '0')) return Number(values[name] ?? usual);
+    throw new Error(`--${name} takes a whole number`);
+  };
+  const nodes = whole('nodes', 3);
+  if (![1, 3, 5].includes(nodes)) throw new Error('--nodes takes 1, 3 or 5');
+  const only = values.only === undefined ? null : faultsNamed(...values.only.split(','));
+  const among = (only ?? allFaults).filter(({ needs = 1 }) => needs <= nodes);
+  if (among.length === 0) throw new Error('these faults need three nodes');
+  const [minutes, seed] = [whole('minutes', 10), whole('seed', randomInt(1_000_000))];
+  return { ...values, nodes, minutes, seed, among };
+}
+
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+async function main(options: ReturnType<typeof readOptions>): Promise<number> {
+  const { nodes, seed } = options;
+  const { LAB_DIR: dir = '/var/tmp/krillmanager-lab-drill', LAB_NET, LAB_NET6 } = process.env;
+  const cluster = new Cluster({ dir, net: LAB_NET ?? '10.89.0', net6: LAB_NET6 ?? 'fd89::' });
+  cluster.release = options.release ?? null;
+  const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
+  say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
+  await cluster.prepare(hosts, smallTestbed.configuration);
+  await cluster.initWith(hosts.slice(1));
+  const history = new History(`${seed}-on-${nodes}`);
+  const drill = await Drill.open(cluster, hosts, seed, history);
+  const result = await runDrill(drill, { ...options, say }).finally(() => drill.close());
+  process.stdout.write(options.json ? `${JSON.stringify(result)}\n` : describeDrill(result));
+  if (result.ok) await cluster.lab.down();
+  else say(`  The lab is up: LAB_DIR=${dir} scripts/lab status`);
+  return result.ok ? 0 : 1;
+}
+
+let options: ReturnType<typeof readOptions> | undefined;
+try {
+  options = readOptions();
+  if (options.help) process.stdout.write(usage);
+  else process.exitCode = await main(options);
+} catch (error) {
+  say(`✗ ${messageOf(error)}${options ? '' : '\n  see "scripts/drill --help"'}`);
+  process.exitCode = options ? 1 : 2;
+}

@@ -1,0 +1,60 @@
+import { minuteMs } from '@krillmanager/core';
+import type { Violation } from './check-history.ts';
+import { dealFaults } from './deal-faults.ts';
+import type { Drill, Round } from './drill.ts';
+import type { Fault } from './faults.ts';
+import { seeded } from './random.ts';
+
+export interface DrillPlan {
+  readonly seed: number;
+  /** No round begins after this time. */
+  readonly minutes: number;
+  readonly among: readonly Fault[];
+  readonly say: (line: string) => void;
+}
+
+export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
+
+/** Runs rounds until the time is over, or until a rule is broken. */
+export async function runDrill(drill: Drill, { seed, minutes, among, say }: DrillPlan) {
+  const endMs = Date.now() + minutes * minuteMs;
+  const rounds: Round[] = [];
+  for (const faults of dealFaults(among, seeded(`faults ${seed}`))) {
+    if (Date.now() > endMs || drill.violations.length > 0) break;
+    const round = await drill.round(faults);
+    rounds.push(round);
+    const cured = round.cures.map((line) => `, by "${line}"`).join('');
+    const time = new Date().toISOString().slice(11, 19);
+    say(`${time} ${round.faults.join(' + ')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}`);
+  }
+  if (drill.violations.length === 0) await drill.finish();
+  const violations: readonly Violation[] = drill.violations;
+  const writes = drill.history.entries.flatMap((entry) =>
+    entry.kind === 'write' ? entry.outcome : [],
+  );
+  const countOf = (outcome: string): number => writes.filter((each) => each === outcome).length;
+  return {
+    ok: violations.length === 0,
+    seed,
+    history: drill.history.file,
+    faults: rounds.flatMap(({ faults }) => faults).length,
+    requests: drill.requests,
+    writes: {
+      accepted: countOf('accepted'),
+      refused: countOf('refused'),
+      unanswered: countOf('unanswered'),
+    },
+    rounds,
+    violations,
+  };
+}
+
+export function describeDrill(result: DrillResult): string {
+  const { ok, seed, history, faults, requests, writes, violations } = result;
+  const counts = `${faults} faults, ${requests} requests at nodes that were up, ${writes.accepted} accepted changes`;
+  if (ok) return `✓ ${counts} (seed ${seed})\n`;
+  const shown = violations
+    .slice(0, 10)
+    .map(({ atMs, what }) => `✗ ${new Date(atMs).toISOString()} ${what}\n`);
+  return `${shown.join('')}  ${counts}\n  --seed ${seed} gives the same faults. The history is in ${history}\n`;
+}

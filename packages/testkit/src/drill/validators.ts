@@ -1,0 +1,91 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LabHost } from '../lab.ts';
+import type { Cluster } from '../proof/cluster.ts';
+import { RelyingParty, runningFort } from '../proof/relying-party.ts';
+import { eventually } from '../proof/until.ts';
+import type { History } from './history.ts';
+
+/** Krill repeats a task that has failed after five minutes. */
+const agreeWithinMs = 7 * 60_000;
+
+/** Real validators: for each node one that keeps its cache and new ones, and a FORT that keeps running. */
+export class Validators {
+  readonly #cluster: Cluster;
+  readonly #history: History;
+  readonly #kept: ReadonlyMap<LabHost, RelyingParty>;
+  readonly #fort: ReturnType<typeof runningFort>;
+
+  constructor(cluster: Cluster, hosts: readonly LabHost[], history: History) {
+    this.#cluster = cluster;
+    this.#history = history;
+    const at = (host: LabHost) => cluster.repositoryAt(cluster.ip(host));
+    this.#kept = new Map(
+      hosts.map((host, index) => [
+        host,
+        new RelyingParty(index % 2 === 0 ? 'rpki-client' : 'routinator', 'rrdp', at(host)),
+      ]),
+    );
+    this.#fort = runningFort(at(hosts.at(-1) ?? 'h1'), 0);
+  }
+
+  /** Lets those with a cache read in the middle of faults. @returns a function that ends this */
+  start(): () => Promise<void> {
+    const over = new AbortController();
+    const { signal } = over;
+    const running = [...this.#kept.values()].map(async (party) => {
+      while (!signal.aborted) {
+        await party.run(signal);
+        await sleep(8000, undefined, { signal }).catch(() => undefined);
+      }
+    });
+    return async () => {
+      over.abort();
+      await Promise.all(running);
+    };
+  }
+
+  /** Waits until each node gives exactly these payloads. */
+  async compare(wanted: readonly string[]): Promise<void> {
+    const all = [...this.#kept].flatMap(([host, party]) => [
+      this.#compare(
+        `${party.name} with its cache on ${host}`,
+        wanted,
+        async () => (await party.run()).vrps,
+      ),
+      this.#compareNew(host, 'rrdp', wanted),
+    ]);
+    await Promise.all(all);
+  }
+
+  /** These take up to a minute, so they are for the end of a drill. */
+  async compareSlowly(wanted: readonly string[]): Promise<void> {
+    await Promise.all([
+      this.#compare('the running FORT', wanted, this.#fort.vrps),
+      ...[...this.#kept.keys()].map((host) => this.#compareNew(host, 'rsync', wanted)),
+    ]);
+  }
+
+  async close(): Promise<void> {
+    await this.#fort.stop();
+    for (const party of this.#kept.values()) party.remove();
+  }
+
+  #compareNew(host: LabHost, transport: 'rrdp' | 'rsync', wanted: readonly string[]) {
+    const find = async () => (await this.#cluster.validate(host, 'rpki-client', transport)).vrps;
+    return this.#compare(`a new rpki-client on ${host} over ${transport}`, wanted, find);
+  }
+
+  async #compare(by: string, wanted: readonly string[], find: () => Promise<readonly string[]>) {
+    let differences = { missing: wanted, extra: [] as readonly string[] };
+    const agrees = async (): Promise<boolean> => {
+      const found = await find();
+      const missing = wanted.filter((payload) => !found.includes(payload));
+      differences = { missing, extra: found.filter((payload) => !wanted.includes(payload)) };
+      const isSame = missing.length + differences.extra.length === 0;
+      if (!isSame) await sleep(1000);
+      return isSame;
+    };
+    await eventually(agrees, Boolean, agreeWithinMs).catch(() => undefined);
+    this.#history.record({ kind: 'validated', by, ...differences });
+  }
+}
