@@ -9,6 +9,7 @@ import { clusterLink, type LinkPorts } from './cluster/cluster-link.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { reachWatch } from './cluster/reach-watch.ts';
 import { firewallKeeper } from './firewall/firewall-keeper.ts';
+import { httpAgents } from './http/agents-client.ts';
 import { logRotation } from './logs/log-rotation.ts';
 import { logUpload } from './logs/log-upload.ts';
 import { logsRoute } from './logs/remote-log.ts';
@@ -18,11 +19,14 @@ import { diskWatch } from './node/disk-watch.ts';
 import type { Tick } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
-import { storagePreparation } from './node/prepare-storage.ts';
 import { rsyncPlaces, rsyncWatch } from './node/rsync-watch.ts';
-import { storageWatch } from './node/storage-watch.ts';
 import type { InstalledRelease } from './release/installed-release.ts';
 import { releaseKeeper } from './release/release-keeper.ts';
+import { comparisonKeeper } from './storage/comparison-keeper.ts';
+import { copyRoutes } from './storage/copy-routes.ts';
+import { glusterdKeeper } from './storage/glusterd-keeper.ts';
+import { storagePreparation } from './storage/prepare-storage.ts';
+import { storageWatch } from './storage/storage-watch.ts';
 
 /** Parts that work beside the loop. Each one gets every view of the node. */
 export function openParts(
@@ -33,7 +37,8 @@ export function openParts(
   log: Logger,
 ) {
   const say = (line: string) => log.info(line);
-  const routes = { '/logs': logsRoute(machine), [exportPath]: exportRoute() };
+  const routes = { '/logs': logsRoute(machine), [exportPath]: exportRoute(), ...copyRoutes };
+  const storage = storageWatch(ports, log);
   const link = clusterLink(ports, routes, log);
   return {
     link,
@@ -41,7 +46,12 @@ export function openParts(
     rsync: rsyncWatch(monotonicMs),
     rsyncPlaces: rsyncPlaces(monotonicMs),
     reach: reachWatch(),
-    storage: storageWatch(ports, log),
+    storage,
+    glusterd: glusterdKeeper(
+      { ...machine, agents: httpAgents(), isCopyIdle: () => storage.isIdle },
+      say,
+    ),
+    comparison: comparisonKeeper(machine),
     disks: diskWatch(machine),
     preparation: storagePreparation(machine, log),
     certificates: certificateKeeper({ ...machine, sharesTime: () => link.sharesTime() }, say),
@@ -62,8 +72,10 @@ export function openParts(
 export type Parts = ReturnType<typeof openParts>;
 
 /** No part fails, and the loop waits for none. */
-export function lookOn({ storage, link, ...others }: Parts, { view }: Tick): void {
+export function lookOn({ storage, comparison, link, ...others }: Parts, { view }: Tick): void {
   // Before there are heartbeats, the agent on the Swarm's leader polls.
-  void storage.look(view, link.polls() ?? view.swarm?.leader === true);
+  const polls = link.polls() ?? view.swarm?.leader === true;
+  void storage.look(view, polls);
+  if ((storage.copyCount ?? 0) > 1) void comparison.look(polls);
   for (const part of [link, ...Object.values(others)]) void part.look(view);
 }

@@ -54,9 +54,12 @@ export async function agentStatus(
     doing,
     contextOf,
     storage: storage.health,
+    copyCount: storage.copyCount,
+    swarmDrained: parts.link.swarmDrained(),
     faults: blind === null ? others : [blind, ...others],
     notes: [
       storage.note,
+      parts.comparison.note,
       rsync.note,
       servedCertificate.note,
       backups.note,

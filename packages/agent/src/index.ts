@@ -28,5 +28,7 @@ export {
 } from './release/change-release.ts';
 export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
 export { runAgent } from './run-agent.ts';
+export { recordComparison } from './storage/comparison-keeper.ts';
+export { clusterCopies } from './storage/copy-routes.ts';
 export { holdKrill } from './supervisor/hold-krill.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';

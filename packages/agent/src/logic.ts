@@ -8,8 +8,9 @@ export { describeTick, pauseAfter, type Tick, tick, wentWrong } from './node/loo
 export { nodeFacts } from './node/node-facts.ts';
 export type { NodePorts } from './node/node-ports.ts';
 export { nodeStatus, nodesRead } from './node/node-status.ts';
-export { pollStorage } from './node/poll-storage.ts';
 export { rejoinPool, writeTerms } from './node/recruitment.ts';
 export { reloadNginx, withHash } from './node/reload-nginx.ts';
 export type { ServedContent } from './node/served-content.ts';
+export { pollStorage } from './storage/poll-storage.ts';
+export { unfinishedInit } from './storage/storage-watch.ts';
 export { judge } from './supervisor/guard.ts';

@@ -18,6 +18,7 @@ import {
   nodeCertificates,
   opensslCertificates,
   ownAddresses,
+  ownBrick,
   runCommand,
   systemClock,
   systemdUnits,
@@ -46,6 +47,7 @@ export const openMachine = () => ({
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
   mount: volumeMount(),
+  brick: ownBrick(),
   files: volumeFiles(volume),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),
@@ -69,6 +71,8 @@ export const openMachine = () => ({
     const ended = await runCommand(argv, { deadlineMs: uploadMs, accept: [1] });
     return ended.exitCode === 0 ? null : ended.stdout.trim() || ended.stderr.trim();
   },
+  compareCopies: () =>
+    runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1] }),
   addresses: ownAddresses,
   hasIpv6,
   randomToken: () => new Secret(randomBytes(32).toString('hex')),

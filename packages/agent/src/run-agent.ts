@@ -50,6 +50,7 @@ export async function runAgent(
   const status = async () => {
     const now = await agentStatus(known, parts, contextOf, release, machine);
     history.learn(now);
+    parts.comparison.learn(now);
     return now;
   };
   const routes = agentRoutes({

@@ -24,7 +24,7 @@ async function sectionsOf(words: readonly string[]): Promise<readonly string[]> 
   const help = await helpOf(words);
   const listed = /^Commands:\n((?:.+\n)+)/m.exec(help)?.[1] ?? '';
   const sections = [`## ${words.join(' ') || 'krillmanager'}\n\n\`\`\`\n${help.trim()}\n\`\`\`\n`];
-  for (const name of listed.match(/(?<=^ {2})[a-z]+/gm) ?? []) {
+  for (const name of listed.match(/(?<=^ {2})[a-z-]+/gm) ?? []) {
     if (name !== 'help') sections.push(...(await sectionsOf([...words, name])));
   }
   return sections;

@@ -23,6 +23,7 @@ type Flag =
   | 'force'
   | 'follow'
   | 'rollback'
+  | 'lastCopy'
   | 'local';
 
 /** The options of all commands. Each command reads its own. `input` is false with --no-input. */

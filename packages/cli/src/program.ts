@@ -4,6 +4,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
 import { backupCommand } from './commands/backup.ts';
 import { certsCommand } from './commands/certs.ts';
+import { compareCopiesCommand } from './commands/compare-copies.ts';
 import { configCheck, configNginx, configSchema, configShow } from './commands/config.ts';
 import { drainCommand, undrainCommand } from './commands/drain.ts';
 import { editCommand } from './commands/edit.ts';
@@ -180,7 +181,14 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'restore', [dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that moves in")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
-  add(program, 'recover', [dryRun, yes, noInput, json], recoverCommand).description(
+  add(program, 'compare-copies', [dryRun, json], compareCopiesCommand).description(
+    'find files in which the copies of the volume differ, and let the majority replace them',
+  );
+  const lastCopy = new Option(
+    '--last-copy',
+    'go on even if no copy that is left was ever complete',
+  );
+  add(program, 'recover', [lastCopy, dryRun, yes, noInput, json], recoverCommand).description(
     'go on without servers that are lost for good, after the cluster lost its quorum',
   );
   const rollback = new Option('--rollback', 'go back to the release before the present one');

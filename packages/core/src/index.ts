@@ -15,6 +15,8 @@ export { requireReadable } from './execute/readable-volume.ts';
 export * from './execute/until.ts';
 export type * from './model/cluster.ts';
 export * from './model/cluster-status.ts';
+export * from './model/compare-copies.ts';
+export * from './model/copy-state.ts';
 export * from './model/count.ts';
 export * from './model/decode-text.ts';
 export * from './model/fault.ts';

@@ -10,7 +10,10 @@ import { roleDeadlineMs, settleDeadlineMs } from './policy.ts';
 export function swarmNodes(
   engine: LedEngine,
   roleMs: number = roleDeadlineMs,
-): Pick<Swarm, 'nodes' | 'setRole' | 'setLabel' | 'changeLabel' | 'removeNode'> {
+): Pick<
+  Swarm,
+  'nodes' | 'setRole' | 'setAvailability' | 'setLabel' | 'changeLabel' | 'removeNode'
+> {
   const inspect = (id: string) =>
     engine.ask<NodeObject>(`looking at node ${id}`, (docker) => docker.getNode(id).inspect());
 
@@ -56,6 +59,10 @@ export function swarmNodes(
         hint: 'check that it is up and that the servers reach each other on port 2377; then run this command again',
         exitCode: 5,
       });
+    },
+    setAvailability: async (id, availability) => {
+      const what = `setting the availability of node ${id}`;
+      await change(what, id, (spec) => ({ ...spec, Availability: availability }));
     },
     setLabel: async (id, label, value) => {
       const what = `setting the label ${label} of node ${id}`;

@@ -141,7 +141,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
         argv: [...heal, 'info', 'summary'],
         seconds: healQuestionSeconds,
       });
-      return body ? parseHealPending(body) : 0;
+      return body ? parseHealPending(body) : null;
     },
   };
 }

@@ -117,11 +117,11 @@ export function parseHealCount(stdout: string): number | null {
   return counts.length === 0 ? null : counts.reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-/**
- * Parses `heal info summary`. A brick that does not answer has no number; the other bricks have the
- * same entries.
- */
-export const parseHealPending = (body: Element): number =>
-  elements(body, 'healInfo', 'bricks', 'brick')
-    .map((brick) => Number(text(brick, 'totalNumberOfEntries')))
-    .reduce((sum, entries) => sum + entries, 0);
+/** Parses `heal info summary`. A brick that does not answer has "-", and may be the only one that knows. */
+export function parseHealPending(body: Element): number | null {
+  const counts = elements(body, 'healInfo', 'bricks', 'brick').map((brick) =>
+    Number.parseInt(text(brick, 'totalNumberOfEntries'), 10),
+  );
+  const known = counts.reduce((sum, entries) => sum + (entries || 0), 0);
+  return known > 0 || (counts.length > 0 && !counts.some(Number.isNaN)) ? known : null;
+}

@@ -2,6 +2,8 @@ export { thumbprintOf } from './acme/account-key.ts';
 export { type AcmeClient, type AcmeOrder, acmeClient } from './acme/acme-client.ts';
 export { AcmeProblem } from './acme/acme-problem.ts';
 export { certificateId } from './acme/renewal-info.ts';
+export { listBrick, parseListing, replaceFromOthers } from './brick/brick-files.ts';
+export { ownBrick } from './brick/own-brick.ts';
 export { inspectCertificate, isSignedBy } from './certificates/certificate-names.ts';
 export { compareCertificates, isPair } from './certificates/compare-certificates.ts';
 export { describeCertificate } from './certificates/describe-chain.ts';

@@ -4,6 +4,7 @@ export { type BackupSource, backupName, makeBackup } from './archive/make-backup
 export { type OpenedBackup, openBackup } from './archive/open-backup.ts';
 export {
   type ExportList,
+  exportAtQuietMoment,
   exportList,
   type StandStill,
   writeExport,

@@ -1,22 +1,11 @@
 import { type IncomingMessage, request } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import {
-  clusterPort,
-  type Ip,
-  mebibyte,
-  paths,
-  supervisorReports,
-  UserError,
-} from '@krillmanager/core';
+import { type Ip, mebibyte, paths, supervisorReports, UserError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
-import { askAgent } from '../cluster/ask-agent.ts';
+import { type AskingMachine, askNode } from '../cluster/ask-agent.ts';
 import type { Route } from '../cluster/cluster-port.ts';
-import { readIdentity } from '../cluster/identity.ts';
-import type { Machine } from '../machine.ts';
 import { keepMemorySmall } from '../memory-keeper.ts';
-import { localStore } from '../node/local-store.ts';
-import { ownAddress } from '../node/view.ts';
 import { exportAtRest } from './export-at-rest.ts';
 
 export const exportPath = '/krill-copy';
@@ -52,7 +41,9 @@ const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
  */
 export async function fetchExport(machine: AskingMachine, krill: Ip | null): Promise<Readable> {
   if (krill === null) return exportAtRest();
-  const answer = await ask(machine, krill);
+  const answer = machine.addresses().includes(krill)
+    ? await askSupervisor(socket)
+    : await askNode(machine, krill, exportPath);
   if (answer?.statusCode === 200) return completely(answer);
   answer?.resume();
   if (answer?.statusCode === 409) {
@@ -64,20 +55,6 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
   throw new UserError(`Krill on ${krill} gives no copy of its data`, {
     hint: 'it may run with an earlier release: install this one on all servers, then run "krillmanager init"',
   });
-}
-
-type AskingMachine = Pick<Machine, 'local' | 'addresses'>;
-
-async function ask({ local, addresses }: AskingMachine, krill: Ip) {
-  if (addresses().includes(krill)) return askSupervisor(socket);
-  const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
-  const self = ownAddress(settings?.nodes ?? [], addresses());
-  if (identity === null || self === null) {
-    throw new UserError('the agent of this server has no certificate yet', {
-      hint: `run the command on ${krill}, or see "krillmanager status"`,
-    });
-  }
-  return askAgent({ self, peer: krill, port: clusterPort, identity }, exportPath);
 }
 
 /** A connection that ends early must not look like the end of the export. */

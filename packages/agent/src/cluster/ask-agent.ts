@@ -1,6 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
+import { clusterPort, type Ip, UserError } from '@krillmanager/core';
+import type { Machine } from '../machine.ts';
+import { localStore } from '../node/local-store.ts';
+import { ownAddress } from '../node/view.ts';
 import { type Dial, dial } from './cluster-port.ts';
+import { readIdentity } from './identity.ts';
 
 const beginsWithinMs = 5000;
 /** If a node loses its power during an answer, the connection is given up after about 10 s. */
@@ -28,4 +33,23 @@ export function askAgent(
       .once('close', () => clearTimeout(late))
       .end();
   });
+}
+
+export type AskingMachine = Pick<Machine, 'local' | 'addresses'>;
+
+/** The same for a command, which asks with the certificate of this node's agent. */
+export async function askNode(
+  { local, addresses }: AskingMachine,
+  peer: Ip,
+  path: string,
+  answerMs?: number,
+) {
+  const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
+  const self = ownAddress(settings?.nodes ?? [], addresses());
+  if (identity === null || self === null) {
+    throw new UserError('the agent of this server has no certificate yet', {
+      hint: `run the command on ${peer}, or see "krillmanager status"`,
+    });
+  }
+  return askAgent({ self, peer, port: clusterPort, identity }, path, answerMs);
 }

@@ -35,8 +35,11 @@ export function clusterLink(
 ) {
   const say = (line: string) => log.info(line);
   const warn = (line: string) => log.warn(line);
+  let swarmDrained: readonly Ip[] = [];
   const lead = leadership({
-    keepLabels: labelKeeper(ports, say),
+    keepLabels: labelKeeper(ports, say, (nodes) => {
+      swarmDrained = nodes;
+    }),
     answerRequests: requestAnswers(ports, readmission(ports, say), warn),
     monotonicMs,
     warn,
@@ -88,7 +91,10 @@ export function clusterLink(
 
   const tellSupervisor = (record: MajorityRecord): void => {
     try {
-      writeMajority(`${paths.heartbeats}/majority.json`, record);
+      writeMajority(`${paths.heartbeats}/majority.json`, {
+        ...record,
+        ...(nodes.length === 1 && { alone: true }),
+      });
     } catch (error) {
       log.warn({ error: String(error) }, 'majority not written');
     }
@@ -130,7 +136,7 @@ export function clusterLink(
     }
     if (view.volume !== null && view.swarm?.leader === true) {
       await lead(view, own, majority() ? seenNodes() : null);
-    }
+    } else swarmDrained = [];
     return unfit;
   };
 
@@ -149,6 +155,7 @@ export function clusterLink(
   return Object.assign(found, {
     close,
     majority,
+    swarmDrained: () => swarmDrained,
     look: (view: View): Promise<void> => {
       state = { volume: view.volume !== null, manager: managesSwarm(view) };
       return lookOnce(view);

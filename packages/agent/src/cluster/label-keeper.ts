@@ -26,14 +26,21 @@ export type LabelKeeper = ReturnType<typeof labelKeeper>;
  * Swarm could start Krill where it just failed. The same applies to the Swarm's leader while other
  * nodes can run Krill. `init` manages nodes without the label: they are not admitted yet, or are
  * leaving.
+ * @param drained gets the nodes on which the Swarm starts nothing
  * @returns a function for every look of the leader's agent. It asks the Swarm only if needed.
  */
-export function labelKeeper({ swarm, volume }: LabelPorts, say: (line: string) => void) {
+export function labelKeeper(
+  { swarm, volume }: LabelPorts,
+  say: (line: string) => void,
+  drained: (nodes: readonly Ip[]) => void = () => undefined,
+) {
   const lastingFitness = steadyFitness();
   const sparedLeader = leaderSparer();
   const ids = new Map<Ip, string>();
   let told = '';
   let dueAt = 0;
+  /** Then the Swarm is asked at each look, so that `status` is right as soon as `init` has ended. */
+  let isAnyDrained = false;
 
   /** The id that the node itself recorded on the volume. */
   const idOf = async (ip: Ip, known: readonly SwarmNode[]): Promise<string | null> => {
@@ -48,8 +55,14 @@ export function labelKeeper({ swarm, volume }: LabelPorts, say: (line: string) =
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
     const lasting = lastingFitness(fitnessNow(nodes), nowMs);
     const text = JSON.stringify([...lasting]);
-    if (text === told && nowMs < dueAt) return;
+    if (text === told && nowMs < dueAt && !isAnyDrained) return;
     const known = await swarm.nodes();
+    const unavailable = known
+      .filter(({ availability }) => availability !== 'active')
+      .map(({ id }) => id);
+    isAnyDrained = unavailable.length > 0;
+    const all = await Promise.all(nodes.map(async ({ ip }) => ({ ip, id: await idOf(ip, known) })));
+    drained(all.filter(({ id }) => id !== null && unavailable.includes(id)).map(({ ip }) => ip));
     const krill = (await swarm.services()).find(({ name }) => name === 'krill');
     const spared = sparedLeader(known, krill, nowMs);
     const after = new Map(known.map(({ id, labels }) => [id, labels[krillLabel]]));
@@ -97,4 +110,5 @@ function leaderSparer() {
   };
 }
 
-const mayRunKrill = ({ labels }: SwarmNode): boolean => labels[krillLabel] === krillLabelValues.ok;
+const mayRunKrill = ({ labels, availability }: SwarmNode): boolean =>
+  availability === 'active' && labels[krillLabel] === krillLabelValues.ok;

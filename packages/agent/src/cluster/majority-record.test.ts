@@ -26,7 +26,7 @@ describe('what the supervisor reads', () => {
     const now = monotonicMs();
     writeMajority(path, { seenAt: now - 700, since: now - 9000 });
     const read = seen();
-    if (read === 'unknown') throw new Error('it is known');
+    if (read === 'unknown' || read === 'alone') throw new Error('it is known');
     expect(read.seenMs).toBeGreaterThanOrEqual(700);
     expect(read.unbrokenMs - read.seenMs).toBeCloseTo(8300, 3);
     expect(parseMajority(readFileSync(path, 'utf8')).seenAt).toBe(now - 700);

@@ -6,6 +6,8 @@ export interface MajorityRecord {
   readonly seenAt: number;
   /** The start of the period without a gap that counts as a loss of the majority. */
   readonly since: number;
+  /** The cluster has no other node, so no other Krill can start. */
+  readonly alone?: true;
 }
 
 /** A gap starts a new period, because the node may have been cut off or frozen during it. */
@@ -22,7 +24,7 @@ export function writeMajority(path: string, record: MajorityRecord): void {
 
 /** @throws Error if the text is not such a record. */
 export function parseMajority(text: string): MajorityRecord {
-  const { seenAt, since } = JSON.parse(text) as Partial<MajorityRecord>;
+  const { seenAt, since, alone } = JSON.parse(text) as Partial<MajorityRecord>;
   if (typeof seenAt !== 'number' || typeof since !== 'number') throw new Error('no such record');
-  return { seenAt, since };
+  return { seenAt, since, ...(alone === true && { alone }) };
 }

@@ -35,7 +35,7 @@ export const httpAgents = (port: number = agentPort): Agents => ({
     const record = pool === undefined ? '' : `&pool=${encodeURIComponent(JSON.stringify(pool))}`;
     return ask<NodeFacts>(ip, port, `/recruit?nodes=${nodes.join()}${record}`, busyMs);
   },
-  status: (ip) => ask<NodeStatus>(ip, port, '/status', busyMs),
+  status: (ip, withinMs = busyMs) => ask<NodeStatus>(ip, port, '/status', withinMs),
 });
 
 /** What another agent reports with its heartbeats; null if it does not answer. */

@@ -1,7 +1,7 @@
 import { faultsOf, type NodeStatus } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
-import type { VolumeCopies } from '../node/poll-storage.ts';
+import type { VolumeCopies } from '../storage/poll-storage.ts';
 import { type Metric, secondsOf, single } from './metrics-text.ts';
 import type { ServiceUsage } from './service-usage.ts';
 
@@ -170,7 +170,11 @@ function clusterMetrics({ status, others, copies }: NodeFindings): readonly Metr
     },
     single('volume_copies', 'Copies of the volume. One node knows them.', copies?.count),
     single('volume_copies_online', 'Copies that are up.', copies?.online),
-    single('volume_heal_pending', 'Files that a copy still lacks.', copies?.healPending),
+    single(
+      'volume_heal_pending',
+      'Files that a copy still lacks.',
+      copies?.healPending ?? undefined,
+    ),
     {
       name: 'node_seen',
       help: '1 if the agent of the other node answers this one.',

@@ -48,6 +48,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...(state === 'inactive' ? [] : swarmPorts),
     ...(memory.cluster === null ? [] : [clusterPort]),
   ];
+  const silent = gluster === null ? await silentGluster(ports, memory.settings !== null) : {};
   // Read last, because the caller compares this clock with its own.
   const machine = await sources.machine();
   return {
@@ -55,6 +56,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     release,
     docker,
     gluster,
+    ...silent,
     swarm: { clusterId: membership?.clusterId ?? null, state },
     cluster: memory.cluster,
     ...(memory.left !== null && { leaving: true }),
@@ -104,5 +106,14 @@ async function glusterFacts({
     peers: peers.flatMap(({ hosts }) => hosts),
     connected: usable.flatMap(({ hosts }) => hosts),
     family,
+  };
+}
+
+async function silentGluster({ glusterd }: FactSources['ports'], isMember: boolean) {
+  const uuid = await glusterd.uuid().catch(() => null);
+  const starts = isMember && (await glusterd.hasFailed().catch(() => false));
+  return {
+    ...(uuid !== null && { glusterUuid: uuid }),
+    ...(starts && { glusterStarts: true as const }),
   };
 }

@@ -28,6 +28,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
     mountFault(sources),
     storage === 'down' ? copyDown : null,
     swarmFault(swarm),
+    swarmDrainedFault(sources),
     ...(containers ?? []).map(healthFault),
   ].filter((each) => each !== null);
   // Most failures are already reported above, with their effect on the node.
@@ -44,8 +45,17 @@ const dockerDown = fault(
 const copyDown = fault(
   'copy-down',
   "this node's copy of the volume is down",
-  'if the server has just started, wait a minute. Then run "krillmanager init", which starts the copy again',
+  'the agent starts it within a minute, unless glusterd was stopped. If its disk is new, run "krillmanager init"',
 );
+
+function swarmDrainedFault({ swarmDrained = [] }: StatusSources): Fault | null {
+  if (swarmDrained.length === 0) return null;
+  return fault(
+    'swarm-drained',
+    `Docker Swarm starts no Krill on ${swarmDrained.join(', ')}, because "docker node update" has set their availability`,
+    'run "krillmanager init". For maintenance, use "krillmanager drain" instead',
+  );
+}
 
 const seeLogs = (service: string): string => `see "krillmanager logs ${service}"`;
 

@@ -5,7 +5,7 @@ import type { RemovalWatch } from './is-removed.ts';
 
 /** Everything that the agent's actions use. */
 export interface NodePorts
-  extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'names'>,
+  extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
     Pick<Machine, 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
   readonly volume: VolumeFiles;
   /** What NGINX answers on its status port. */

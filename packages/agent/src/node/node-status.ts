@@ -1,4 +1,5 @@
 import {
+  type BrickReport,
   type ContainerSpec,
   certificateDays,
   dayMs,
@@ -7,6 +8,7 @@ import {
   type HeldUpdate,
   type Ip,
   type KrillRefusal,
+  managersFor,
   type NodeStatus,
   type PartStatus,
   type StorageHealth,
@@ -25,6 +27,9 @@ export interface StatusSources {
   readonly view: View;
   readonly storage: StorageHealth;
   readonly copies?: readonly string[] | undefined;
+  readonly brick?: BrickReport | null | undefined;
+  readonly copyCount?: number | undefined;
+  readonly swarmDrained?: readonly Ip[];
   readonly content: ServedContent;
   /** When the agents renew a public authority's certificate, milliseconds since the epoch. */
   readonly renewAtMs?: number | null;
@@ -45,7 +50,7 @@ export interface StatusSources {
 }
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
-  const { release, view, storage, copies, content } = sources;
+  const { release, view, storage, copies, content, brick, copyCount, swarmDrained = [] } = sources;
   const { krillAnswers, krillRefusal, krillStart, held, doing } = sources;
   const { memory } = view;
   const parts = partsOf(view, krillAnswers);
@@ -73,7 +78,13 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(drained.length > 0 && { drainedNodes: drained }),
     storage,
     ...(copies !== undefined && { copies }),
+    ...(brick !== undefined && { brick }),
+    ...(copyCount !== undefined && { copyCount }),
     swarm: swarmStanding(view.swarm),
+    ...(memory.settings && {
+      managersWanted: managersFor(memory.settings, memory.settings.nodes.length),
+    }),
+    ...(swarmDrained.length > 0 && { swarmDrained }),
     session: content.session,
     serial: content.serial,
     ...(validUntil !== undefined && { validUntil }),

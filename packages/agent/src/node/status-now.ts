@@ -33,7 +33,10 @@ const nothingServed: ServedContent = {
 
 /** What the agent already knows. */
 interface Found
-  extends Pick<StatusSources, 'release' | 'doing' | 'storage' | 'foreign' | 'renewAtMs'> {
+  extends Pick<
+    StatusSources,
+    'release' | 'doing' | 'storage' | 'foreign' | 'renewAtMs' | 'copyCount' | 'swarmDrained'
+  > {
   readonly tick: Tick;
   readonly contextOf: ContextOf;
   readonly faults: readonly Fault[];
@@ -61,8 +64,10 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
       allContainers(machine),
       answers ? machine.mount.copies() : undefined,
       serves ? readRsyncVersion() : null,
+      // A disk that fails may never answer.
+      Promise.race([machine.brick.report(), sleep(dockerMs, undefined, { ref: false })]),
     ]);
-  const [held, ageing, containers, copies, rsync] = rest;
+  const [held, ageing, containers, copies, rsync, brick] = rest;
   const status = nodeStatus({
     ...found,
     faults: [...found.faults, ...troubles.faults, ...judged.faults],
@@ -76,6 +81,8 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     held,
     ageing,
     copies,
+    // A removed copy stays on its disk.
+    brick: found.storage === 'client' ? null : brick,
   });
   const { ca } = judged;
   return {

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseMajority } from '../cluster/majority-record.ts';
 import { monotonicMs } from '../node/periodic.ts';
 import {
+  aloneHopelessMs,
   checkEveryMs,
   majorityOverdueMs,
   renewalHopelessMs,
@@ -73,7 +74,8 @@ export const majoritySeenIn =
   (path: string): MajoritySeen =>
   () => {
     try {
-      const { seenAt, since } = parseMajority(readFileSync(path, 'utf8'));
+      const { seenAt, since, alone } = parseMajority(readFileSync(path, 'utf8'));
+      if (alone) return 'alone';
       const now = monotonicMs();
       // The record is from before a reboot, or its clock is wrong.
       if (seenAt > now || since > seenAt) return 'unknown';
@@ -90,7 +92,7 @@ export interface LastSigns {
   /** From that start to the last attempt that was refused; zero or less if none was. */
   readonly refusedAfterMs: number;
   /** The majority as the agent's heartbeats show it; unknown without them. */
-  readonly majority: MajorityAge | 'unknown';
+  readonly majority: MajorityAge | 'unknown' | 'alone';
 }
 
 interface MajorityAge {
@@ -108,6 +110,9 @@ interface MajorityAge {
 export function whyOverdue({ renewedMs, refusedAfterMs, majority }: LastSigns): string | null {
   if (renewedMs <= renewalOverdueMs) return null;
   if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
+  // Slow is not dead. The limit only ends a Krill whose volume hangs for good.
+  if (majority === 'alone')
+    return renewedMs > aloneHopelessMs ? 'the volume does not answer' : null;
   if (renewedMs > renewalHopelessMs) return 'the volume does not answer';
   if (majority === 'unknown') return 'the volume does not answer, and no heartbeats are known';
   if (majority.seenMs > majorityOverdueMs) {

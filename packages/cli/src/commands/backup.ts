@@ -3,6 +3,7 @@ import { kilobytes, messageOf, paths, UserError } from '@krillmanager/core';
 import { backupName, makeBackup } from '@krillmanager/krill-data';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { findKrill } from '../backup/find-krill.ts';
+import { describeSource, readKrill } from '../backup/read-krill.ts';
 import { rarely } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
@@ -19,25 +20,25 @@ export async function backupCommand(context: Context, given?: string): Promise<n
       hint: 'there is nothing to save; run "krillmanager init" first',
     });
   }
-  const krill = await findKrill(settings, machine, say);
-  const from = krill === null ? 'Krill does not run' : `from Krill on ${krill}`;
   const { remote, keepRemote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
+    const krill = await findKrill(settings, machine, say);
     const then = copies ? `, and copy it to ${remote}` : '';
-    print({ file, krill }, `would write ${file} (${from})${then}\n`);
+    print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
     return 0;
   }
   await confirmReplacing(file, context);
-  say(`Copying Krill's data (${from}) …`);
-  const backup = await makeBackup(file, {
-    ...(await machine.backupSource(krill)),
+  const about = {
     configuration: await machine.local.read(paths.configuration),
     release: (await machine.release()).release,
     cluster: cluster.id,
     now,
     progress: rarely((line) => say(`  ${line}`)),
-  });
+  };
+  const backup = await readKrill(context, settings, (source) =>
+    makeBackup(file, { ...source, ...about }),
+  );
   const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
   if (copies) say(`Copying it to ${remote} …`);
   const copy = copies ? await copyTo({ remote, keepRemote }, file, name) : null;

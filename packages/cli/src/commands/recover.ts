@@ -30,7 +30,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   const act = severity(survivors);
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.lost]) say(line);
   let { isBegun } = survivors;
-  const scope = recovery(survivors);
+  const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
     const faults = scope.check(observed, desired);
     return faults.length > 0 || isBegun ? faults : refuseNeedless(observed, desired);
@@ -90,7 +90,7 @@ function severity({ living, lost }: Survivors): SevereAct {
     what: `Recovering the cluster without ${ips}`,
     lost: [
       `${ips} must stay off for good, or be wiped before they start again: together, old servers may run a second Krill`,
-      `changes that only their copies of the volume had are lost. There are none if the copy on this server was complete before`,
+      `changes that only their copies of the volume had are lost. There are none if the copy on this server was good before`,
       swarm,
     ],
     word: `off ${lost.join(' ')}`,

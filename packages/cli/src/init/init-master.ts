@@ -2,9 +2,14 @@ import {
   type Desired,
   everything,
   type Ip,
+  isMember,
+  isPooled,
+  onChange,
+  patienceMs,
   preflightHere,
   serviceSettings,
   servicesOf,
+  waitAWhile,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
 import { keepAppliedText } from '../configuration/applied-text.ts';
@@ -48,7 +53,8 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       text = requested.text;
       return requested.desired;
     },
-    before: (desired, look) => {
+    before: async (desired, look) => {
+      await awaitGlusterd(context, desired.nodes);
       const before = async (): Promise<void> => {
         const observed = await look();
         const isReadyHere = preflightHere(observed, desired).length === 0;
@@ -67,6 +73,26 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
     },
   });
+}
+
+/** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
+async function awaitGlusterd(
+  { machine: { agents, clock, pool }, say }: Context,
+  nodes: readonly Ip[],
+) {
+  const peers = await pool.peers().catch(() => null);
+  const away = nodes.filter(
+    (ip) => peers === null || (isPooled(peers, ip) && !isMember(peers, ip)),
+  );
+  const tell = onChange(say);
+  const areStarted = async (): Promise<boolean> => {
+    const facts = await Promise.all(away.map((ip) => agents.facts(ip)));
+    const starting = away.filter((_ip, at) => facts[at]?.glusterStarts);
+    if (starting.length > 0)
+      tell(`Waiting for the agent on ${starting.join(', ')} to start glusterd …`);
+    return starting.length === 0;
+  };
+  await waitAWhile(areStarted, { clock, withinMs: patienceMs.peerJoin });
 }
 
 /** The command ends when clients get the certificate and the repository. */

@@ -47,6 +47,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager restore /mnt/backups/krill.tgz',
     'krillmanager restore /var/lib/krill/data',
   ],
+  'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],
   upgrade: [
     'krillmanager upgrade --dry-run krillmanager-1.1.0.tar.gz',

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import {
+  clusterCopies,
   collectFacts,
   fetchExport,
   holdKrill,
@@ -15,6 +16,7 @@ import {
 import {
   type Ip,
   type KrillLocks,
+  onVolume,
   paths,
   rootOnly,
   type StepEvent,
@@ -35,7 +37,7 @@ import {
   timeInName,
   withWorkDirectory,
 } from '@krillmanager/host';
-import { openKrillData } from '@krillmanager/krill-data';
+import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled } from '../upgrade/run-installed.ts';
@@ -87,6 +89,7 @@ export function openCommandMachine() {
       },
     },
 
+    copies: clusterCopies(machine),
     krillData: openKrillData(paths.volume, machine.files),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {
       const { check, release } = await holdKrill(withinMs);
@@ -96,6 +99,11 @@ export function openCommandMachine() {
     backupSource: async (krill: Ip | null) => ({
       krill: await fetchExport(machine, krill),
       volume: paths.volume as string,
+    }),
+    /** The same, from this server's own copy of the volume. */
+    localBackupSource: async () => ({
+      krill: exportAtQuietMoment(join(paths.brick, onVolume.krillData)),
+      volume: paths.brick as string,
     }),
 
     /** The release that is installed here, or the one in a directory. */

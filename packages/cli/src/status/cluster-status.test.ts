@@ -156,6 +156,7 @@ describe('the status of a cluster', () => {
       ip: '10.0.0.3',
       role: 'slave',
       online: false,
+      copy: 'unknown',
       storage: 'down',
       swarm: 'down',
       session: null,

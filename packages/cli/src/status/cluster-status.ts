@@ -22,7 +22,8 @@ export async function clusterStatus(
   resolve?: Resolve,
 ): Promise<ClusterStatus> {
   const [answers, notes] = await Promise.all([
-    statusOfAll(own.nodes, agents),
+    // This node has just answered.
+    statusOfAll(own.nodes, { status: async (ip) => (ip === own.ip ? own : agents.status(ip)) }),
     own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
   ]);
   return { ...summarise(own, answers), notes };
@@ -30,9 +31,10 @@ export async function clusterStatus(
 
 /** The status from this server's agent. @throws UserError if it does not answer */
 export async function ownStatus({ status }: Pick<Agents, 'status'>): Promise<NodeStatus> {
-  const own = await status(parseIp('127.0.0.1'));
+  // A busy server is slow.
+  const own = await status(parseIp('127.0.0.1'), 30_000);
   if (own !== null) return own;
   throw new UserError('the agent of this server does not answer', {
-    hint: 'run "krillmanager init" first, or see "krillmanager logs agent"',
+    hint: 'it may be starting, or the server may be overloaded: see "systemctl status krillmanager-agent". On a server that is in no cluster yet, "krillmanager init" starts it',
   });
 }

@@ -13,11 +13,11 @@ import type { ConfigurationDrift } from './configuration-drift.ts';
 
 export function statusText(status: ClusterStatus): string {
   const { cluster, nodes, services, krill, uris } = status;
-  const rows = nodes.map(({ ip, role, online, storage, swarm, serial }) => [
+  const rows = nodes.map(({ ip, role, online, storage, copy, swarm, serial }) => [
     ip,
     role,
     online ? 'online' : 'OFFLINE',
-    `storage ${storage}`,
+    `storage ${storage}${copy === 'behind' || copy === 'incomplete' ? ` (${copy})` : ''}`,
     swarm,
     content(serial, status),
     ip === krill.node ? 'Krill' : '',

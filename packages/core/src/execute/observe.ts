@@ -20,6 +20,7 @@ import { readJson } from '../ports/files.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
+import { lacksQuorum } from './readable-volume.ts';
 
 const askAgainMs = 1000;
 
@@ -45,7 +46,11 @@ export async function observe(observation: Observation): Promise<Observed> {
   const [belonging, stored, seen, found, agentEnabled, named] = await Promise.all([
     swarm.membership(lost && leaderlessMs).catch(() => null),
     Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
-    lookIfMounted(ports, nodes),
+    // A copy that is not complete may leave some files without a quorum.
+    lookIfMounted(ports, nodes).catch((error: unknown) => {
+      if (lost === undefined && !lacksQuorum(error)) throw error;
+      return { mounted: false, contents: null };
+    }),
     ownFacts(),
     units.isActive(agentUnit),
     names.named(),

@@ -1,3 +1,4 @@
+import { messageOf } from '../model/user-error.ts';
 import { onVolume } from '../paths.ts';
 import type { Ports } from '../ports/ports.ts';
 import { until } from './until.ts';
@@ -11,7 +12,7 @@ const readableMs = 60_000;
 export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock'>>(ports: P): P {
   const { mount, files, clock } = ports;
   const isReadable = (): Promise<boolean> =>
-    files.read(onVolume.cluster).then(
+    Promise.all([files.read(onVolume.cluster), files.read(onVolume.settings)]).then(
       () => true,
       () => false,
     );
@@ -35,3 +36,6 @@ export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock
     },
   };
 }
+
+/** Another process reads the volume, so only the words of the system's error arrive. */
+export const lacksQuorum = (error: unknown): boolean => messageOf(error).includes('ENOTCONN');

@@ -15,6 +15,7 @@ export const clusterFaults = (
   [
     lostQuorum(own, answers, silent),
     damagedData(answers),
+    unfinishedChange(own, answers),
     lostCertificateFiles(own, answers),
   ].filter((found) => found !== null);
 
@@ -52,8 +53,16 @@ function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): F
   const todo =
     silent.length === 0
       ? 'see with "gluster volume status" which copies are down, and whether the nodes reach each other'
-      : `start ${names} again: Krill then goes on by itself. Only if that is impossible, run "krillmanager recover" on a node whose copy is complete`;
+      : `start ${names} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(answers)}`;
   return fault('volume-no-quorum', what.join('. '), todo);
+}
+
+function wayOut(answers: Answers): string {
+  const complete = [...answers].filter(([, { brick }]) => brick?.complete).map(([ip]) => ip);
+  if (complete.length > 0) return `run "krillmanager recover" on ${complete.join(' or ')}`;
+  return [...answers.values()].every(({ brick }) => brick !== undefined)
+    ? 'restore a backup on a new cluster: no copy that is left is complete'
+    : 'run "krillmanager recover" on a node whose copy is complete';
 }
 
 /** What relying parties get without Krill, and until when. */
@@ -65,6 +74,26 @@ function stillServed(all: readonly NodeStatus[]): string {
   const until =
     end === undefined ? 'until its manifests expire' : `and its first manifest expires at ${end}`;
   return `Clients still get serial ${serial} from ${count(ready.length, 'node')}, ${until}`;
+}
+
+/** What an interrupted command leaves. Without its managers, the loss of one server may end the Swarm. */
+function unfinishedChange(
+  { nodes, managersWanted = 0 }: NodeStatus,
+  answers: Answers,
+): Fault | null {
+  const all = nodes.map((ip) => answers.get(ip));
+  if (all.some((each) => each?.swarm !== 'manager' && each?.swarm !== 'worker')) return null;
+  const managers = all.filter((each) => each?.swarm === 'manager').length;
+  const todo = 'unless a command still runs, run "krillmanager init" on a manager';
+  if (managers > 0 && managers < managersWanted) {
+    const what = `the Swarm has ${count(managers, 'manager')}, and should have ${managersWanted}`;
+    return fault('init-unfinished', what, todo);
+  }
+  const differ = (of: (status: NodeStatus) => unknown): boolean =>
+    new Set([...answers.values()].map(of)).size > 1;
+  // Different releases are reported as such.
+  if (!differ(({ serving }) => serving.hash) || differ(({ release }) => release)) return null;
+  return fault('init-unfinished', 'a change of the services has not reached all nodes', todo);
 }
 
 /** Names the file, the newest backup, and the command. Null if no damage is known. */

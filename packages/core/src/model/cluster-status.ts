@@ -2,6 +2,7 @@ import type { Agents } from '../ports/ports.ts';
 import { servingNames } from '../services/services.ts';
 import { answersOf } from './answers-of.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
+import { copyState } from './copy-state.ts';
 import { describeFault, type Fault, fault } from './fault.ts';
 import { type FaultAt, foldFaults } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
@@ -38,6 +39,8 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ip,
     role: at === 0 ? ('master' as const) : ('slave' as const),
     ...rowOf(ip),
+    /** Whether its copy of the volume is good; null if it has none. */
+    copy: copyState(ip, answers),
   }));
   const nodes = rows.map(({ faults: _, ...node }) => node);
   const services = servicesOf(own, answers, own.nodes.filter((ip) => !isSpared(ip)).length);
@@ -52,7 +55,13 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ...services.flatMap((service) => serviceFaults(service, answers)),
   ]);
   // A node without a copy has nothing to heal.
-  const isWhole = nodes.every(({ storage }) => storage === 'ok' || storage === 'client');
+  // An agent of an earlier release tells only `storage`.
+  const isKnown = [...answers.values()].every(({ brick }) => brick !== undefined);
+  const isWhole = nodes.every(
+    ({ storage, copy }) =>
+      storage === 'client' ||
+      (storage === 'ok' && (copy === 'good' || (copy === 'unknown' && !isKnown))),
+  );
   return {
     ok: faults.length === 0,
     /** All copies of the volume are online and complete, so another server may be taken down. */
@@ -208,6 +217,16 @@ function compareNode(own: NodeStatus, status: NodeStatus, usual: string): readon
         'node-foreign',
         what,
         'run "krillmanager status" there, too: the outdated server says what to do',
+      ),
+    ];
+  }
+  if (status.serving.hash === null && !own.stopped && own.serving.hash !== null) {
+    const what = `this server is not a complete node yet (${status.doing})`;
+    return [
+      fault(
+        'node-unfinished',
+        what,
+        'unless "init" still runs, run "krillmanager init" on a manager',
       ),
     ];
   }

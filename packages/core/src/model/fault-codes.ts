@@ -53,6 +53,16 @@ const table = {
     means: 'A node does not reach most other agents',
     manual: 'troubleshooting.md#a-node-is-cut-off',
   },
+  'node-unfinished': {
+    means: 'A server of the list has not joined to the end',
+    manual: 'troubleshooting.md#an-init-was-interrupted',
+    explains: ['service-missing', 'init-unfinished'],
+  },
+  'init-unfinished': {
+    means: 'A command has begun to change the servers or their services, and has not ended',
+    manual: 'troubleshooting.md#an-init-was-interrupted',
+    ofCluster: true,
+  },
   'release-differs': {
     means: 'A node has another release than most',
     manual: 'upgrading.md#by-package-or-by-hand',
@@ -111,6 +121,12 @@ const table = {
   'swarm-fails': {
     means: 'Docker reports another error of the Swarm',
     manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',
+  },
+  'swarm-drained': {
+    means: '`docker node update --availability` keeps Krill away from a node',
+    manual: 'troubleshooting.md#a-node-was-drained-in-docker',
+    explains: ['krill-not-running'],
+    ofCluster: true,
   },
 
   // The volume.
@@ -171,6 +187,16 @@ const table = {
   'copy-down': {
     means: "A node's copy of the volume is down",
     manual: 'troubleshooting.md#the-process-of-a-copy-ends',
+  },
+  'copies-differ': {
+    means: 'The copies differ in a file, and no majority can mend it',
+    manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
+    ofCluster: true,
+  },
+  'glusterd-fails': {
+    means: 'glusterd does not start',
+    manual: 'troubleshooting.md#the-process-of-a-copy-ends',
+    explains: ['copy-down', 'volume-not-mounted'],
   },
   'peer-rejected': {
     means: 'GlusterFS on two servers reject each other',

@@ -11,6 +11,10 @@ export interface NodeFacts {
   readonly clockMs: number;
   readonly docker: DockerFacts | null;
   readonly gluster: GlusterFacts | null;
+  /** The identity of a glusterd that does not answer. */
+  readonly glusterUuid?: string;
+  /** glusterd has failed, and the agent is starting it. */
+  readonly glusterStarts?: true;
   readonly swarm: { readonly clusterId: string | null; readonly state: string };
   /** The cluster that this node remembers. */
   readonly cluster: { readonly id: string; readonly epoch: number } | null;

@@ -1,4 +1,5 @@
 import type { KrillSettings, ServiceSettings } from './cluster.ts';
+import type { BrickReport } from './copy-state.ts';
 import { describeFault, type Fault, otherFault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
 import type { Ip } from './ip.ts';
@@ -35,7 +36,15 @@ export interface NodeStatus {
   readonly storage: StorageHealth;
   /** The copies to which this node's volume client is connected, each as "HOST:PATH". */
   readonly copies?: readonly string[];
+  /** Its own copy; null if it has none. Absent if the agent is of an earlier release. */
+  readonly brick?: BrickReport | null;
+  /** How many copies the volume has; absent if that is not known. */
+  readonly copyCount?: number;
   readonly swarm: SwarmStanding;
+  /** How many managers the cluster should have. */
+  readonly managersWanted?: number;
+  /** The nodes on which the Swarm starts nothing, by `docker node update`. Only its leader knows. */
+  readonly swarmDrained?: readonly Ip[];
   /** What NGINX and rsyncd serve here; null before there is any content. */
   readonly session: string | null;
   readonly serial: number | null;

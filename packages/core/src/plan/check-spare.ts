@@ -1,3 +1,4 @@
+import { copyState } from '../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
 import { hasPart, type NodeStatus } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
@@ -15,7 +16,7 @@ export interface SpareView {
   readonly storage: {
     readonly volume: Pick<VolumeState, 'bricks'>;
     readonly online: readonly Brick[];
-    readonly healPending: number;
+    readonly healPending: number | null;
   } | null;
   /** How many Swarm managers the cluster should have. */
   readonly managers: number;
@@ -53,6 +54,7 @@ function checkAbsence(node: Ip, seen: SpareView): Spare {
   const problems = [
     ...[...missing].map((ip) => explainAbsence(ip, seen)),
     ...copies.problems,
+    ...checkSwarmDrained(node, seen),
     ...(missing.size === 0 ? checkServices(node, seen, copies.isDecisive) : []),
   ];
   return { problems, losses };
@@ -119,14 +121,27 @@ function checkCopies(
   return {
     missing: missing.flatMap(({ host }) => ipOfHost(host) ?? []),
     isDecisive,
-    problems: healPending === 0 ? [] : [healing(healPending)],
+    problems: unhealed(healPending, seen).map(
+      (what) =>
+        new UserError(what, {
+          hint: 'wait until the copies are complete: "krillmanager status" shows it',
+        }),
+    ),
   };
 }
 
-const healing = (count: number): UserError =>
-  new UserError(`${count} files of the volume are not on all copies yet`, {
-    hint: 'wait until the copies are complete: "krillmanager status" shows it',
-  });
+function unhealed(
+  pending: number | null,
+  { nodes, status, storage }: SpareView,
+): readonly string[] {
+  if (pending) return [`${pending} files of the volume are not on all copies yet`];
+  // A copy that is down is reported with its node.
+  const isAllUp = storage?.online.length === storage?.volume.bricks.length;
+  if (pending === null && isAllUp) return ['a copy of the volume does not say what it lacks'];
+  return nodes
+    .filter((ip) => copyState(ip, status) === 'incomplete')
+    .map((ip) => `the copy of the volume on ${ip} is not complete yet`);
+}
 
 function checkManagers(node: Ip, seen: SpareView): Quorum {
   const { nodes, status, managers } = seen;
@@ -142,6 +157,15 @@ function checkManagers(node: Ip, seen: SpareView): Quorum {
   const isAway = (ip: Ip): boolean => !isPresent(ip, seen) || status.get(ip)?.swarm === 'down';
   return { missing: isLost ? others.filter(isAway) : [], isDecisive };
 }
+
+/** An operator may drain a node in Docker before its reboot. Then it may go, and no other one. */
+const checkSwarmDrained = (node: Ip, { status }: SpareView): readonly UserError[] =>
+  [...new Set([...status.values()].flatMap(({ swarmDrained = [] }) => swarmDrained))]
+    .filter((ip) => ip !== node)
+    .map(
+      (ip) =>
+        new UserError(`Docker Swarm starts no Krill on ${ip}`, { hint: 'run "krillmanager init"' }),
+    );
 
 function explainAbsence(ip: Ip, { status, drained }: SpareView): UserError {
   const found = status.get(ip);

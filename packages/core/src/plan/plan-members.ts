@@ -7,7 +7,14 @@ import type { Step } from './step.ts';
 
 /** The steps by which nodes join, and by which they may run Krill. */
 export function planMembers(observed: Observed, desired: Desired): readonly Step[] {
-  return [...planJoining(observed, desired), ...planLabels(observed, desired)];
+  const unavailable = desired.nodes.filter(
+    (ip) => (swarmNodeOf(observed, ip)?.availability ?? 'active') !== 'active',
+  );
+  return [
+    ...planJoining(observed, desired),
+    ...unavailable.map((node): Step => ({ kind: 'swarm.activate', node })),
+    ...planLabels(observed, desired),
+  ];
 }
 
 /** Every node writes its record, this one too. The token is shared only if other nodes join. */

@@ -1,4 +1,5 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
+import { copyState } from '../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
@@ -15,6 +16,8 @@ export interface Recovery {
   readonly lost: readonly Ip[];
   /** The epoch that begins. Servers that know an older one are out of date. */
   readonly epoch: number;
+  /** The operator goes on with a copy that is not complete, because there is no other. */
+  readonly isLastCopy?: boolean;
 }
 
 /** The plan of `recover`: the surviving copies, a new epoch, and then what `init` does. */
@@ -27,7 +30,9 @@ export const recovery = (wanted: Recovery): CommandScope => ({
 
 function planRecovery(observed: Observed, desired: Desired, { epoch }: Recovery): Plan {
   const { contents } = observed;
-  if (isVolumeUnreadable(observed)) return { version: 1, steps: regainVolume(observed, desired) };
+  if (isVolumeUnreadable(observed) || isVolumeLost(observed, desired)) {
+    return { version: 1, steps: regainVolume(observed, desired) };
+  }
   const present = contents?.cluster ?? null;
   if (contents === null || present === null || hasEpoch(observed, epoch)) {
     return planInit(observed, desired);
@@ -69,7 +74,7 @@ function regainVolume(observed: Observed, desired: Desired): readonly Step[] {
 function checkRecovery(
   observed: Observed,
   desired: Desired,
-  { lost }: Recovery,
+  { lost, isLastCopy = false }: Recovery,
 ): readonly UserError[] {
   const { self, facts, volume } = observed;
   const back = lost.filter((ip) => facts.has(ip));
@@ -84,9 +89,20 @@ function checkRecovery(
       hint: 'form a new cluster with "krillmanager init", and bring a backup back with "krillmanager restore FILE"',
     });
   }
-  if (!holders.includes(self)) {
-    return finding(`this server, ${self}, has no copy of the volume`, {
-      hint: `run the command on ${holders.join(' or ')}`,
+  const complete = holders.filter((ip) => !isIncomplete(observed, ip));
+  const able = complete.length === 0 && isLastCopy ? holders : complete;
+  if (able.length === 0) {
+    return finding(
+      `the copy of the volume on ${holders.join(', ')} was never filled to the end, so it may lack any file`,
+      {
+        hint: `start ${lost.join(' or ')}, and run the command there. If they are lost for good, form a new cluster and restore a backup. Without a backup, --last-copy goes on with what is left`,
+      },
+    );
+  }
+  if (!able.includes(self)) {
+    const has = holders.includes(self) ? 'no complete copy' : 'no copy';
+    return finding(`this server, ${self}, has ${has} of the volume`, {
+      hint: `run the command on ${able.join(' or ')}`,
     });
   }
   return desired.nodes.flatMap((ip) => {
@@ -105,11 +121,25 @@ export function refuseNeedless(observed: Observed, desired: Desired): readonly U
 const notLost =
   'see "krillmanager status"; "krillmanager init" with another list of servers removes those that are gone';
 
-/** Most copies were on lost servers. Of an even number, the first copy decides. */
-export function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): boolean {
+/** If its own agent does not answer, nothing is known of a copy. */
+const isIncomplete = ({ status }: Observed, ip: Ip): boolean =>
+  !status.has(ip) || copyState(ip, status) === 'incomplete';
+
+/**
+ * Most copies were on lost servers, or are not complete: GlusterFS fills no copy while another one is
+ * away. Of an even number, the first copy decides.
+ */
+function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): boolean {
   const bricks = observed.volume?.bricks ?? [];
-  if (!isVolumeUnreadable(observed)) return false;
-  const kept = holdersOf(bricks).map((ip) => nodes.includes(ip));
+  const holders = holdersOf(bricks);
+  if (holders.every((ip) => nodes.includes(ip))) return false;
+  const isFilling = holders.some(
+    (ip) => nodes.includes(ip) && copyState(ip, observed.status) === 'incomplete',
+  );
+  if (!isVolumeUnreadable(observed) && !isFilling) return false;
+  const kept = holders.map(
+    (ip) => nodes.includes(ip) && copyState(ip, observed.status) !== 'incomplete',
+  );
   const votes = kept.filter((is) => is).length + (kept[0] ? 0.5 : 0);
   return votes * 2 <= bricks.length;
 }

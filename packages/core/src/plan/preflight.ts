@@ -1,4 +1,4 @@
-import type { Desired, Observed } from '../model/cluster.ts';
+import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, ipOfHost } from '../model/ip.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import {
@@ -20,7 +20,7 @@ type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 /** All faults on all nodes that would make the plan fail half-way, each with a remedy. */
 export const preflight: Check = (observed, desired) => {
   // Each of these faults explains all others, so it is reported alone.
-  for (const check of [checkManager, checkMembership, checkSettings, checkRenamed]) {
+  for (const check of [checkManager, checkFilling, checkMembership, checkSettings, checkRenamed]) {
     const found = check(observed, desired);
     if (found.length > 0) return found;
   }
@@ -53,6 +53,22 @@ export const preflightHere: Check = (observed, desired) => {
     ...[checkSettings, checkAddresses, checkRoutes].flatMap((check) => check(observed, desired)),
     ...(facts === undefined ? [] : checkNode(self, facts, observed, desired)),
   ];
+};
+
+/** GlusterFS fills no copy while another one is away, and a file that only one copy has is unreadable. */
+const checkFilling: Check = (observed) => {
+  const { volume, status, facts } = observed;
+  const holders = (volume?.bricks ?? []).flatMap(({ host }) => ipOfHost(host) ?? []);
+  const away = holders.filter((ip) => !facts.has(ip));
+  const filling = holders.filter((ip) => status.get(ip)?.brick?.complete === false);
+  if (!isVolumeUnreadable(observed) || away.length === 0 || filling.length === 0) return [];
+  const complete = holders.filter((ip) => status.get(ip)?.brick?.complete);
+  return finding(
+    `the volume lacks its quorum: ${away.join(', ')} does not answer, and the copy on ${filling.join(', ')} is not complete`,
+    {
+      hint: `start ${away.join(', ')} again. If that is impossible, run "krillmanager recover" on ${complete.join(' or ') || 'a server with a complete copy'}`,
+    },
+  );
 };
 
 /** An initialisation that died is started over, so its permanent settings can change. */

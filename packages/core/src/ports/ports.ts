@@ -22,7 +22,7 @@ export interface Agents {
    * this address.
    */
   recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<NodeFacts | null>;
-  status(ip: Ip): Promise<NodeStatus | null>;
+  status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
 }
 
 export interface KeyPair {

@@ -91,8 +91,8 @@ export interface StoragePool {
   resetBrick(name: string, brick: Brick): Promise<void>;
   /** The bricks of the volume whose process runs. */
   onlineBricks(name: string): Promise<readonly Brick[]>;
-  /** Entries that wait for healing, as a sum over the bricks. */
-  healPending(name: string): Promise<number>;
+  /** Entries that wait for healing, as a sum over the bricks. Null: none is known, but a brick is silent. */
+  healPending(name: string): Promise<number | null>;
 }
 
 /** Whether all peers that answer count this server as a connected member. */
@@ -124,6 +124,14 @@ export interface Glusterd {
    * @param isAccepted whether all of them have done so
    */
   takePlace(self: Ip, pool: PoolRecord, isAccepted: () => Promise<boolean>): Promise<void>;
+  /** It has crashed, or could not start. False if it was stopped. */
+  hasFailed(): Promise<boolean>;
+  /** Starts it anew, and with it this server's bricks. */
+  restart(): Promise<void>;
+  /** One of its records of the peers is empty. It does not start then. */
+  hasDamagedPeers(): Promise<boolean>;
+  /** Replaces these records. Call it only while glusterd does not run. */
+  writePeers(peers: PoolRecord['members']): Promise<void>;
   /** Leaves the pool without informing the peers, which still list this server. Its bricks end. */
   forgetPool(): Promise<void>;
 }

@@ -65,6 +65,7 @@ export interface Swarm {
   rotateToken(): Promise<void>;
   nodes(): Promise<readonly SwarmNode[]>;
   setRole(nodeId: string, role: 'manager' | 'worker'): Promise<void>;
+  setAvailability(nodeId: string, availability: SwarmNode['availability']): Promise<void>;
   /** Null removes the label. */
   setLabel(nodeId: string, label: string, value: string | null): Promise<void>;
   /**

@@ -82,6 +82,22 @@ export const glusterd = (files: HostFiles, units: Units): Glusterd => ({
   volumes: () => recorded(files, 'vols'),
   takePlace: (self, pool, isAccepted) => takePlace(self, pool, isAccepted, files),
   forgetPool: () => forgetPool(files),
+  hasFailed: async () => {
+    const { stdout } = await runCommand(systemctl('show', '--value', '--property=SubState', unit));
+    return ['failed', 'auto-restart'].includes(stdout.trim());
+  },
+  restart: () => whileStopped(runCommand, async () => undefined),
+  hasDamagedPeers: async () => {
+    const names = await recorded(files, 'peers');
+    const texts = await Promise.all(names.map((name) => files.read(`${records}/peers/${name}`)));
+    return texts.some((text) => !/^hostname1=./m.test(text ?? ''));
+  },
+  writePeers: async (peers) => {
+    await writePeers(peers, files);
+    for (const name of await recorded(files, 'peers')) {
+      if (!peers.some(({ uuid }) => uuid === name)) await files.remove(`${records}/peers/${name}`);
+    }
+  },
 });
 
 async function change(files: HostFiles, units: Units, wish: (text: string) => string) {
@@ -142,10 +158,10 @@ export async function takePlace(
   const version = opVersion === null ? '' : `operating-version=${opVersion}\n`;
   await whileStopped(run, async () => {
     await files.write(identityFile, `UUID=${own.uuid}\n${version}`, rootOnly);
-    for (const { ip, uuid } of members.filter((member) => member !== own)) {
-      const peer = `uuid=${uuid}\nstate=${peerInCluster}\nhostname1=${hostName(ip)}\n`;
-      await files.write(`${records}/peers/${uuid}`, peer, rootOnly);
-    }
+    await writePeers(
+      members.filter((member) => member !== own),
+      files,
+    );
     await files.directory(paths.brick, { mode: 0o755, uid: 0, gid: 0 });
   });
   // If this server restarts while a peer accepts it, that peer never counts it as a member.
@@ -154,6 +170,15 @@ export async function takePlace(
   // glusterd looks for the copy's directory only when it reads the volume from its own records.
   // Before that, it refuses to fill the copy.
   await whileStopped(run, async () => undefined);
+}
+
+async function writePeers(peers: PoolRecord['members'], files: Pick<HostFiles, 'write'>) {
+  for (const { ip, uuid } of peers) {
+    // It comes from another server, and becomes the name of a file.
+    if (!/^[\da-f-]{36}$/.test(uuid)) throw new Error(`${ip} has no valid identity in the pool`);
+    const peer = `uuid=${uuid}\nstate=${peerInCluster}\nhostname1=${hostName(ip)}\n`;
+    await files.write(`${records}/peers/${uuid}`, peer, rootOnly);
+  }
 }
 
 /** The peers usually accept it, and tell their volumes, within a few seconds. */

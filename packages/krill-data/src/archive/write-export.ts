@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable, type Writable } from 'node:stream';
+import { PassThrough, Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { runTar } from '@krillmanager/host';
 import { changedFiles } from './changed-files.ts';
@@ -29,6 +29,16 @@ export async function writeExport(
   standStill: StandStill,
   to: Writable,
 ): Promise<ExportList> {
+  const { look, send } = changesOf(data, to);
+  // The second look finds what changed during the long first one.
+  for (const _ of ['all files', 'changed files']) await send((await look()).changed);
+  const { last, ...list } = await readLastChanges(data, look, standStill);
+  await pipeline(last, to, { end: false });
+  await writeList(list, to);
+  return list;
+}
+
+function changesOf(data: string, to: Writable) {
   const findChanged = changedFiles(data);
   // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
   let unread: ReadonlySet<string> = new Set();
@@ -37,15 +47,39 @@ export async function writeExport(
     const again = files.filter((file) => unread.has(file));
     return { files, changed: [...new Set([...changed, ...again])] };
   };
-  // The second look finds what changed during the long first one.
-  for (const _ of ['all files', 'changed files']) {
-    const { changed } = await look();
-    unread = await archive(data, changed, (tar) => pipeline(tar, to, { end: false }), krillWorks);
-  }
-  const { last, ...list } = await readLastChanges(data, look, standStill);
-  await pipeline(last, to, { end: false });
-  await writeList(list, to);
-  return list;
+  const send = async (files: readonly string[]): Promise<void> => {
+    unread = await archive(data, files, (tar) => pipeline(tar, to, { end: false }), krillWorks);
+  };
+  return { look, send };
+}
+
+const mostLooks = 100;
+
+/**
+ * The same export from a local disk, where a look is quick. Krill does not stand still. If two looks
+ * find the same, nothing has changed between them. The stream fails if Krill never rests that long.
+ */
+export function exportAtQuietMoment(data: string): Readable {
+  const to = new PassThrough();
+  const { look, send } = changesOf(data, to);
+  const write = async (): Promise<void> => {
+    let before = -1;
+    for (let looks = 0; looks < mostLooks; looks += 1) {
+      const { files, changed } = await look();
+      if (changed.length === 0 && files.length === before)
+        return writeList({ files, stoodStillMs: 0 }, to);
+      before = files.length;
+      if (changed.length > 0) await send(changed);
+    }
+    throw new Error("Krill's data changes all the time");
+  };
+  // Each archive adds its listeners.
+  to.setMaxListeners(0);
+  write().then(
+    () => to.end(),
+    (error: Error) => to.destroy(error),
+  );
+  return to;
 }
 
 /** They are kept in memory, because a slow reader must not keep Krill waiting. */

@@ -139,6 +139,13 @@ export function swarmContract(make: () => Promise<SwarmSubject>): void {
       await soon(async () => !(await swarm(2).membership()).manager);
     });
 
+    test('is drained, and made active again', async () => {
+      for (const availability of ['drain', 'active'] as const) {
+        await swarm(0).setAvailability(await nodeId(2), availability);
+        expect(await seen(2)).toMatchObject({ availability });
+      }
+    });
+
     test('is not removed as long as it manages', async () => {
       await expect(swarm(0).removeNode(await nodeId(1))).rejects.toThrow(UserError);
     });

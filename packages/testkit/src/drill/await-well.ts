@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import type { Cluster, StatusJson } from '../proof/cluster.ts';
+import type { Fault } from './faults.ts';
 
 const wellWithinMs = 8 * 60_000;
 /** The cluster gets this long to mend a fault itself, before the command is run that `status` names. */
@@ -18,6 +19,7 @@ const cures = /"(krillmanager (?:--slave-ips=\S+ )?(?:init|start|restart|accept|
 export async function awaitWell(
   cluster: Cluster,
   hosts: readonly LabHost[],
+  struck: readonly Fault[],
   cure: (host: LabHost, line: string) => Promise<unknown>,
 ): Promise<readonly string[]> {
   const endMs = Date.now() + wellWithinMs;
@@ -25,7 +27,8 @@ export async function awaitWell(
   for (let look = 0; ; look += 1) {
     const host = hosts[look % hosts.length] ?? 'h1';
     const status = await cluster.status(host).catch(messageOf);
-    const problems = problemsIn(status);
+    const unseen = await Promise.all(struck.map(({ remains }) => remains?.(cluster) ?? []));
+    const problems = [...problemsIn(status), ...unseen.flat()];
     if (problems.length === 0) {
       const everywhere = hosts.map((each) => cluster.status(each).catch(messageOf));
       if ((await Promise.all(everywhere)).every((each) => problemsIn(each).length === 0)) return [];

@@ -70,7 +70,7 @@ export class Drill {
     try {
       await this.#strike(faults, witness);
       const mendedMs = Date.now();
-      const problems = await awaitWell(this.#cluster, this.#hosts, (host, line) => {
+      const problems = await awaitWell(this.#cluster, this.#hosts, faults, (host, line) => {
         cures.push(line);
         return this.#command(host, /init|accept/.test(line) ? `${line} --yes` : line, true);
       });

@@ -32,6 +32,8 @@ export interface Fault {
   readonly destroys?: true;
   /** How often it is in a deck of faults; once if absent. */
   readonly weight?: number;
+  /** What is left of it, if `status` cannot see that. */
+  readonly remains?: (cluster: Cluster) => Promise<readonly string[]>;
   /** @returns what an operator does to end it. Nothing, if the cluster has to mend it */
   readonly strike: (scene: Scene) => Promise<Mend | undefined>;
 }
@@ -101,21 +103,29 @@ const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
 });
 
 const data = `${paths.brick}/krill/data`;
-/** As if the last comparison of the copies was a day ago. */
-const dayPasses = `rm -f ${paths.local}/compared.json`;
+/** As if the copies were last compared a day ago. */
+const dayPasses = `echo '{"atMs":0}' >${paths.local}/compared.json`;
 
-const damage = (name: string, script: string): Fault => ({
+/** Damages one copy of a file, which `script` gets as $file. */
+const damage = (name: string, path: string, script: string): Fault => ({
   name,
   needs: 3,
   destroys: true,
   strike: async (scene) => {
-    const host = scene.hosts.find((each) => Number(each.slice(1)) <= 3) ?? 'h1';
-    await run(scene, host, script);
-    return async () => {
-      await run(scene, host, dayPasses);
-    };
+    const host = scene.hosts.find((each) => holders.includes(each)) ?? 'h1';
+    await run(scene, host, `file=${data}/${path}; ${script}`);
+    return () => Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
+  },
+  remains: async ({ lab }) => {
+    const read = `sha256sum ${data}/${path}; getfattr -e hex -n trusted.gfid ${data}/${path}`;
+    const found = await Promise.all(holders.map((host) => lab.tryExec(host, ['sh', '-c', read])));
+    return new Set(found.map(({ stdout }) => stdout)).size > 1
+      ? [`the copies differ in ${path}`]
+      : [];
   },
 });
+
+const holders: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
 export const faults: readonly Fault[] = [
   power('power-one', 1, { needs: 3, weight: 2 }),
@@ -186,11 +196,13 @@ export const faults: readonly Fault[] = [
   },
   damage(
     'other-bytes',
-    `dd if=/dev/zero of=${data}/cas/benchmark-0/command-1.json bs=64 count=1 conv=notrunc`,
+    'cas/benchmark-0/command-1.json',
+    'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc',
   ),
   damage(
     'other-gfid',
-    `setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) ${data}/repo/rrdp/notification.xml`,
+    'repo/rrdp/notification.xml',
+    'setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $file',
   ),
   {
     name: 'empty-peer-files',

@@ -83,6 +83,11 @@ export class FakeSwarm implements Swarm {
     }));
   }
 
+  async setAvailability(nodeId: string, availability: SwarmNode['availability']): Promise<void> {
+    this.#node(nodeId, `setting the availability of node ${nodeId}`).node.availability =
+      availability;
+  }
+
   async setRole(nodeId: string, role: 'manager' | 'worker'): Promise<void> {
     const what = `making node ${nodeId} a ${role}`;
     const { cluster, node } = this.#node(nodeId, what);

@@ -32,6 +32,8 @@ export interface FakePool {
 /** All pools of some machines. A machine that was never probed has its own pool. */
 export class PoolWorld {
   readonly hosts: ReadonlyMap<Ip, FakeHost>;
+  /** How long a new brick is filled. */
+  healsMs = healMs;
   readonly #pools: FakePool[];
   readonly #addresses = new Map<string, Ip | null>();
 
@@ -94,7 +96,7 @@ export class PoolWorld {
   }
 
   heal(volume: FakeVolume, ip: Ip): void {
-    volume.pending = { entries: 3, untilMs: this.#now(ip) + healMs };
+    volume.pending = { entries: 3, untilMs: this.#now(ip) + this.healsMs };
   }
 
   /** Ends the brick's process. If its disk is lost, its directory is gone too. */

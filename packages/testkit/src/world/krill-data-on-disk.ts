@@ -1,11 +1,9 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { PassThrough } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { type KrillData, krillUid, onVolume, type VolumeFiles } from '@krillmanager/core';
 import { filesBelow } from '@krillmanager/host';
-import { openKrillData, writeExport } from '@krillmanager/krill-data';
+import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import type { VolumeTree } from './volume-tree.ts';
 
 const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
@@ -56,9 +54,5 @@ export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): 
 /** What a backup is made of. @param volume an empty directory */
 export async function backupSourceOf(tree: VolumeTree | null, volume: string) {
   await writeTree(tree, volume);
-  const copy = new PassThrough();
-  const copied = buffer(copy);
-  await writeExport(join(volume, onVolume.krillData), async () => ({ release: () => true }), copy);
-  copy.end();
-  return { krill: new PassThrough().end(await copied), volume };
+  return { krill: exportAtQuietMoment(join(volume, onVolume.krillData)), volume };
 }

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
@@ -60,6 +60,7 @@ export function simulatedMachine(
     addresses: () => [ip],
     hasIpv6: () => true,
     facts: () => node.facts(),
+    brick: node.brick,
     brickState: async () => (await node.facts()).brick,
 
     stdout,
@@ -107,11 +108,8 @@ export function simulatedMachine(
       if (!held.held) throw new Error("another command has Krill's locks");
       return { requireHeld: () => undefined, release: held.release };
     },
-    backupSource: async () => {
-      const volume = join(await newDirectory(), 'volume');
-      await mkdir(volume);
-      return backupSourceOf(node.mount.tree, volume);
-    },
+    backupSource: async () => backupSourceOf(node.mount.tree, await newDirectory()),
+    localBackupSource: async () => backupSourceOf(node.ownTree, await newDirectory()),
     backUp: async (directory) => {
       if (world.locks.has('backup')) return 'busy';
       await ports.local.write(`${directory}/backup.tgz`, 'a backup', rootOnly);
@@ -151,6 +149,8 @@ const notSimulated = {
   readLog: refuse,
   memoryOf: refuse,
   uploadLogs: refuse,
+  compareCopies: refuse,
+  copies: { list: refuse, replaceFile: refuse },
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

@@ -15,6 +15,7 @@ import {
   type ServedContent,
   type Tick,
   tick,
+  unfinishedInit,
   wentWrong,
 } from '@krillmanager/agent/logic';
 import {
@@ -30,7 +31,6 @@ import {
   type PoolRecord,
   paths,
   type RepositoryVersion,
-  type StorageHealth,
   sessionAndSerial,
   volumeName,
 } from '@krillmanager/core';
@@ -40,7 +40,7 @@ import { FakeHostFiles } from './fake-host-files.ts';
 import { FakeHostNames } from './fake-host-names.ts';
 import { FakeInstallation, type FakeRelease } from './fake-installation.ts';
 import { FakeMount, type VolumeTrees } from './fake-mount.ts';
-import { fakeVolumeFiles } from './volume-tree.ts';
+import { fakeVolumeFiles, type VolumeTree } from './volume-tree.ts';
 
 const archive = '/images.tar';
 const nothing = { session: null, serial: null, certificateProblem: null } as const;
@@ -69,9 +69,14 @@ export class SimulatedNode {
   readonly installation: FakeInstallation;
   readonly #releases: Surroundings['releases'];
   readonly #pools: PoolWorld;
+  readonly #trees: VolumeTrees;
   readonly #ports: NodePorts;
   #tick: Tick | null = null;
-  #storage: StorageHealth = 'absent';
+  #storage: Pick<Awaited<ReturnType<typeof pollStorage>>, 'health' | 'volume'> = {
+    health: 'absent',
+    volume: null,
+  };
+  #isComplete = false;
   #published: RepositoryVersion | null = null;
   #attempts: Attempts;
   #failures = 0;
@@ -88,6 +93,7 @@ export class SimulatedNode {
     this.installation = new FakeInstallation(release);
     this.#releases = releases;
     this.#pools = cluster.pools;
+    this.#trees = trees;
     this.mount = new FakeMount(host, cluster.pools, trees);
     host.archives.set(archive, Object.values(release.images));
     host.names = this.names;
@@ -105,6 +111,7 @@ export class SimulatedNode {
       recruitedOver: () => null,
       removal: { look: (seen) => this.#removal.look(seen) },
       glusterd: this.glusterd,
+      brick: this.brick,
       lag: () => null,
       nginxStatus: async () =>
         this.refusesFiles ? 'ok' : ((await this.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
@@ -124,7 +131,30 @@ export class SimulatedNode {
       volumes: async () => [...this.#pools.poolOf(ip).volumes.keys()],
       takePlace: async (self, pool) => this.#pools.takePlace(self, pool),
       forgetPool: async () => this.#pools.forget(ip),
+      hasFailed: async () => false,
+      restart: async () => undefined,
+      hasDamagedPeers: async () => false,
+      writePeers: async () => undefined,
     };
+  }
+
+  /** All simulated copies share one tree, so none is ever ahead. */
+  get brick(): NodePorts['brick'] {
+    return {
+      report: async () => {
+        this.#isComplete &&= this.#brick() === 'used';
+        return this.#brick() === 'used' ? { complete: this.#isComplete, aheadOf: [] } : null;
+      },
+      markComplete: async () => {
+        this.#isComplete = true;
+      },
+    };
+  }
+
+  /** The content of this server's own copy, also without a quorum. */
+  get ownTree(): VolumeTree | null {
+    const volume = this.#pools.poolOf(this.machine.ip).volumes.get(volumeName);
+    return volume === undefined ? null : this.#trees.of(volume);
   }
 
   get files() {
@@ -147,8 +177,7 @@ export class SimulatedNode {
       this.#failures = wentWrong(done) ? this.#failures + 1 : 0;
       this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
       const { view } = done;
-      const seen = await pollStorage(ports, view, view.swarm?.leader === true);
-      this.#storage = seen.health;
+      this.#storage = await pollStorage(ports, view, view.swarm?.leader === true);
     } catch {
       // The agent died during its look. systemd restarts it.
       this.#forgetAttempts();
@@ -180,6 +209,7 @@ export class SimulatedNode {
     this.#pools.forget(ip);
     this.#forgetAttempts();
     this.#published = null;
+    this.#isComplete = false;
     this.agentActive = true;
   }
 
@@ -227,10 +257,14 @@ export class SimulatedNode {
     if (last === null) return null;
     const containers = await this.containers().catch(() => null);
     const { mounted, answering } = await this.mount.state();
+    const { health, volume } = this.#storage;
     const status = nodeStatus({
       release: this.installation.present.release,
       view: { ...last.view, containers },
-      storage: this.#storage,
+      storage: health,
+      brick: await this.brick.report(),
+      copyCount: volume?.bricks.length,
+      faults: unfinishedInit(last.view, volume?.options['auth.allow']?.split(',') ?? []),
       copies: mounted && answering ? await this.mount.copies() : undefined,
       content: this.#content(containers ?? []),
       krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),

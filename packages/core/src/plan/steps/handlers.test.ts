@@ -170,6 +170,10 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     'take 10.55.0.2 out of the storage pool by force: it does not answer',
   ],
   'member.forget': [{ kind: 'member.forget', node: h2 }, 'forget 10.55.0.2 on the volume'],
+  'swarm.activate': [
+    { kind: 'swarm.activate', node: h2 },
+    'let the Swarm start Krill on 10.55.0.2 again: its availability is not "active"',
+  ],
   'backup.make': [{ kind: 'backup.make', directory: '/b' }, 'make a backup in /b'],
   'data.stage': [
     { kind: 'data.stage', id: 'r', from },

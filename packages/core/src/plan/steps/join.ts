@@ -23,6 +23,7 @@ export type JoinStep = Readonly<
   /** The address pool is for the Swarm's own networks, e.g. "10.255.0.0/16". */
   | { kind: 'swarm.init'; advertise: Ip; addressPool: Ipv4Network }
   | { kind: 'swarm.promote'; node: Ip }
+  | { kind: 'swarm.activate'; node: Ip }
   | { kind: 'swarm.label'; node: Ip; label: string; value: string }
 >;
 
@@ -121,6 +122,12 @@ export const joinHandlers: Handlers<JoinStep> = {
     describe: ({ node }) => `make ${node} a Swarm manager`,
     apply: async ({ node }, { ports }) =>
       ports.swarm.setRole(await recordedNodeId(ports, node), 'manager'),
+  },
+  'swarm.activate': {
+    describe: ({ node }) =>
+      `let the Swarm start Krill on ${node} again: its availability is not "active"`,
+    apply: async ({ node }, { ports }) =>
+      ports.swarm.setAvailability(await recordedNodeId(ports, node), 'active'),
   },
   'swarm.label': {
     describe: ({ node, label, value }) => `label ${node} with ${label}=${value}`,

@@ -194,6 +194,7 @@ async function allWhole(
     const online = (await pool.onlineBricks(volume)).length;
     if (online < bricks) throw new Error(`only ${online} of ${bricks} copies run`);
     const pending = await pool.healPending(volume);
+    if (pending === null) throw new Error('a copy does not say what it lacks');
     progress(pending === 0 ? undefined : `${pending} entries to heal`);
     return pending === 0;
   };

@@ -1,13 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
 import type { Logger } from 'pino';
+import type { NodePorts } from '../node/node-ports.ts';
+import type { View } from '../node/view.ts';
 import { problemIn } from '../testing/problem-in.ts';
-import type { NodePorts } from './node-ports.ts';
 import { storagePollMs } from './poll-storage.ts';
 import { storageWatch } from './storage-watch.ts';
-import type { View } from './view.ts';
 
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;
+const brick = { report: async () => ({ complete: true, aheadOf: [] }) };
 const log = { info: () => undefined, warn: () => undefined } as unknown as Logger;
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -15,16 +16,22 @@ test('glusterd gets no new question before it has answered the last one', async 
   let now = 1_000_000;
   const asked: (() => void)[] = [];
   const answer = () => new Promise<null>((resolve) => asked.push(() => resolve(null)));
-  const ports = { clock: { now: () => now }, pool: { volume: answer } } as unknown as NodePorts;
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: { volume: answer },
+  } as unknown as NodePorts;
   const watch = storageWatch(ports, log);
   for (let look = 0; look < 10; look += 1) {
     watch.look(view, true);
+    await settled();
     now += storagePollMs;
   }
   expect(asked).toHaveLength(1);
   asked[0]?.();
   await settled();
   watch.look(view, true);
+  await settled();
   expect(asked).toHaveLength(2);
 });
 
@@ -35,7 +42,11 @@ test('a copy counts as down after two failed questions, not after one', async ()
     if (fails) throw new Error('Another transaction is in progress');
     return null;
   };
-  const ports = { clock: { now: () => now }, pool: { volume } } as unknown as NodePorts;
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: { volume },
+  } as unknown as NodePorts;
   const watch = storageWatch(ports, log);
   const seen: string[] = [];
   for (fails of [false, true, true, false, true]) {
@@ -58,6 +69,7 @@ test('a node that has just joined is not called without a copy for long', async 
   };
   const read = async () => JSON.stringify({ ...report, atMs: now });
   const ports = {
+    brick,
     clock: { now: () => now },
     pool: { peers: async () => [] },
     volume: { read },
@@ -80,6 +92,7 @@ test('a full volume is reported, and its copies still count as up', async () => 
   let now = 1_000_000;
   let full = false;
   const ports = {
+    brick,
     clock: { now: () => now },
     pool: {
       volume: async () => ({ status: 'started', bricks, options: {} }),
@@ -116,9 +129,10 @@ test.each([
   const [other, self] = nodes;
   const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
   const ports = {
+    brick,
     clock: { now: () => 1_000_000 },
     pool: {
-      volume: async () => ({ status: 'started', bricks }),
+      volume: async () => ({ status: 'started', bricks, options: {} }),
       onlineBricks: async () => bricks.slice(0, running),
       healPending: async () => 0,
       peers: async () => [{ state: 'rejected', hosts: [hostName(other), other] }],
@@ -141,8 +155,14 @@ test.each([
 test('a node whose copy runs asks no glusterd while another agent polls', async () => {
   const self = parseIp('10.55.0.2');
   const bricks = [{ host: hostName(self), path: '/brick' }];
-  const report = { volume: { bricks }, online: bricks, healPending: 0, atMs: 1_000_000 };
+  const report = {
+    volume: { bricks, options: {} },
+    online: bricks,
+    healPending: 0,
+    atMs: 1_000_000,
+  };
   const ports = {
+    brick,
     clock: { now: () => report.atMs },
     pool: {},
     volume: { read: async () => JSON.stringify(report) },
@@ -160,8 +180,9 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
   const bricks = [{ host: hostName(self), path: '/brick' }];
   let now = 1_000_000;
   let healPending = 12;
-  const report = { volume: { bricks }, online: bricks };
+  const report = { volume: { bricks, options: {} }, online: bricks };
   const ports = {
+    brick,
     clock: { now: () => now },
     pool: {},
     volume: { read: async () => JSON.stringify({ ...report, healPending, atMs: now }) },
@@ -178,3 +199,37 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
   }
   expect(notes).toEqual(['a copy of the volume is being filled: 12 known files to go', null]);
 });
+
+test.each([
+  ['all copies run, and nothing is left', 2, 0, true],
+  ['another copy is down', 1, 0, false],
+  ['a copy does not say what it lacks', 2, null, false],
+])(
+  'a new copy and an older report that all is well: %s',
+  async (_what, running, healPending, isMarked) => {
+    const nodes = [parseIp('10.55.0.1'), parseIp('10.55.0.2')] as const;
+    const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
+    const volume = { bricks, options: {} };
+    let complete = false;
+    const ports = {
+      brick: { report: async () => ({ complete }), markComplete: async () => (complete = true) },
+      clock: { now: () => 0 },
+      pool: {
+        volume: async () => volume,
+        onlineBricks: async () => bricks.slice(0, running),
+        healPending: async () => healPending,
+        peers: async () => [],
+      },
+      volume: {
+        read: async () => JSON.stringify({ volume, online: bricks, healPending: 0, atMs: 0 }),
+      },
+    } as unknown as NodePorts;
+    const watch = storageWatch(ports, log);
+    const mount = { mounted: true, answering: true };
+    await watch.look(
+      { mount, addresses: [nodes[0]], memory: { settings: { nodes } } } as unknown as View,
+      false,
+    );
+    expect([complete, watch.health]).toEqual([isMarked, isMarked ? 'ok' : 'healing']);
+  },
+);

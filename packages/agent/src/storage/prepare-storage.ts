@@ -3,7 +3,7 @@ import { fault, messageOf, openDirectory, paths } from '@krillmanager/core';
 import { syncGlusterdWrites, tuneGlusterd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import type { Machine } from '../machine.ts';
-import { watch } from './periodic.ts';
+import { watch } from '../node/periodic.ts';
 
 const againAfterMs = 60_000;
 

@@ -11,8 +11,8 @@ import {
   type VolumeState,
   volumeName,
 } from '@krillmanager/core';
-import type { NodePorts } from './node-ports.ts';
-import { ownAddress, type View } from './view.ts';
+import type { NodePorts } from '../node/node-ports.ts';
+import { ownAddress, type View } from '../node/view.ts';
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;
@@ -22,8 +22,8 @@ const reportValidMs = 3 * storagePollMs;
 export interface VolumeCopies {
   readonly count: number;
   readonly online: number;
-  /** Files that a copy still lacks. */
-  readonly healPending: number;
+  /** Files that a copy still lacks; null if that is not known. */
+  readonly healPending: number | null;
 }
 
 /** The state of the volume, as far as this node knows. */
@@ -31,6 +31,9 @@ interface StorageSeen {
   readonly health: StorageHealth;
   /** Every copy is online and complete. */
   readonly whole: boolean;
+  /** glusterd says that this node's copy does not run, although it was complete. */
+  readonly isIdle: boolean;
+  readonly volume: VolumeState | null;
   /** The copies of the volume, if this agent asked glusterd for all. */
   readonly copies: VolumeCopies | null;
   /** Entries that the copies are known to lack. They are found while the copies are filled. */
@@ -55,12 +58,16 @@ export async function pollStorage(
   const stored =
     answering && !polls ? await readJson<StorageReport>(files, onVolume.storage) : null;
   const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
-  const known = isRecent ? stored : null;
-  const report = known ?? (await askGlusterd(ports, polls && answering));
+  const brick = await ports.brick.report();
+  // A report may be older than this copy. So only a question of its own proves it complete.
+  const known = isRecent && (brick?.complete !== false || !isHolder(stored, view)) ? stored : null;
+  const report = known ?? (await askGlusterd(ports, answering));
   if (report === null) {
     return {
       health: 'absent',
       whole: false,
+      isIdle: false,
+      volume: null,
       copies: null,
       lacking: 0,
       rejected: [],
@@ -68,20 +75,31 @@ export async function pollStorage(
     };
   }
   const tells = known === null && polls && answering;
-  const write = () => files.write(onVolume.storage, JSON.stringify(report), readableToAll);
+  // Agents of earlier releases take anything but a positive number for "complete".
+  const told = JSON.stringify({ ...report, healPending: report.healPending ?? 1 });
+  const write = () => files.write(onVolume.storage, told, readableToAll);
   const unwritten = tells ? await write().then(() => null, messageOf) : null;
   const { volume, online, healPending } = report;
-  const self = ownAddress(view.memory.settings?.nodes ?? [], view.addresses);
-  const health = healthOf(report, self, answering);
+  const whole = online.length === volume.bricks.length && healPending === 0;
+  const isFilled = brick?.complete === false && whole && isHolder(report, view);
+  if (isFilled) await ports.brick.markComplete();
+  const isComplete = isFilled || brick?.complete === true;
+  const health = healthOf(report, view, isComplete);
   // The question starts a process. So a node whose copy runs leaves it to the agent that polls.
   const rejected = known !== null && health !== 'down' ? [] : await rejectedPeers(ports.pool);
   return {
     // glusterd does not start the copy of a server that all others reject.
     health: health === 'down' && answering && rejected.length > 0 ? 'rejected' : health,
-    whole: online.length === volume.bricks.length && healPending === 0,
+    whole,
+    isIdle:
+      isComplete &&
+      volume.status === 'started' &&
+      isHolder(report, view) &&
+      !online.some(isOf(view)),
+    volume,
     copies: tells ? { count: volume.bricks.length, online: online.length, healPending } : null,
     // Each complete copy counts them.
-    lacking: Math.ceil(healPending / Math.max(1, online.length - 1)),
+    lacking: Math.ceil((healPending ?? 0) / Math.max(1, online.length - 1)),
     rejected,
     unwritten,
   };
@@ -94,7 +112,7 @@ async function askGlusterd(
   const volume = await pool.volume(volumeName);
   if (volume === null) return null;
   const online = await pool.onlineBricks(volumeName);
-  const healPending = thoroughly ? await pool.healPending(volumeName) : 0;
+  const healPending = thoroughly ? await pool.healPending(volumeName) : null;
   return { volume, online, healPending, atMs: clock.now() };
 }
 
@@ -104,25 +122,27 @@ const rejectedPeers = async (pool: NodePorts['pool']): Promise<readonly Ip[]> =>
     .map(nodeOf)
     .filter((ip) => ip !== null);
 
-function healthOf(
-  { volume, online, healPending }: StorageReport,
-  self: Ip | null,
-  answering: boolean,
-): StorageHealth {
+const isOf = ({ memory, addresses }: View) => {
+  const self = ownAddress(memory.settings?.nodes ?? [], addresses);
+  return (brick: Brick): boolean => self !== null && brick.host === hostName(self);
+};
+
+const isHolder = ({ volume }: StorageReport, view: View): boolean => volume.bricks.some(isOf(view));
+
+function healthOf(report: StorageReport, view: View, isComplete: boolean): StorageHealth {
   // A node that does not know its own address in the list cannot tell whether it has a copy.
-  if (self === null) return 'absent';
-  if (!answering) return 'down';
-  const here = (brick: Brick): boolean => brick.host === hostName(self);
-  if (!volume.bricks.some(here)) return 'client';
-  if (!online.some(here)) return 'down';
-  return healPending > 0 ? 'healing' : 'ok';
+  if (ownAddress(view.memory.settings?.nodes ?? [], view.addresses) === null) return 'absent';
+  if (!view.mount.mounted || !view.mount.answering) return 'down';
+  if (!isHolder(report, view)) return 'client';
+  if (!report.online.some(isOf(view))) return 'down';
+  return isComplete && report.healPending === 0 ? 'ok' : 'healing';
 }
 
 /** The answers of glusterd that one agent collected for all. */
 interface StorageReport {
   readonly volume: VolumeState;
   readonly online: readonly Brick[];
-  readonly healPending: number;
+  readonly healPending: number | null;
   /** The clock of the agent that asked, milliseconds since the epoch. */
   readonly atMs: number;
 }

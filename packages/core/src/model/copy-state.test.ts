@@ -1,0 +1,25 @@
+import { expect, test } from '@jest/globals';
+import { type BrickReport, copyState } from './copy-state.ts';
+import { parseIp } from './ip.ts';
+import type { NodeStatus } from './node-status.ts';
+
+const [a, b] = [parseIp('10.0.0.1'), parseIp('10.0.0.2')];
+const even: BrickReport = { complete: true, aheadOf: [] };
+
+test.each<readonly [string | null, Partial<NodeStatus>, BrickReport | undefined]>([
+  ['good', { brick: even }, even],
+  ['good', { brick: even, copyCount: 1 }, undefined],
+  ['behind', { brick: even }, { ...even, aheadOf: [a] }],
+  ['incomplete', { brick: { ...even, complete: false } }, even],
+  ['incomplete', { brick: null, storage: 'down' }, even],
+  ['unknown', { brick: even }, undefined],
+  ['unknown', { brick: even }, { ...even, aheadOf: null }],
+  ['unknown', { storage: 'ok' }, even],
+  [null, { brick: null, storage: 'client' }, even],
+])('a copy is %s with %j, beside %j', (state, own, other) => {
+  const answers = new Map([
+    [a, own],
+    [b, other ? { brick: other } : {}],
+  ]);
+  expect(copyState(a, answers as Map<never, NodeStatus>)).toBe(state);
+});

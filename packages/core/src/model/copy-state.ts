@@ -1,0 +1,33 @@
+import type { Ip } from './ip.ts';
+import type { NodeStatus } from './node-status.ts';
+
+/** What a node reads from its own copy of the volume, on its own disk. */
+export interface BrickReport {
+  /** It was filled to the end once. Since then, the other copies record all that it misses. */
+  readonly complete: boolean;
+  /** The nodes whose copies lack changes that this one has. Null if that cannot be read. */
+  readonly aheadOf: readonly Ip[] | null;
+}
+
+/**
+ * - `good`: it has every change that the volume has accepted.
+ * - `behind`: it was complete, and lacks later changes.
+ * - `incomplete`: it was never filled to the end.
+ * - `unknown`: its node does not answer, or too few others do.
+ */
+export type CopyState = 'good' | 'behind' | 'incomplete' | 'unknown';
+
+/** The state of a node's copy, by the answers of all nodes; null if it has none. */
+export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyState | null {
+  const { brick, storage, copyCount = 3 } = answers.get(node) ?? {};
+  if (brick === undefined) return storage === 'client' ? null : 'unknown';
+  if (brick === null) return storage === 'client' || storage === 'absent' ? null : 'incomplete';
+  if (!brick.complete) return 'incomplete';
+  const others = [...answers].flatMap(([ip, other]) => {
+    const aheadOf = ip === node ? null : other.brick?.aheadOf;
+    return aheadOf ? [aheadOf] : [];
+  });
+  if (others.some((aheadOf) => aheadOf.includes(node))) return 'behind';
+  // A change needs most copies. So if this one has missed it, any half of the others has a record.
+  return others.length >= Math.floor(copyCount / 2) ? 'good' : 'unknown';
+}

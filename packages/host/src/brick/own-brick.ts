@@ -1,0 +1,86 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type BrickReport,
+  type Ip,
+  ipOfHost,
+  paths,
+  rootOnly,
+  volumeName,
+} from '@krillmanager/core';
+import { brickState } from '../facts/local-facts.ts';
+import { hostFiles } from '../files/host-files.ts';
+import { orWhenMissing, readText } from '../files/read-text.ts';
+import { runCommand } from '../run.ts';
+
+/** GlusterFS does not replicate this directory, and it goes with the copy. */
+export const recordsOf = (brick: string): string => join(brick, '.glusterfs');
+
+/** The second name of each file, by its id. */
+export const linkOf = (brick: string, gfid: string): string =>
+  join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
+
+/** A file may be marked for one more copy without a change of the index. */
+const knownForMs = 30_000;
+
+/** This server's copy of the volume. It needs neither glusterd nor the mount. */
+export function ownBrick(
+  brick: string = paths.brick,
+  definitions = `/var/lib/glusterd/vols/${volumeName}/bricks`,
+) {
+  const completeFile = join(recordsOf(brick), 'krillmanager-complete');
+  const index = join(recordsOf(brick), 'indices/xattrop');
+  let known = { changedMs: Number.NaN, atMs: 0, aheadOf: [] as readonly Ip[] };
+
+  const aheadOf = async (): Promise<readonly Ip[]> => {
+    const { mtimeMs: changedMs } = await stat(index);
+    if (changedMs !== known.changedMs || Math.abs(Date.now() - known.atMs) > knownForMs) {
+      const marked = (await readdir(index)).filter((name) => !name.startsWith('xattrop'));
+      const ids = await markedBricks(marked.map((gfid) => linkOf(brick, gfid)));
+      known = { changedMs, atMs: Date.now(), aheadOf: await nodesOf(ids, definitions) };
+    }
+    return known.aheadOf;
+  };
+
+  return {
+    /** Null if this server has no copy. */
+    report: async (): Promise<BrickReport | null> => {
+      if ((await brickState(brick)) !== 'used') return null;
+      return {
+        complete: (await stat(completeFile).catch(() => null)) !== null,
+        aheadOf: await orWhenMissing([], aheadOf()).catch(() => null),
+      };
+    },
+    markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),
+  };
+}
+
+/** Each attribute counts the changes of one file that one other copy lacks. */
+async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
+  if (files.length === 0) return new Set();
+  const read = [
+    'getfattr',
+    '--absolute-names',
+    '--dump',
+    '--encoding=hex',
+    '--match=^trusted\\.afr\\.',
+  ];
+  // 123: a file was healed and removed meanwhile.
+  const { stdout } = await runCommand(['xargs', ...read], {
+    input: files.join('\n'),
+    accept: [123],
+  });
+  return new Set(stdout.match(/(?<=^trusted\.afr\.)\S+-client-\d+(?==0x0*[1-9a-f])/gm));
+}
+
+/** A mark may be that of a copy that was removed. */
+async function nodesOf(ids: ReadonlySet<string>, definitions: string): Promise<readonly Ip[]> {
+  const nodes: Ip[] = [];
+  for (const name of ids.size === 0 ? [] : await readdir(definitions)) {
+    const text = await readText(join(definitions, name));
+    const field = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1] ?? '';
+    const ip = ipOfHost(field('hostname'));
+    if (ip !== null && ids.has(field('brick-id'))) nodes.push(ip);
+  }
+  return nodes.toSorted();
+}
