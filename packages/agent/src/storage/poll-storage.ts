@@ -55,8 +55,9 @@ export async function pollStorage(
 ): Promise<StorageSeen> {
   const { volume: files, clock } = ports;
   const answering = view.mount.mounted && view.mount.answering;
-  const stored =
-    answering && !polls ? await readJson<StorageReport>(files, onVolume.storage) : null;
+  // A volume without its quorum answers, and gives no file.
+  const read = () => readJson<StorageReport>(files, onVolume.storage).catch(() => null);
+  const stored = answering && !polls ? await read() : null;
   const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
   const brick = await ports.brick.report();
   // A report may be older than this copy. So only a question of its own proves it complete.

@@ -233,3 +233,27 @@ test.each([
     expect([complete, watch.health]).toEqual([isMarked, isMarked ? 'ok' : 'healing']);
   },
 );
+
+test('a copy that does not run is noticed while the volume lacks its quorum', async () => {
+  const self = parseIp('10.55.0.1');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  const ports = {
+    brick,
+    clock: { now: () => 1_000_000 },
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => [],
+      healPending: async () => null,
+      peers: async () => [],
+    },
+    volume: { read: () => Promise.reject(new Error('ENOTCONN')) },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports, log);
+  const mount = { mounted: true, answering: true, sinceMs: 0 };
+  await watch.look(
+    { mount, memory: { settings: { nodes: [self] } }, addresses: [self] } as never,
+    false,
+  );
+  await settled();
+  expect(watch).toMatchObject({ health: 'down', isIdle: true });
+});
