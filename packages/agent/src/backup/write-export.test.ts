@@ -11,6 +11,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import {
   changedFiles,
   type ExportList,
+  exportAtQuietMoment,
   exportList,
   type StandStill,
   writeExport,
@@ -140,3 +141,19 @@ test('copies of a busy program are always as after a power cut', async () => {
     await once(busy, 'close');
   }
 }, 60_000);
+
+test('an export from a local disk has a change that came while it was read', async () => {
+  await store('ca_objects/a.json', 'old');
+  // More than the streams hold, so the export waits for its reader.
+  await store('cas/a/command-0.json', 'x'.repeat(4_000_000));
+  const stream = exportAtQuietMoment(data);
+  await once(stream, 'readable');
+  await store('ca_objects/a.json', 'new');
+  await store('cas/a/command-1.json', '1');
+  const input = Buffer.concat(await stream.toArray());
+  const copy = join(root, 'copy');
+  await mkdir(copy);
+  execFileSync('tar', ['--extract', '--ignore-zeros', `--directory=${copy}`], { input });
+  expect(await readFile(join(copy, 'ca_objects/a.json'), 'utf8')).toBe('new');
+  expect((await listOf(copy)).files).toContain('cas/a/command-1.json');
+});

@@ -70,7 +70,7 @@ async function lookAround(
   const [health, notification, open, used] = await Promise.all([
     readReport(join(publish, 'state/health.json')),
     stat(join(publish, 'rrdp/notification.xml')).catch(() => null),
-    countConnections(settings()?.ports.rsync ?? 0).catch(() => 0),
+    countConnections(settings()?.ports.rsync ?? 0).catch(() => undefined),
     usage(status.parts),
   ]);
   const most = settings()?.rsync.maxConnections;

@@ -13,7 +13,7 @@ export interface NodeFindings {
   /** The time of the served notification, in seconds since 1970. */
   readonly publishedAt: number | undefined;
   readonly disks: readonly DiskRoom[];
-  readonly connections: { readonly open: number; readonly most: number } | null;
+  readonly connections: { readonly open: number | undefined; readonly most: number } | null;
   readonly others: SeenByHeartbeats['nodes'];
   /** Null except on the agent that asks glusterd for all. */
   readonly copies: VolumeCopies | null;
@@ -48,7 +48,8 @@ const count = (value: unknown): number | undefined =>
 
 function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly Metric[] {
   const { session, serial, serving, held, certificate, stopped, drained } = status;
-  const expired = Object(health['expiredManifests']).count;
+  // krillsync leaves the field out if none has expired, and also before it has read the manifests.
+  const expired = Object(health['expiredManifests']).count ?? (health['expiresAt'] ? 0 : undefined);
   return [
     single('ready', '1 if clients get valid content over RRDP and rsync.', Number(serving.ready)),
     single('stopped', '1 after krillmanager stop.', Number(stopped === true)),
@@ -76,7 +77,7 @@ function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly
       'When the last manifest ends. After that, relying parties lose all that is served.',
       secondsOf(health['expiresAt']),
     ),
-    single('expired_manifests', 'Manifests that are served and have expired.', count(expired) ?? 0),
+    single('expired_manifests', 'Manifests that are served and have expired.', count(expired)),
     single('update_held', '1 while an update waits for krillmanager accept.', Number(!!held)),
     single(
       'certificate_end_timestamp_seconds',

@@ -1,4 +1,4 @@
-import { type Fault, fault, paths } from '@krillmanager/core';
+import { type Fault, fault, messageOf, paths } from '@krillmanager/core';
 import { type DiskRoom, diskFacts } from '@krillmanager/host';
 import type { Machine } from '../machine.ts';
 import { watch } from './periodic.ts';
@@ -23,7 +23,12 @@ export function diskWatch(
     disks = await roomOf(docker === null ? ours : [...ours, docker]);
     return disks.flatMap(shortages);
   };
-  const found = watch(everyMs, clock.now, () => look().catch(() => []));
+  const unknown = (error: unknown): readonly Fault[] => {
+    disks = [];
+    const what = `the room on its disks is not known: ${messageOf(error)}`;
+    return [fault('look-fails', what, 'see "df" and "dmesg" there')];
+  };
+  const found = watch(everyMs, clock.now, () => look().catch(unknown));
   return Object.assign(found, { disks: () => disks });
 }
 

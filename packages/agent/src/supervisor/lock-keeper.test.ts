@@ -7,6 +7,8 @@ type Row = [boolean, number, number, LastSigns['majority'], string];
 const rows: readonly Row[] = [
   [false, 1000, none, 'unknown', 'it was renewed just now'],
   [false, 4000, 3900, 'unknown', 'a contender may have a lock for a moment'],
+  [false, 60_000, none, 'alone', 'a single server is slow'],
+  [true, 120_001, none, 'alone', 'the volume of a single server hangs for good'],
   [true, 4001, none, 'unknown', 'without heartbeats the renewal alone counts'],
   [false, 4001, none, seen(500, 9000), 'the volume is silent while a majority is there'],
   [false, 4001, 5, seen(500, 9000), 'a contender was first, then the volume was silent'],
