@@ -22,6 +22,7 @@ import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './node/l
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
 import { readServedVersion } from './node/read-reports.ts';
+import { greetRsyncd } from './node/served-content.ts';
 import { ownAddress } from './node/view.ts';
 import { watchKrillsEnd } from './node/watch-krills-end.ts';
 import type { InstalledRelease } from './release/installed-release.ts';
@@ -151,6 +152,7 @@ const agentPorts = (
   lag: () => peers.lag,
   volume: machine.files,
   nginxStatus: nginxHealth,
+  greetRsyncd,
   images: Object.values(release.images),
   imageArchive: release.imageArchive,
 });

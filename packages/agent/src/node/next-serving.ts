@@ -81,7 +81,7 @@ const illAfterMs = 120_000;
 const healEveryMs = 600_000;
 
 /** Docker restarts a container that ends. If it only stops working, Docker calls it unhealthy. */
-function whyRestart(found: ContainerState, { mount, tried, nowMs }: View): string | null {
+function whyRestart(found: ContainerState, { mount, tried, nowMs, onlySlow }: View): string | null {
   const { name, health, illness, startedAtMs } = found;
   const since = (agoMs: Readonly<Record<string, number>>) =>
     agoMs[name] ?? Number.POSITIVE_INFINITY;
@@ -93,7 +93,7 @@ function whyRestart(found: ContainerState, { mount, tried, nowMs }: View): strin
   // fit: its limit is exclusive, and here a service is young for the whole two minutes.
   const young = startedAtMs <= nowMs && nowMs - startedAtMs <= illAfterMs;
   const tended = since(tried.restartedAgoMs) < healEveryMs;
-  if (health !== 'unhealthy' || young || tended) return null;
+  if (health !== 'unhealthy' || young || tended || onlySlow?.includes(name)) return null;
   return illness === null ? 'it is unhealthy' : `it is unhealthy: ${illness}`;
 }
 

@@ -10,6 +10,8 @@ export interface NodePorts
   readonly volume: VolumeFiles;
   /** What NGINX answers on its status port. */
   readonly nginxStatus: () => Promise<string>;
+  /** Rejects unless rsyncd on this port sends its greeting. */
+  readonly greetRsyncd: (port: number) => Promise<void>;
   /** Detects that the cluster removed this node while it was away. */
   readonly removal: Pick<RemovalWatch, 'look'>;
   /** How far this node is behind the others; null if it is not. */

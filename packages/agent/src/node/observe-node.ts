@@ -102,6 +102,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     volume,
     swarm,
     containers,
+    onlySlow: await findOnlySlow(containers ?? [], memory, ports),
     missingImages: missingImages ?? [],
     files,
     lag,
@@ -243,4 +244,26 @@ export async function observeLag(
     // If Docker does not answer, Krill may run.
     runsKrill: running?.some((each) => each.name === 'krill' && each.running) ?? true,
   };
+}
+
+/** On a starved server, Docker's checks miss their deadline. A restart would then refuse clients. */
+async function findOnlySlow(
+  containers: NonNullable<NodeView['containers']>,
+  { settings }: NodeView['memory'],
+  { nginxStatus, greetRsyncd }: NodePorts,
+): Promise<readonly string[]> {
+  const questions: Readonly<Record<string, () => Promise<unknown>>> = {
+    nginx: nginxStatus,
+    rsyncd: () => greetRsyncd(settings?.ports.rsync ?? 0),
+  };
+  const asked = containers
+    .filter(({ health }) => health === 'unhealthy')
+    .map(
+      ({ name }) =>
+        questions[name]?.().then(
+          () => [name],
+          () => [],
+        ) ?? [],
+    );
+  return (await Promise.all(asked)).flat();
 }

@@ -86,7 +86,7 @@ async function fetchNotification(door: Door): Promise<Content & NginxAnswer> {
 }
 
 /** The daemon sends its greeting first: "@RSYNCD: 32.0 …". */
-function greetRsyncd(port: number): Promise<void> {
+export function greetRsyncd(port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     // Connections from this address are not logged (docker/rsyncd/serve-rsync).
     const from = { localAddress: '127.0.0.2', timeout: deadlineMs };

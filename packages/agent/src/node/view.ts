@@ -110,6 +110,8 @@ export interface View {
   readonly volumeProblem: string | null;
   readonly swarm: SwarmMembership | null;
   readonly containers: readonly ContainerState[] | null;
+  /** The services that answer the agent, although Docker calls them unhealthy. */
+  readonly onlySlow?: readonly string[];
   readonly missingImages: readonly string[];
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */

@@ -113,6 +113,7 @@ export class SimulatedNode {
       glusterd: this.glusterd,
       brick: this.brick,
       lag: () => null,
+      greetRsyncd: () => Promise.reject(new Error('no answer')),
       nginxStatus: async () =>
         this.refusesFiles ? 'ok' : ((await this.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
       images: Object.values(release.images),
