@@ -4,7 +4,10 @@ groups:
     rules:
       # What relying parties get.
       - alert: KrillManagerContentEnds
-        expr: krillmanager_content_end_timestamp_seconds - time() < 4 * 3600
+        # The limit follows timing_publish_hours_before_next. Earlier releases do not give it.
+        expr: >-
+          krillmanager_content_end_timestamp_seconds - time()
+          < (krillmanager_manifest_warning_seconds or 0 * krillmanager_content_end_timestamp_seconds + 4 * 3600)
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -12,7 +15,11 @@ groups:
           todo: 'See "krillmanager status" why nothing new is published. Start Krill, or accept the update that is held.'
           manual: "docs/troubleshooting.md#all-manifests-of-a-node-have-expired"
       - alert: KrillManagerManifestEnds
-        expr: min by (cluster) (krillmanager_valid_until_timestamp_seconds - time()) < 4 * 3600
+        # At most 4 hours, because other publishers have lifetimes of their own.
+        expr: >-
+          min by (cluster) (
+          krillmanager_valid_until_timestamp_seconds - time() < 4 * 3600
+          unless krillmanager_valid_until_timestamp_seconds - time() >= krillmanager_manifest_warning_seconds)
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -3,12 +3,17 @@
 
 firewall_packages=(ufw firewalld python3-firewall python3-dbus python3-nftables python3-gi python3-cap-ng
   libgirepository-1.0-1 gir1.2-glib-2.0)
+ansible_packages=(ansible-core python3-jinja2 python3-markupsafe python3-packaging python3-resolvelib python3-yaml
+  python3-cryptography python3-cffi-backend)
 
 unpack_test_programs() {
   unpack firewalls "${firewall_packages[@]}"
   unpack nginx nginx libnginx-mod-stream
   unpack prometheus prometheus
   unpack rsyslog rsyslog libestr0 libfastjson4
+  unpack softhsm softhsm2 libsofthsm2
+  unpack tinyproxy tinyproxy-bin
+  [[ ${KRILLMANAGER_FULL:-} != 1 ]] || unpack ansible "${ansible_packages[@]}"
   install_s3_server
 }
 

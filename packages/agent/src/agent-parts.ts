@@ -16,6 +16,7 @@ import { logsRoute } from './logs/remote-log.ts';
 import type { Machine } from './machine.ts';
 import { requestCounts } from './metrics/request-counts.ts';
 import { diskWatch } from './node/disk-watch.ts';
+import { krillFilesWatch } from './node/krill-files-watch.ts';
 import type { Tick } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
@@ -27,6 +28,7 @@ import { copyRoutes } from './storage/copy-routes.ts';
 import { glusterdKeeper } from './storage/glusterd-keeper.ts';
 import { storagePreparation } from './storage/prepare-storage.ts';
 import { storageWatch } from './storage/storage-watch.ts';
+import { trialPath, trialRoute } from './trial/trial-route.ts';
 
 /** Parts that work beside the loop. Each one gets every view of the node. */
 export function openParts(
@@ -37,7 +39,12 @@ export function openParts(
   log: Logger,
 ) {
   const say = (line: string) => log.info(line);
-  const routes = { '/logs': logsRoute(machine), [exportPath]: exportRoute(), ...copyRoutes };
+  const routes = {
+    '/logs': logsRoute(machine),
+    [exportPath]: exportRoute(),
+    [trialPath]: trialRoute(machine, release),
+    ...copyRoutes,
+  };
   const storage = storageWatch(ports, log);
   const link = clusterLink(ports, routes, log);
   return {
@@ -52,6 +59,7 @@ export function openParts(
       say,
     ),
     comparison: comparisonKeeper(machine),
+    krillFiles: krillFilesWatch(),
     disks: diskWatch(machine),
     preparation: storagePreparation(machine, log),
     certificates: certificateKeeper({ ...machine, sharesTime: () => link.sharesTime() }, say),

@@ -31,4 +31,8 @@ export { runAgent } from './run-agent.ts';
 export { recordComparison } from './storage/comparison-keeper.ts';
 export { clusterCopies } from './storage/copy-routes.ts';
 export { holdKrill } from './supervisor/hold-krill.ts';
+export { parseKrillSecrets, secretValues } from './supervisor/krill-secrets.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';
+export { askForTrial } from './trial/trial-route.ts';
+export { runKrillTrial } from './trial/try-krill.ts';
+export { tryServing } from './trial/try-serving.ts';

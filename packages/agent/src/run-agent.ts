@@ -9,6 +9,7 @@ import { type PeerWatch, peerWatch } from './cluster/peer-watch.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import { admitKnown } from './http/admit-known.ts';
 import { askHistory, askPeer, httpAgents } from './http/agents-client.ts';
+import { healthRoute } from './http/health-route.ts';
 import { serveHttp } from './http/serve.ts';
 import type { Machine } from './machine.ts';
 import { keepMemorySmall } from './memory-keeper.ts';
@@ -93,7 +94,12 @@ export async function runAgent(
     ownHistory: history.history,
   });
   const server = await serveHttp(
-    { ...routes, ...monitoring, ...page },
+    {
+      ...routes,
+      ...monitoring,
+      ...page,
+      ...healthRoute({ ...machine, status, agents: httpAgents() }),
+    },
     agentPort,
     admitKnown({ ...machine, admitted: () => known.tick?.view?.volume?.admitted ?? [] }),
   );

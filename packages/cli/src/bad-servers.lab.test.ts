@@ -42,7 +42,12 @@ const allTraces = () => Promise.all(hosts.map((host) => lab.sh(host, traces)));
 /** The exit code and the output for the operator, with values masked that differ between runs. */
 async function said(host: LabHost, ...argv: readonly string[]): Promise<string> {
   // The hosts' own names are not public.
-  const program = ['env', 'KRILLMANAGER_DOMAINS=rpki.lab', 'krillmanager'];
+  const program = [
+    'env',
+    'KRILLMANAGER_DOMAINS=rpki.lab',
+    'KRILLMANAGER_KRILL_BGP=false',
+    'krillmanager',
+  ];
   const { code, stdout, stderr } = await lab.tryExec(host, [...program, ...argv]);
   return `exit ${code}\n${stdout}${stderr}`.replaceAll(/\d+ MiB free/g, 'N MiB free');
 }

@@ -20,6 +20,7 @@ type Flag =
   | 'input'
   | 'json'
   | 'watch'
+  | 'quiet'
   | 'force'
   | 'follow'
   | 'rollback'

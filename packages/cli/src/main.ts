@@ -1,4 +1,4 @@
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import { endProcess } from '@krillmanager/krillsync/end-process';
 
 const output = {
@@ -64,9 +64,12 @@ async function volumeChild(): Promise<number> {
 }
 
 async function krillSupervisor(argv: readonly string[]): Promise<number> {
-  const { runKrillSupervisor } = await import('@krillmanager/agent');
-  const { templateRenderer } = await import('@krillmanager/host');
-  return runKrillSupervisor(argv, templateRenderer(join(dirname(process.execPath), 'templates')));
+  return (await import('@krillmanager/agent')).runKrillSupervisor(argv);
+}
+
+/** The agent starts this process in a container. */
+async function krillTrial(): Promise<number> {
+  return (await import('@krillmanager/agent')).runKrillTrial();
 }
 
 async function changeRelease(): Promise<number> {
@@ -95,6 +98,7 @@ const ownPrograms = new Map([
   ...ownCommands,
   ['volume-child', volumeChild],
   ['krill-supervisor', krillSupervisor],
+  ['krill-trial', krillTrial],
   ['change-release', changeRelease],
   ['upload-logs', uploadLogs],
   ['agent', agent],

@@ -149,7 +149,8 @@ function addCommands(program: Command, add: Add): void {
     'change the applied configuration in an editor, on any manager',
   );
   const watch = new Option('--watch', 'repeat it every two seconds');
-  add(program, 'status', [watch, json], statusCommand).description(
+  const quiet = new Option('--quiet', 'print nothing if all is well, for cron').conflicts('watch');
+  add(program, 'status', [watch, quiet, json], statusCommand).description(
     'what runs where, and what is wrong',
   );
   const force = new Option('--force', 'even if it is still a node, or if no other node answers');

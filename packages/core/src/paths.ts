@@ -63,6 +63,12 @@ export const onVolume = {
   /** Requests of nodes to a manager's agent; empty unless a node waits. */
   requests: 'requests',
   wanted: (node: string): string => `nodes/${node}/wanted.json`,
+  /** The hash of the settings with which Krill was tried on the node. */
+  tried: (node: string): string => `nodes/${node}/tried`,
+  /** What `init` lets the agents try. It exists only meanwhile. */
+  trialOrder: 'trial/order.json',
+  /** What the Krill of a trial knows of its signers. So an HSM gets one key for all trials. */
+  trialSigners: 'trial/signers',
   authority: 'tls/authority.pem',
   authorityKey: 'tls/authority.key',
   certificate: 'tls/server.pem',
@@ -97,6 +103,10 @@ export const onVolume = {
   krillSentinel: 'krill/guard/cluster.json',
   krillSettings: 'krill/guard/settings.json',
   krillToken: 'krill/guard/admin-token',
+  /** The copy of `krill.secretsFile`. */
+  krillSecrets: 'krill/guard/secrets.toml',
+  /** Exists until Krill has started with other settings. */
+  krillFormer: 'krill/guard/former.json',
   krillCertificate: 'krill/data/ssl/cert.pem',
   krillKey: 'krill/data/ssl/key.pem',
   trustAnchor: 'krill/ta',

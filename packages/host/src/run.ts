@@ -11,6 +11,10 @@ interface RunOptions {
   readonly input?: string;
   /** Exit codes that are answers, not failures. 0 always is. */
   readonly accept?: readonly number[];
+  /** Variables beside those of this process. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The program gets no variable of this process, and starts in the root directory. */
+  readonly isolated?: boolean;
   /** A descriptor of this process that becomes the program's standard input. */
   readonly stdin?: number;
 }
@@ -45,9 +49,10 @@ export async function runCommand(
   return { stdout: result.stdout, stderr: result.stderr, exitCode: result.exitCode ?? 0 };
 }
 
-function start([program, ...rest]: Argv, { input = '', stdin }: RunOptions) {
+function start([program, ...rest]: Argv, { input = '', stdin, environment, isolated }: RunOptions) {
   return execa(program, rest, {
-    env: { LC_ALL: 'C' },
+    env: { ...environment, LC_ALL: 'C' },
+    ...(isolated && { extendEnv: false, cwd: '/' }),
     // execa accepts any descriptor, but its types allow only the first ten.
     ...(stdin === undefined ? { input } : { stdin: stdin as 3 }),
     reject: false,

@@ -21,4 +21,4 @@ export { checkManifests } from './restore/raise-manifests.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
 export { askForSerial, takeUpTasks } from './start/take-up-tasks.ts';
 export { dropEmptyPublication, findLeftovers, forgetContacts } from './start/tidy-data.ts';
-export { publishedCa, readPendingPublishing } from './tasks.ts';
+export { publishedCa, readDumpFetch, readPendingPublishing } from './tasks.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mebibyte } from '@krillmanager/core';
+import { mebibyte, type RepositoryUris } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
@@ -39,12 +39,6 @@ const snapshotFile = z.object({
     staged_elements: byPublisher(z.object({})).optional(),
   }),
 });
-
-/** The base URIs of a repository, which every certificate contains. */
-export interface RepositoryUris {
-  readonly rrdp: string;
-  readonly rsync: string;
-}
 
 export interface Repository extends RepositoryUris {
   /** The URIs of all published objects. */

@@ -29,6 +29,12 @@ const isPublishing = (task: Task): boolean =>
 export const readPendingPublishing = async (data: string): Promise<readonly Task[]> =>
   parseTasks(await readdir(join(data, layout.pendingTasks)).catch(() => [])).filter(isPublishing);
 
+/** When Krill began to fetch the dump of BGP; undefined if it is not at it. */
+export const readDumpFetch = async (data: string): Promise<number | undefined> =>
+  parseTasks(await readdir(join(data, layout.runningTasks)).catch(() => [])).find(
+    ({ kind }) => kind === 'refresh_bgp_announcements_info',
+  )?.dueMs;
+
 /** These tasks issue the manifests that are due. */
 export const isIssuing = ({ kind }: Task): boolean =>
   kind === 'all_cas_republish_if_needed' || kind === 'renew_testbed_ta';

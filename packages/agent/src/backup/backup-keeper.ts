@@ -35,7 +35,10 @@ interface BackupPorts extends OffSitePorts {
 interface Seen {
   readonly addresses: readonly Ip[];
   readonly memory: {
-    readonly settings: Pick<ClusterSettings, 'backup' | 'nodes' | 'stopped'> | null;
+    readonly settings:
+      | (Pick<ClusterSettings, 'backup' | 'nodes' | 'stopped'> &
+          Partial<Pick<ClusterSettings, 'proxy'>>)
+      | null;
   };
 }
 
@@ -91,7 +94,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const last = made.at(-1)?.at ?? null;
     found.last = last;
     found.lastFile = last === null ? undefined : join(directory, made.at(-1)?.name ?? '');
-    const copied = await copy(settings.backup, made);
+    const copied = await copy(settings.backup, made, settings.proxy);
     found.copied = copied?.at;
     const faults: Fault[] = [];
     if (failure !== '' && isOlder(last, 2 * everyHours)) {

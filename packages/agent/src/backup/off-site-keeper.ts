@@ -1,4 +1,10 @@
-import { type Clock, type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
+import {
+  type Clock,
+  type ClusterSettings,
+  hourMs,
+  messageOf,
+  type ProxySettings,
+} from '@krillmanager/core';
 import type { uploadBackups } from './off-site.ts';
 
 /** After a failure the next attempt waits as long. */
@@ -26,15 +32,16 @@ export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line
   return async (
     { remote, keepRemote, directory }: ClusterSettings['backup'],
     made: readonly MadeBackup[],
+    proxy?: ProxySettings,
   ) => {
     const newest = made.at(-1);
     if (remote === undefined || newest === undefined) return null;
-    const what = `${newest.name} ${remote}`;
+    const what = `${newest.name} ${remote} ${JSON.stringify(proxy)}`;
     const mayWait = failure === null || clock.now() - tried.atMs < restMs;
     if (tried.what !== what || !mayWait) {
       tried = { what, atMs: clock.now() };
       const names = made.map(({ name }) => name);
-      failure = await uploadBackups({ remote, keepRemote }, directory, names).then(
+      failure = await uploadBackups({ remote, keepRemote, proxy }, directory, names).then(
         () => null,
         messageOf,
       );

@@ -1,8 +1,11 @@
 import { hostname } from 'node:os';
-import type { ClusterSettings } from '@krillmanager/core';
+import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
 import { below, rclone } from '@krillmanager/host';
 
-type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & { readonly remote: string };
+type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
+  readonly remote: string;
+  readonly proxy?: ProxySettings | undefined;
+};
 
 /** Each server has a directory of its own on the remote. */
 const remoteBackups = (remote: string): string => below(remote, hostname());
@@ -15,22 +18,23 @@ export async function uploadBackups(
 ): Promise<void> {
   const place = remoteBackups(settings.remote);
   const newest = names.toSorted().slice(-settings.keepRemote);
-  await rclone(['copy', '--files-from-raw=-', directory, place], newest);
+  await rclone(['copy', '--files-from-raw=-', directory, place], { ...settings, names: newest });
   await deleteOldest(settings);
 }
 
 /** Copies one archive under the name that backups have. */
 export async function uploadBackup(settings: BackupSettings, file: string, name: string) {
   const copy = `${remoteBackups(settings.remote)}/${name}`;
-  await rclone(['copyto', file, copy]);
+  await rclone(['copyto', file, copy], settings);
   await deleteOldest(settings);
   return copy;
 }
 
-async function deleteOldest({ remote, keepRemote }: BackupSettings): Promise<void> {
+async function deleteOldest({ remote, keepRemote, proxy }: BackupSettings): Promise<void> {
   if (keepRemote === 0) return;
   const place = remoteBackups(remote);
-  const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place]);
+  const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
   const oldest = listed.split('\n').filter(Boolean).toSorted().slice(0, -keepRemote);
-  if (oldest.length > 0) await rclone(['delete', '--files-from-raw=-', place], oldest);
+  if (oldest.length > 0)
+    await rclone(['delete', '--files-from-raw=-', place], { names: oldest, proxy });
 }

@@ -3,6 +3,7 @@ import {
   type KeyPair,
   messageOf,
   onVolume,
+  proxyEnvironment,
   publishCertificate,
   readableToAll,
   rootOnly,
@@ -54,13 +55,25 @@ export async function suggestion(now: Situation, served: Served, ports: AcmePort
   return window === known ? { askAgainMs } : { askAgainMs, window, renewAtMs };
 }
 
-const clientOf = ({ tls, account }: Situation, { scratch }: AcmePorts): AcmeClient =>
+const clientOf = (
+  { tls, account, settings: { proxy } }: Situation,
+  { scratch }: AcmePorts,
+): AcmeClient =>
   acmeClient({
     directory: tls.directory,
     email: tls.email,
     key: account.key,
     authority: account.authority,
-    dnsHook: tls.dnsHook ?? null,
+    proxy,
+    dnsHook:
+      tls.dnsHook === undefined
+        ? null
+        : {
+            program: tls.dnsHook,
+            waitSeconds: tls.dnsWaitSeconds,
+            followsCname: tls.dnsFollowCname === true,
+            environment: proxyEnvironment(proxy),
+          },
     binding:
       tls.eabKeyId === undefined || account.eabKey === null
         ? null

@@ -3,7 +3,7 @@ import {
   type ClusterSettings,
   fault,
   type Ip,
-  krillPort,
+  krillPortOf,
   usualSettings,
 } from '@krillmanager/core';
 import { resolveName } from '@krillmanager/host';
@@ -44,6 +44,7 @@ export function reachWatch(
   const closedDoors = async (settings: ClusterSettings, own: readonly Ip[]) => {
     const { nodes, stopped } = settings;
     if (stopped === true || ownAddress(nodes, own) === null) return [];
+    const krillPort = krillPortOf(settings);
     const others = nodes.filter((ip) => !own.includes(ip));
     const found = await Promise.all([
       ...doorsOf(settings).map(async ([name, port]) => {
@@ -53,7 +54,7 @@ export function reachWatch(
           (ip) => `${name} leads clients to ${ip}, whose port ${port} does not answer`,
         );
       }),
-      closedAt(others, krillPort).then((shut) => shut.map(withoutKrill)),
+      closedAt(others, krillPort).then((shut) => shut.map((ip) => withoutKrill(ip, krillPort))),
     ]);
     return [...new Set(found.flat())];
   };
@@ -71,14 +72,18 @@ export function reachWatch(
 }
 
 /** The domain names and ports that clients use. Other ports are for a load balancer in front. */
-function doorsOf({ domains, krill }: ClusterSettings): readonly (readonly [string, number])[] {
+function doorsOf({
+  domains,
+  krill,
+  uris,
+}: ClusterSettings): readonly (readonly [string, number])[] {
   const { https, rsync } = usualSettings.ports;
   const front = [domains.krill, https] as const;
   if (krill.mode === 'third-party') return [front];
-  return [front, [domains.rrdp, https], [domains.rsync, rsync]];
+  return [front, [domains.rrdp, uris.rrdpPort ?? https], [domains.rsync, rsync]];
 }
 
-const withoutKrill = (ip: Ip): string =>
+const withoutKrill = (ip: Ip, krillPort: number): string =>
   `port ${krillPort} of ${ip} does not answer: while Krill runs there, publishers and child CAs that come to this server get 503`;
 
 const todo =

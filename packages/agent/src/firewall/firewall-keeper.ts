@@ -8,6 +8,7 @@ import {
   knownNetworks,
   messageOf,
   type PoolPeer,
+  servedPorts,
   usualSettings,
 } from '@krillmanager/core';
 import {
@@ -69,8 +70,8 @@ export function firewallKeeper(
     // unplugged. A member's ports are open to no other addresses.
     const scope = wantedScope(record, { nodes: settings?.nodes ?? null, admitted, pool });
     if (scope === null) return;
-    const { ports, access } = settings ?? usualSettings;
-    const networks = knownNetworks(access);
+    const ports = servedPorts(settings ?? usualSettings);
+    const networks = knownNetworks((settings ?? usualSettings).access);
     const wanted = JSON.stringify({ scope, ports, networks, call });
     if (wanted === applied || faults.length > 0) {
       if (isFresh(clock.now() - lookedAtMs, everyMs)) return;

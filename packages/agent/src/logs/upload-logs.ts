@@ -1,7 +1,15 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { hourMs, type LogSettings, mebibyte, messageOf, paths, rootOnly } from '@krillmanager/core';
+import {
+  hourMs,
+  type LogSettings,
+  mebibyte,
+  messageOf,
+  type ProxySettings,
+  paths,
+  rootOnly,
+} from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, recallJson } from '@krillmanager/host';
 import { localStore } from '../node/local-store.ts';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
@@ -22,7 +30,10 @@ const usual = {
   now: Date.now,
 };
 
-type Settings = Pick<LogSettings, 'format' | 'keepDays'> & { readonly remote: string };
+type Settings = Pick<LogSettings, 'format' | 'keepDays'> & {
+  readonly remote: string;
+  readonly proxy?: ProxySettings;
+};
 
 /** Uploads what is new in the access logs, and Krill's messages once an hour. */
 export async function uploadLogs(settings: Settings, setup = usual): Promise<void> {
@@ -38,7 +49,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
   const move = async (): Promise<void> => {
     if ((await orWhenMissing([], readdir(ready))).length === 0) return;
     // It lists the remote first. So if the remote is away, it does not try each file.
-    await rclone(['move', ready, settings.remote]);
+    await rclone(['move', ready, settings.remote], settings);
     // Only empty directories are left.
     await rm(ready, { recursive: true });
   };
@@ -58,7 +69,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
     const startedAtMs = now();
     const sinceMs = startedAtMs - (state.messagesAtMs ?? 0);
     if (sinceMs < hourMs) return;
-    await copyMessages(setup.messages, settings.remote, sinceMs);
+    await copyMessages(setup.messages, settings, sinceMs);
     await save({ messagesAtMs: startedAtMs });
   } catch (error) {
     // The first failure is the one to report.
@@ -73,11 +84,15 @@ const unfinishedSeconds = 60;
 const copiedDays = 2;
 
 /** Copies the messages of this time. Then it deletes those of more than two days ago. */
-async function copyMessages(messages: string, remote: string, sinceMs: number): Promise<void> {
+async function copyMessages(
+  messages: string,
+  { remote, proxy }: Settings,
+  sinceMs: number,
+): Promise<void> {
   if ((await orWhenMissing([], readdir(messages))).length === 0) return;
   const oldest = Math.ceil(sinceMs / 1000) + 2 * unfinishedSeconds;
   const ages = [`--min-age=${unfinishedSeconds}s`, `--max-age=${oldest}s`];
-  await rclone(['copy', '--no-traverse', ...ages, messages, below(remote, 'rfc_trail')]);
+  await rclone(['copy', '--no-traverse', ...ages, messages, below(remote, 'rfc_trail')], { proxy });
   await deleteMessages(messages, copiedDays);
 }
 
@@ -90,7 +105,7 @@ export async function uploadNow(print: (text: string) => void): Promise<number> 
   const remote = settings?.log.remote;
   if (settings === null || remote === undefined) return 0;
   try {
-    await uploadLogs({ ...settings.log, remote });
+    await uploadLogs({ ...settings.log, remote, proxy: settings.proxy });
     return 0;
   } catch (error) {
     print(messageOf(error));

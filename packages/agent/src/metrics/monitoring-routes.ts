@@ -6,6 +6,7 @@ import {
   type Clock,
   type ClusterSettings,
   type Ip,
+  manifestWarningMs,
   type NodeStatus,
   paths,
 } from '@krillmanager/core';
@@ -26,7 +27,7 @@ export interface Monitored {
   /** Null before the node is in a cluster. */
   readonly settings: () => Pick<
     ClusterSettings,
-    'nodes' | 'domains' | 'ports' | 'rsync' | 'backup'
+    'nodes' | 'domains' | 'ports' | 'rsync' | 'backup' | 'krill'
   > | null;
   readonly others: () => NodeFindings['others'];
   readonly disks: () => NodeFindings['disks'];
@@ -75,8 +76,10 @@ async function lookAround(
   ]);
   const most = settings()?.rsync.maxConnections;
   const hours = settings()?.backup.everyHours;
+  const present = settings();
   return {
     status,
+    manifestWarningSeconds: present === null ? undefined : manifestWarningMs(present) / 1000,
     health,
     others: others(),
     disks: disks(),

@@ -18,6 +18,7 @@ export interface NodeFindings {
   /** Null except on the agent that asks glusterd for all. */
   readonly copies: VolumeCopies | null;
   readonly usage: readonly ServiceUsage[];
+  readonly manifestWarningSeconds?: number | undefined;
   readonly backupEverySeconds: number | undefined;
 }
 
@@ -46,7 +47,12 @@ export function nodeMetrics(found: NodeFindings): readonly Metric[] {
 const count = (value: unknown): number | undefined =>
   typeof value === 'number' ? value : undefined;
 
-function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly Metric[] {
+function contentMetrics({
+  status,
+  health,
+  publishedAt,
+  manifestWarningSeconds,
+}: NodeFindings): readonly Metric[] {
   const { session, serial, serving, held, certificate, stopped, drained } = status;
   // krillsync leaves the field out if none has expired, and also before it has read the manifests.
   const expired = Object(health['expiredManifests']).count ?? (health['expiresAt'] ? 0 : undefined);
@@ -76,6 +82,11 @@ function contentMetrics({ status, health, publishedAt }: NodeFindings): readonly
       'content_end_timestamp_seconds',
       'When the last manifest ends. After that, relying parties lose all that is served.',
       secondsOf(health['expiresAt']),
+    ),
+    single(
+      'manifest_warning_seconds',
+      'Half of the time before its end at which Krill renews a manifest.',
+      manifestWarningSeconds,
     ),
     single('expired_manifests', 'Manifests that are served and have expired.', count(expired)),
     single('update_held', '1 while an update waits for krillmanager accept.', Number(!!held)),

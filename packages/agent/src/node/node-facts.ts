@@ -1,11 +1,11 @@
 import {
   clusterPort,
-  krillPort,
+  krillPortOf,
   type NodeFacts,
   nginxHealthPort,
   type RecruitFacts,
   recruitText,
-  type ServicePorts,
+  servedPorts,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
@@ -44,7 +44,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
   const isMember = memory.serving !== null || state !== 'inactive';
   const terms = isMember ? null : await readTerms(local);
   const ours = [
-    ...portsOf(running ?? [], memory.settings?.ports ?? usualSettings.ports),
+    ...portsOf(running ?? [], memory.settings ?? usualSettings),
     ...(state === 'inactive' ? [] : swarmPorts),
     ...(memory.cluster === null ? [] : [clusterPort]),
   ];
@@ -78,11 +78,12 @@ async function runningParts(containers: NodePorts['containers']): Promise<readon
 }
 
 /** The ports on which these services listen in the host's network. */
-function portsOf(parts: readonly string[], { rsync, ...nginx }: ServicePorts): readonly number[] {
+function portsOf(parts: readonly string[], settings: typeof usualSettings): readonly number[] {
+  const { rsync, ...nginx } = servedPorts(settings);
   const used: Readonly<Record<string, readonly number[]>> = {
     nginx: [...Object.values(nginx), nginxHealthPort],
     rsyncd: [rsync],
-    krill: [krillPort],
+    krill: [krillPortOf(settings)],
   };
   return parts.flatMap((part) => used[part] ?? []);
 }

@@ -1,5 +1,6 @@
 import {
   type BrickReport,
+  type ClusterSettings,
   type ContainerSpec,
   certificateDays,
   dayMs,
@@ -7,6 +8,7 @@ import {
   type Fault,
   type HeldUpdate,
   type Ip,
+  isBgpOffByOldDefault,
   type KrillRefusal,
   managersFor,
   type NodeStatus,
@@ -72,6 +74,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     cluster: memory.cluster,
     nodes: memory.settings?.nodes ?? [],
     domains: memory.settings?.domains ?? null,
+    ...(memory.settings && settingsShown(memory.settings)),
     mode: memory.settings?.krill.mode ?? null,
     ...(stopped && { stopped }),
     ...(isDrained(view) && { drained: true }),
@@ -101,6 +104,11 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     doing,
   };
 }
+
+const settingsShown = (settings: ClusterSettings): Partial<NodeStatus> => ({
+  uris: settings.uris,
+  ...(isBgpOffByOldDefault(settings) && { bgpOffByDefault: true }),
+});
 
 function certificateOf({
   content: { certificate },

@@ -60,6 +60,19 @@ test.each<[what: string, health: unknown, ageing: object]>([
   expect(await readAgeing(nowMs, dir)).toEqual({ behind: null, expired: null, ...ageing });
 });
 
+test.each([
+  // Hours: the warning, the end of the first manifest, that of the last one.
+  [0.5, 2, 2, false],
+  [0.5, 0.4, 2, true],
+  [12, 10, 11, true],
+  // Only the manifest of another publisher, who has Krill's defaults.
+  [12, 10, 60, false],
+])('a warning of %d h, with ends in %d h and %d h: %s', async (warning, first, last, isNoted) => {
+  const health = { validUntil: ago(-first * 3600), expiresAt: ago(-last * 3600) };
+  writeFileSync(join(dir, 'health.json'), JSON.stringify(health));
+  expect('endsSoon' in (await readAgeing(nowMs, dir, warning * 3_600_000))).toBe(isNoted);
+});
+
 test('nothing is known of a node without krillsync', async () => {
   expect(await readAgeing(nowMs, dir)).toEqual({ behind: null, expired: null });
 });

@@ -8,8 +8,8 @@ const freshMs = 30_000;
 /** A moving Krill or a stalling volume is not a problem yet. */
 const lastingMs = 120_000;
 const errorMaxLength = 500;
-/** Krill renews a manifest 8 hours before it expires. */
-const soonMs = 4 * hourMs;
+/** Other publishers may have Krill's defaults, by which it renews a manifest 8 hours before its end. */
+const usualWarningMs = 4 * hourMs;
 
 /** How the served content becomes outdated; null if it does not. */
 export interface Ageing {
@@ -29,6 +29,7 @@ export interface Ageing {
 export async function readAgeing(
   nowMs: number,
   directory: string = join(paths.publish, 'state'),
+  warningMs = usualWarningMs,
 ): Promise<Ageing> {
   const health = await readReport(join(directory, 'health.json'));
   const { validUntil } = health;
@@ -36,7 +37,7 @@ export async function readAgeing(
     behind: behind(health, nowMs),
     expired: expired(health, nowMs),
     ...(timeOf(validUntil) > nowMs && { validUntil: isoTime(validUntil) }),
-    ...endsSoon(health, nowMs),
+    ...endsSoon(health, nowMs, warningMs),
     ...partlyExpired(health, nowMs),
   };
 }
@@ -64,9 +65,15 @@ const expired = ({ expiresAt }: Health, nowMs: number): Fault | null =>
       )
     : null;
 
-function endsSoon({ validUntil }: Health, nowMs: number): Pick<Ageing, 'endsSoon'> {
+function endsSoon(
+  { validUntil, expiresAt }: Health,
+  nowMs: number,
+  warningMs: number,
+): Pick<Ageing, 'endsSoon'> {
   const leftMs = timeOf(validUntil) - nowMs;
-  if (!(leftMs > 0 && leftMs < soonMs)) return {};
+  const isFirstLate = leftMs < Math.min(warningMs, usualWarningMs);
+  const isLastLate = timeOf(expiresAt) - nowMs < warningMs;
+  if (!(leftMs > 0 && (isFirstLate || isLastLate))) return {};
   const text = `a manifest that is served expires at ${isoTime(validUntil)}, and its CA has not renewed it yet`;
   return { endsSoon: `${text}: see "krillc issues", or ask its publisher` };
 }

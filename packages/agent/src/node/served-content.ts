@@ -1,7 +1,7 @@
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContext } from 'node:tls';
-import { messageOf, type ServicePorts, sessionAndSerial } from '@krillmanager/core';
+import { messageOf, type ServicePorts, sessionAndSerial, usualSettings } from '@krillmanager/core';
 import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
 
 const deadlineMs = 3000;
@@ -23,9 +23,10 @@ export async function servedContent(
   rrdpName: string,
   trust: SecureContext,
   { https, rsync }: ServicePorts,
+  rrdpPath = usualSettings.uris.rrdpPath,
 ): Promise<ServedContent> {
   const [content, rsyncProblem] = await Promise.all([
-    contentOf(() => fetchNotification({ name: rrdpName, trust, port: https })),
+    contentOf(() => fetchNotification({ name: rrdpName, trust, port: https }, rrdpPath)),
     greetRsyncd(rsync).then(
       () => null,
       (error: unknown) => `rsyncd: ${messageOf(error)}`,
@@ -79,8 +80,8 @@ async function twice<T>(fetch: () => Promise<T>): Promise<T> {
   }
 }
 
-async function fetchNotification(door: Door): Promise<Content & NginxAnswer> {
-  const answer = await askNginx(door, { method: 'GET', path: '/rrdp/notification.xml' });
+async function fetchNotification(door: Door, rrdpPath: string): Promise<Content & NginxAnswer> {
+  const answer = await askNginx(door, { method: 'GET', path: `${rrdpPath}notification.xml` });
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status} for the notification`);
   return { ...answer, ...sessionAndSerial(answer.text) };
 }

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ClusterSettings,
   type Fault,
-  krillPort,
+  krillPortOf,
+  manifestWarningMs,
   type NodeStatus,
   paths,
 } from '@krillmanager/core';
@@ -54,13 +55,13 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
   const [content, krillAnswers, krillRefusal, krillStart, troubles, judged, ...rest] =
     await Promise.all([
       serves ? lookAtContent(machine, settings, found.contextOf) : nothingServed,
-      self === null ? false : tcpAnswers(self, krillPort),
+      self === null || settings === null ? false : tcpAnswers(self, krillPortOf(settings)),
       readKrillRefusal(now),
       readKrillStart(now),
       readKrillTroubles(now),
       readCaReport(now),
       serves ? readHeldUpdate() : null,
-      serves ? readAgeing(now) : undefined,
+      serves ? readAgeing(now, undefined, manifestWarningMs(settings)) : undefined,
       allContainers(machine),
       answers ? machine.mount.copies() : undefined,
       serves ? readRsyncVersion() : null,
@@ -109,7 +110,7 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
 
 async function lookAtContent(
   { local }: Machine,
-  { ports, krill, domains }: ClusterSettings,
+  { ports, krill, domains, uris }: ClusterSettings,
   contextOf: ContextOf,
 ): Promise<ServedContent> {
   // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
@@ -119,5 +120,5 @@ async function lookAtContent(
   const trust = contextOf(ca === '' ? {} : { ca, allowPartialTrustChain: true });
   return krill.mode === 'third-party'
     ? servedFrontDoor(domains.krill, trust, ports)
-    : servedContent(domains.rrdp, trust, ports);
+    : servedContent(domains.rrdp, trust, ports, uris.rrdpPath);
 }

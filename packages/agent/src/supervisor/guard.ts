@@ -10,6 +10,7 @@ import {
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
 import { listCas } from '@krillmanager/krill-data';
+import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
 import type { Places } from './paths.ts';
 import { readRecord } from './records.ts';
 import { Refusal } from './refusal.ts';
@@ -191,5 +192,15 @@ export async function readToken(places: Places): Promise<string> {
   if (token !== '') return token;
   throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
     todo: 'run "krillmanager init": it makes another one',
+  });
+}
+
+/** The keys of `krill.secretsFile`. */
+export async function readSecrets(places: Places, { krill }: ClusterSettings): Promise<KrillKeys> {
+  if (krill.secretsFile === undefined) return {};
+  const text = await orWhenMissing(null, readText(places.secrets));
+  if (text !== null) return parseKrillSecrets(text);
+  throw new Refusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
+    todo: `run "krillmanager init" on the server that has ${krill.secretsFile}`,
   });
 }

@@ -48,7 +48,6 @@ const program = [
   '--disable-warning=ExperimentalWarning',
   inLabHost(supervisor),
   'cluster-1',
-  inLabHost(here('../../../../templates')),
 ].join(' ');
 
 /** Waits until Krill is initialised or refused, then runs shell commands, and ends. */

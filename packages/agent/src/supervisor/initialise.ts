@@ -1,6 +1,6 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ClusterSettings, KrillSettings } from '@krillmanager/core';
+import { type ClusterSettings, type KrillSettings, repositoryUris } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { type KrillAnswers, krillc } from './krill-process.ts';
 import type { Places } from './paths.ts';
@@ -31,9 +31,9 @@ interface Initialisation {
 /** Creates what the mode needs in the running Krill, then records the state on the volume. */
 export async function completeInitialisation(initialisation: Initialisation): Promise<void> {
   const { places, settings, wanted } = initialisation;
-  const { krill, domains } = settings;
+  const { krill } = settings;
   if (krill.mode === 'testbed') await keepTrustAnchor(initialisation);
-  else await makeCa(krill, domains, initialisation);
+  else await makeCa(krill, initialisation);
   const state = JSON.stringify({ state: 'initialised' });
   await writeDurably(places.state, state, { mode: 0o600, wanted });
 }
@@ -63,8 +63,7 @@ async function keepTrustAnchor({ places, answer, wanted }: Initialisation): Prom
 /** Skips each command that an earlier, interrupted run completed. */
 async function makeCa(
   krill: Exclude<KrillSettings, { mode: 'testbed' }>,
-  domains: ClusterSettings['domains'],
-  { places, resumed, wanted }: Initialisation,
+  { places, settings, resumed, wanted }: Initialisation,
 ): Promise<void> {
   const ask = (argv: readonly string[]) => krillc(argv, wanted);
   const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
@@ -75,9 +74,8 @@ async function makeCa(
     resumed && handles(await ask([...json, ...argv])).includes(ca);
   const publishers = ['pubserver', 'publishers'];
   if (mode === 'own' && !(await succeeds([...publishers, 'list']))) {
-    const rrdp = ['--rrdp', `https://${domains.rrdp}/rrdp/`];
-    const rsync = ['--rsync', `rsync://${domains.rsync}/repo/`];
-    await ask(['pubserver', 'server', 'init', ...rrdp, ...rsync]);
+    const { rrdp, rsync } = repositoryUris(settings);
+    await ask(['pubserver', 'server', 'init', '--rrdp', rrdp, '--rsync', rsync]);
   }
   if (!(await lists(['list']))) await ask(['add', '--ca', ca]);
   if (mode === 'third-party') return;

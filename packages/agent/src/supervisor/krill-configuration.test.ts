@@ -1,13 +1,18 @@
 import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { limits, parseIp, usualSettings } from '@krillmanager/core';
-import { templateRenderer } from '@krillmanager/host';
-import { krillView, secondsBetweenSerials } from './krill-configuration.ts';
-
-const render = templateRenderer(fileURLToPath(new URL('../../../../templates', import.meta.url)));
+import {
+  type ClusterSettings,
+  defaultsVersion,
+  limits,
+  parseIp,
+  servingView,
+  usualSettings,
+  whyClusterOwns,
+} from '@krillmanager/core';
+import { krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
+import { placesBelow } from './paths.ts';
 
 const node = parseIp('10.0.0.1');
 const settings = {
@@ -18,28 +23,46 @@ const settings = {
   nodes: [node],
 };
 
-test('Krill keeps its messages only if they are copied elsewhere', () => {
-  const log = { ...settings.log, remote: 's3:bucket' };
-  const [without, kept] = [settings, { ...settings, log }].map((each) =>
-    render('krill.conf', krillView(each, 'token', [node])),
+const keysOf = (change: Partial<ClusterSettings> = {}) =>
+  krillKeys(
+    { ...settings, ...change },
+    { places: placesBelow('/'), adminToken: 'token', secrets: {}, secondsBetweenSerials: 0 },
   );
-  expect(without).not.toContain('_log_dir');
-  expect(kept).toContain('\nrfc8181_log_dir = "/var/log/krill/rfc8181"\n');
-  expect(kept).toContain('\nrfc6492_log_dir = "/var/log/krill/rfc6492"\n');
+
+const withLogs = { log: { ...settings.log, remote: 's3:bucket' } };
+
+test('Krill keeps its messages only if they are copied elsewhere', () => {
+  expect(Object.keys(keysOf()).join()).not.toContain('_log_dir');
+  expect(keysOf(withLogs)).toMatchObject({
+    rfc8181_log_dir: '/var/log/krill/rfc8181',
+    rfc6492_log_dir: '/var/log/krill/rfc6492',
+  });
 });
 
 test('Krill takes requests as large as NGINX lets through', () => {
-  const text = render('krill.conf', krillView(settings, 'token', [node]));
-  const given = [...text.matchAll(/^post_limit_(\w+) = (\d+)$/gm)].map(([, of, bytes]) => [
-    of,
-    bytes,
-  ]);
-  const { api, publication, provisioning } = limits.messageBytes;
-  expect(Object.fromEntries(given)).toEqual({
-    api: String(api),
-    rfc8181: String(publication),
-    rfc6492: String(provisioning),
+  const krill = { ...settings.krill, settings: { post_limit_api: 1000 } };
+  const { api, publication, provisioning } = servingView({ ...settings, krill }).messageBytes;
+  expect([api, publication]).toEqual([1000, limits.messageBytes.publication]);
+  expect(keysOf({ krill })).toMatchObject({
+    post_limit_api: api,
+    post_limit_rfc8181: publication,
+    post_limit_rfc6492: provisioning,
   });
+});
+
+test('the operator can change each key that is not refused as one of the cluster', () => {
+  const krill = { mode: 'testbed', cas: 1, roas: 1 } as const;
+  const all = { ...withLogs, defaultsVersion };
+  const free = Object.keys(keysOf({ ...all, krill })).filter((key) => !whyClusterOwns(key));
+  const own = Object.fromEntries(free.map((key) => [key, 7]));
+  expect(free).toContain('rrdp_delta_files_min_seconds');
+  expect(keysOf({ ...all, krill: { ...krill, settings: own } })).toMatchObject(own);
+});
+
+test('a cluster of an earlier release asks for no dump, and keeps its deltas as before', () => {
+  expect(keysOf()).toMatchObject({ bgp_riswhois_enabled: false });
+  expect(keysOf()).not.toHaveProperty('rrdp_delta_files_min_seconds');
+  expect(keysOf({ defaultsVersion })).toMatchObject({ bgp_riswhois_enabled: true });
 });
 
 let data: string;

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { mebibyte } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
@@ -29,11 +30,23 @@ export interface KrillProcess {
 /** If this process dies, the kernel kills Krill. Krill's children can gain no privileges. */
 const bound = ['--pdeathsig', 'KILL', '--no-new-privs', '--'];
 
-export function startKrill(configuration: string): KrillProcess {
+interface KrillSurroundings {
+  /** Further variables. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Gets each line of Krill's log. Without it, Krill writes to this process's standard error. */
+  readonly onLine?: (line: string) => void;
+}
+
+export function startKrill(
+  configuration: string,
+  { environment, onLine }: KrillSurroundings = {},
+): KrillProcess {
   const child = spawn('setpriv', [...bound, 'krill', '-c', configuration], {
     cwd: '/',
-    stdio: ['ignore', 'inherit', 'inherit'],
+    env: { ...process.env, ...environment },
+    stdio: ['ignore', 'inherit', onLine ? 'pipe' : 'inherit'],
   });
+  if (child.stderr && onLine) createInterface(child.stderr).on('line', onLine);
   const ended = endOf(child);
   return {
     pid: child.pid ?? 0,

@@ -14,10 +14,14 @@ export function placesBelow(root: string) {
     state: join(guard, 'state.json'),
     permit: join(guard, 'permit.json'),
     token: join(guard, 'admin-token'),
+    secrets: join(guard, 'secrets.toml'),
+    /** Exists until Krill has started with new settings. */
+    former: join(guard, 'former.json'),
     trustAnchor: join(krill, 'ta'),
     childRequest: join(guard, 'child-request.xml'),
     publisherRequest: join(guard, 'publisher-request.xml'),
     configuration: join(root, 'tmp/krill.conf'),
+    pid: join(root, 'tmp/krill.pid'),
     socket: join(root, 'tmp/krill.sock'),
     /** The output of one krillc call, as input for the next one. */
     exchange: join(root, 'tmp/krillc.xml'),

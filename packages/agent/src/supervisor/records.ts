@@ -68,12 +68,13 @@ export async function reportTroubles(
   { troubles }: Places,
   faults: readonly Fault[],
   empty: readonly string[],
+  notes: readonly string[] = [],
 ): Promise<void> {
   const left = faults.length - mostTroubles;
   const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
   const told = [...faults.slice(0, mostTroubles), ...more];
   const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
-  await replaceRecord(troubles, { ...withTexts(told), ...damage, atMs: Date.now() });
+  await replaceRecord(troubles, { ...withTexts(told), ...damage, notes, atMs: Date.now() });
 }
 
 /** How often Krill has ended by itself on this node since it last ran for a while. */

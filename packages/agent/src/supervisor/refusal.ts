@@ -1,10 +1,12 @@
-import type { FaultCode } from '@krillmanager/core';
+import type { ClusterSettings, FaultCode } from '@krillmanager/core';
 
 interface Remedy {
   /** The next action for the operator. */
   readonly todo: string;
   /** An initialisation died and cannot continue. */
   readonly startOver?: boolean;
+  /** The settings that are the cause. The refusal ends with them. */
+  readonly settings?: ClusterSettings;
 }
 
 /** Why Krill must not start, in words for the operator. It applies until the cause is removed. */
@@ -12,12 +14,18 @@ export class Refusal extends Error {
   readonly faultCode: FaultCode;
   readonly todo: string;
   readonly startOver: boolean;
+  readonly settings: ClusterSettings | undefined;
 
-  constructor(faultCode: FaultCode, because: string, { todo, startOver = false }: Remedy) {
+  constructor(
+    faultCode: FaultCode,
+    because: string,
+    { todo, startOver = false, settings }: Remedy,
+  ) {
     super(because);
     this.faultCode = faultCode;
     this.todo = todo;
     this.startOver = startOver;
+    this.settings = settings;
   }
 }
 

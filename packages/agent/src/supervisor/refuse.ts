@@ -1,6 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { KrillRefusal } from '@krillmanager/core';
+import { canonicalJson, type KrillRefusal } from '@krillmanager/core';
+import { readSettings } from './guard.ts';
+import type { Places } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';
 import { Refusal, RefusalAfterStart } from './refusal.ts';
@@ -27,7 +29,11 @@ export async function refuse(
     );
     await pause(refusalEveryMs, undefined, { signal }).catch(() => undefined);
     atMs = Date.now();
-  } while (!signal.aborted && performance.now() < until && (await stands(refusal, lookAgain)));
+  } while (
+    !signal.aborted &&
+    performance.now() < until &&
+    (await stands(refusal, places, lookAgain))
+  );
   return signal.aborted ? 0 : 1;
 }
 
@@ -38,7 +44,17 @@ const worded = ({ faultCode, message, todo, startOver }: Refusal): Omit<KrillRef
   startOver,
 });
 
-async function stands(refusal: Refusal, lookAgain: () => Promise<unknown>): Promise<boolean> {
+async function stands(
+  refusal: Refusal,
+  places: Places,
+  lookAgain: () => Promise<unknown>,
+): Promise<boolean> {
+  if (refusal.settings !== undefined) {
+    return (
+      canonicalJson(await readSettings(places).catch(() => null)) ===
+      canonicalJson(refusal.settings)
+    );
+  }
   if (refusal instanceof RefusalAfterStart) return true;
   const found = await lookAgain().catch((error: unknown) => error);
   return found instanceof Refusal && found.message === refusal.message;

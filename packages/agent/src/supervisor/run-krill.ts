@@ -1,16 +1,19 @@
-import { rm, writeFile } from 'node:fs/promises';
-import { describeEmptyFiles, messageOf } from '@krillmanager/core';
+import { rm, stat, writeFile } from 'node:fs/promises';
+import { comparesWithBgp, describeEmptyFiles, messageOf } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import { openExportPort } from '../backup/export-port.ts';
 import { unless } from './abortable.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
+import { krillEnvironment } from './krill-configuration.ts';
 import { type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
 import type { Supervision, Task } from './supervise.ts';
 import { watchCa } from './watch-ca.ts';
+import { dumpWatch } from './watch-dump.ts';
 import { watchKrill } from './watch-krill.ts';
 
 /**
@@ -31,11 +34,19 @@ export async function runKrill(
   // There must be no await between this check of the time and the listener below.
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
-  const krill = startKrill(places.configuration);
+  const dump = dumpWatch(places.data);
+  const onLine = (line: string): void => {
+    process.stderr.write(`${line}\n`);
+    dump.read(line);
+  };
+  const krill = startKrill(places.configuration, {
+    environment: krillEnvironment(task.settings),
+    ...(comparesWithBgp(task.settings) && { onLine }),
+  });
   const over = endOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
-  const watched = watchKrill(supervision, task, over);
+  const watched = watchKrill(supervision, task, over, dump.notes);
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
@@ -49,6 +60,12 @@ export async function runKrill(
     return 0;
   }
   say(`Krill has ended: ${how}`);
+  if (task.hasNewSettings && (await orWhenMissing(null, stat(places.former))) !== null) {
+    throw new RefusalAfterStart('krill-settings-fail', `it ends with its new settings (${how})`, {
+      todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
+      settings: task.settings,
+    });
+  }
   await reportEnd(supervision, how, AbortSignal.any([signal, keeper.lost]));
   return code ?? 1;
 }
@@ -82,7 +99,7 @@ function endOf(krill: KrillProcess): AbortSignal {
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function attend(
   { places, answer, say }: Supervision,
-  { as, settings, hasLostTasks, removeLeftovers }: Task,
+  { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: Task,
   pid: number,
   over: AbortSignal,
 ): Promise<void> {
@@ -110,6 +127,8 @@ async function attend(
   } finally {
     attended.abort();
   }
+  // It has answered, so the former settings are not needed any more.
+  if (hasNewSettings && !wanted.aborted) void rm(places.former).catch(() => undefined);
   await rm(places.waiting, { force: true });
   if (hasLostTasks) void answer('/api/v1/bulk/cas/sync/repo', 'POST');
   // This may take any time. If files are left, the supervisor of the next Krill removes them.

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { FaultCode } from '@krillmanager/core';
 import { eventually } from './testing/eventually.ts';
@@ -114,4 +115,15 @@ test('Krill does not load data that another node has moved aside', async () => {
   const supervisor = stage.start();
   await supervisor.says('still takes data-20261225T085827Z');
   expect(supervisor.said).not.toContain('starting Krill');
+});
+
+test('a Krill that ends with new settings is refused until there are others', async () => {
+  await stage.initialised();
+  await stage.write(stage.places.former, {});
+  await stage.program('krill', '#!/bin/sh\nexit 1\n');
+  const supervisor = stage.start();
+  expect(await stage.refusal()).toMatchObject({ code: 'krill-settings-fail' });
+  const settings = JSON.parse(await readFile(stage.places.settings, 'utf8'));
+  await stage.write(stage.places.settings, { ...settings, restarts: { krill: 1 } });
+  expect(await Promise.race([supervisor.ended, pause(15_000)])).toBe(1);
 });

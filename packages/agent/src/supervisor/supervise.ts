@@ -1,7 +1,7 @@
-import { rm } from 'node:fs/promises';
+import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, messageOf } from '@krillmanager/core';
-import { ownAddresses, writeDurably } from '@krillmanager/host';
+import { type ClusterSettings, krillNumber, messageOf } from '@krillmanager/core';
+import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
 import {
   adoptRepository,
   askForSerial,
@@ -10,6 +10,7 @@ import {
   forgetContacts,
   takeUpTasks,
 } from '@krillmanager/krill-data';
+import { stringify } from 'smol-toml';
 import { deadline, unless } from './abortable.ts';
 import { contend } from './contend.ts';
 import {
@@ -20,11 +21,12 @@ import {
   isOnFuse,
   type Permission,
   permission,
+  readSecrets,
   readSettings,
   readToken,
 } from './guard.ts';
 import { beginInitialisation } from './initialise.ts';
-import { krillView, secondsBetweenSerials } from './krill-configuration.ts';
+import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 import { type KrillAnswers, krillAnswerAt } from './krill-process.ts';
 import { keepLocks, type MajoritySeen, majoritySeenIn } from './lock-keeper.ts';
 import { type Places, placesBelow } from './paths.ts';
@@ -36,7 +38,6 @@ import { runKrill } from './run-krill.ts';
 export interface Supervision {
   readonly places: Places;
   readonly clusterId: string;
-  readonly render: (template: string, view: object) => string;
   /** Writes one line to the container's log. Never a secret. */
   readonly say: (line: string) => void;
   /** Aborted by SIGTERM. */
@@ -56,6 +57,8 @@ export interface Task {
   readonly delayMs: number;
   /** A CA may have objects that none of Krill's tasks will publish. */
   readonly hasLostTasks: boolean;
+  /** Krill has not started with these settings before. */
+  readonly hasNewSettings: boolean;
   readonly removeLeftovers: () => Promise<void>;
 }
 
@@ -141,7 +144,7 @@ async function judged(supervision: Supervision): Promise<void> {
   const looked = async () => {
     await assertPlace(supervision);
     await permission(places);
-    await readSettings(places);
+    await readSecrets(places, await readSettings(places));
     await readToken(places);
   };
   await unless(answering(signal), looked());
@@ -159,7 +162,9 @@ async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<T
   await assertPresentData(places);
   const as = await permission(places);
   const settings = await readSettings(places);
-  const seconds = await secondsBetweenSerials(places, settings.krill, as);
+  const usual = await secondsBetweenSerials(places, settings.krill, as);
+  const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', usual);
+  const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
   await configure(supervision, settings, seconds, wanted);
   if (as !== 'run') await beginInitialisation(places, settings, wanted);
   const hasLostTasks = await takeUpTasks(places.data);
@@ -170,26 +175,23 @@ async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<T
   await forgetContacts(places.data);
   const removeLeftovers = await findLeftovers(places.data);
   await rm(places.refusal, { force: true });
-  return { settings, as, delayMs: seconds * 1000, hasLostTasks, removeLeftovers };
+  return { settings, as, delayMs: seconds * 1000, hasLostTasks, hasNewSettings, removeLeftovers };
 }
 
 async function configure(
-  { places, render }: Supervision,
+  { places }: Supervision,
   settings: ClusterSettings,
   secondsBetweenSerials: number,
   wanted: AbortSignal,
 ): Promise<void> {
-  const token = await readToken(places);
-  const view = krillView(settings, token, ownAddresses());
-  const text = render('krill.conf', { ...view, secondsBetweenSerials });
+  const [adminToken, secrets] = [await readToken(places), await readSecrets(places, settings)];
+  const keys = krillKeys(settings, { places, adminToken, secrets, secondsBetweenSerials });
+  const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
   await writeDurably(places.configuration, text, { mode: 0o600, wanted });
 }
 
 /** The main function of Krill's container: `krill-supervisor CLUSTER-ID`. */
-export async function runKrillSupervisor(
-  argv: readonly string[],
-  render: (template: string, view: object) => string,
-): Promise<number> {
+export async function runKrillSupervisor(argv: readonly string[]): Promise<number> {
   const places = placesBelow('/');
   const [clusterId = ''] = argv;
   const stop = new AbortController();
@@ -199,7 +201,6 @@ export async function runKrillSupervisor(
   const code = await supervise({
     places,
     clusterId,
-    render,
     say: (line) => process.stderr.write(`supervisor: ${line}\n`),
     signal: stop.signal,
     isVolume: isOnFuse,

@@ -11,6 +11,7 @@ export async function watchKrill(
   { places, lookEveryMs, answer, say }: Supervision,
   { settings, delayMs }: Task,
   over: AbortSignal,
+  notes: () => Promise<readonly string[]>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
   const check = checkup({ answer, say, publishes, places, delayMs }, Date.now());
@@ -25,7 +26,12 @@ export async function watchKrill(
     // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
     if (troubles !== null && answered === 1) void search();
     if (answered === steadyLooks) await rm(places.ends, { force: true });
-    await reportTroubles(places, [...(await repeatedEnds(places)), ...(troubles ?? [])], empty);
+    await reportTroubles(
+      places,
+      [...(await repeatedEnds(places)), ...(troubles ?? [])],
+      empty,
+      await notes(),
+    );
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.

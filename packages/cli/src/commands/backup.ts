@@ -1,5 +1,5 @@
 import { localStore, uploadBackup } from '@krillmanager/agent';
-import { kilobytes, messageOf, paths, UserError } from '@krillmanager/core';
+import { type ClusterSettings, kilobytes, messageOf, paths, UserError } from '@krillmanager/core';
 import { backupName, makeBackup } from '@krillmanager/krill-data';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { findKrill } from '../backup/find-krill.ts';
@@ -41,13 +41,29 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   );
   const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
   if (copies) say(`Copying it to ${remote} …`);
-  const copy = copies ? await copyTo({ remote, keepRemote }, file, name) : null;
+  const copy = copies
+    ? await copyTo({ remote, keepRemote, proxy: settings.proxy }, file, name)
+    : null;
+  const without = missingInBackup(settings);
+  for (const each of without) say(`! The backup cannot contain ${each}`);
   const where = copy === null ? '' : `Copied to ${copy}.\n`;
   print(
-    copy === null ? backup : { ...backup, copy },
+    { ...backup, ...(copy !== null && { copy }), ...(without.length > 0 && { without }) },
     `${file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
   return 0;
+}
+
+/** What Krill needs after a restore, and what is not on the volume. */
+function missingInBackup({ krill: { settings, files = [] } }: ClusterSettings): readonly string[] {
+  const signers: unknown = settings?.['signers'];
+  const hardware = (Array.isArray(signers) ? signers : []).filter(
+    ({ type }) => !/^openssl$/i.test(type),
+  );
+  return [
+    ...hardware.map(({ name }) => `the keys in the HSM "${name}": save them by its own means`),
+    ...(files.length === 0 ? [] : [`krill.files: save ${files.join(', ')} yourself`]),
+  ];
 }
 
 async function copyTo(settings: Parameters<typeof uploadBackup>[0], file: string, name: string) {

@@ -4,12 +4,15 @@ import {
   allOrFaults,
   type Configuration,
   cachingView,
+  comparesWithBgp,
   configurationJsonSchema,
   configurationYaml,
+  defaultsVersion,
   serviceSettings,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { readGivenFiles } from '../configuration/given-files.ts';
+import { readKrillSecrets } from '../configuration/krill-secrets.ts';
 import { presentSettings, refusePermanentChanges } from '../configuration/present-settings.ts';
 import {
   type FoundConfiguration,
@@ -22,7 +25,13 @@ import type { Context } from '../run/context.ts';
 
 /** Shows the values in effect. Without a file, they are the settings of the cluster. */
 export async function configShow(context: Context): Promise<number> {
-  const { configuration } = await read(context);
+  const { configuration: given } = await read(context);
+  const { defaultsVersion: version = 1 } = (await applied(context)) ?? { defaultsVersion };
+  const bgp = comparesWithBgp({ ...given, defaultsVersion: version });
+  // Its default depends on the cluster, whose settings only root can read.
+  const configuration = context.machine.isRoot
+    ? { ...given, krill: { ...given.krill, bgp } }
+    : given;
   context.print(configuration, configurationYaml(configuration));
   return 0;
 }
@@ -35,6 +44,9 @@ export async function configCheck(context: Context): Promise<number> {
     (async () => checkNodes(configuration))(),
     checkPresent(configuration, context),
     files,
+    applied(context).then((now) =>
+      readKrillSecrets(configuration.krill, now?.krill, context.machine),
+    ),
   ]);
   const warnings = (await files).certificate?.warnings ?? [];
   const isFine = warnings.length === 0;
@@ -73,9 +85,13 @@ export async function configSchema(context: Context): Promise<number> {
   return 0;
 }
 
-async function read({ machine, options }: Context): Promise<FoundConfiguration> {
-  // Only root can read the settings of this server's cluster.
-  const present = async () => (machine.isRoot ? (await presentSettings(machine)).settings : null);
+/** Only root can read the settings of this server's cluster. */
+const applied = async ({ machine }: Context) =>
+  machine.isRoot ? (await presentSettings(machine)).settings : null;
+
+async function read(context: Context): Promise<FoundConfiguration> {
+  const { machine, options } = context;
+  const present = () => applied(context);
   const found = await readConfiguration(options, { ...surroundingsOf(machine), present });
   if (found === null) throw noConfiguration();
   return found;

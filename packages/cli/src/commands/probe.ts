@@ -1,5 +1,14 @@
 import { readFile } from 'node:fs/promises';
-import { type Agents, decodeText, type Ip, messageOf, paths, usageError } from '@krillmanager/core';
+import {
+  type Agents,
+  decodeText,
+  type Ip,
+  messageOf,
+  notificationUri,
+  paths,
+  usageError,
+  usualSettings,
+} from '@krillmanager/core';
 import { inspectCertificate, knownAuthorities } from '@krillmanager/host';
 import { probeText } from '../probe/print-probe.ts';
 import { probe, type RrdpReader } from '../probe/probe.ts';
@@ -59,10 +68,10 @@ export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Rep
       `name the notification: ${example}`,
     );
   }
-  const { rrdp, rsync } = own.domains;
+  const { domains, uris = usualSettings.uris } = own;
   return {
-    uri: `https://${rrdp}/rrdp/notification.xml`,
-    own: `rsync://${rsync}`,
+    uri: notificationUri({ domains, uris }),
+    own: `rsync://${domains.rsync}`,
     nodes: own.nodes,
     ...(own.privateTls && { authority: `${paths.serving}/tls/authority.pem` }),
   };

@@ -23,7 +23,7 @@ export const forPrograms: Words = {
 /** Exits with 0 if there is no problem. With --watch it runs until it is interrupted. */
 export async function statusCommand({
   machine,
-  options: { json, watch },
+  options: { json, watch, quiet },
 }: Context): Promise<number> {
   const { show, fail } = json === true ? forPrograms : forPeople;
   if (watch === true) {
@@ -33,7 +33,7 @@ export async function statusCommand({
     }
   }
   const status = await statusNow(machine);
-  machine.stdout.write(show(status));
+  if (!(quiet && status.ok)) machine.stdout.write(show(status));
   return status.ok ? 0 : 1;
 }
 

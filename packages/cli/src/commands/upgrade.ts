@@ -46,15 +46,27 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
         hint: 'run "krillmanager upgrade FILE" with the archive of the release that you want',
       });
     }
-    const { krillVersion } = await machine.release(join(paths.releases, to));
-    return install(context, { settings, wanted: { to, sha256: null }, krillVersion, before: null });
+    const { krillVersion, directory } = await machine.release(join(paths.releases, to));
+    const schema = await machine.schemaOf(directory);
+    return install(context, {
+      settings,
+      wanted: { to, sha256: null, schema },
+      krillVersion,
+      before: null,
+    });
   }
   return machine.withWorkDirectory(async (work) => {
     say(`Checking ${given} …`);
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;
     const before = settings.release === to ? releaseBefore(own, [to], to) : settings.release;
-    return install(context, { settings, wanted: { to, sha256, file }, krillVersion, before });
+    const schema = await machine.schemaOf(release.directory);
+    return install(context, {
+      settings,
+      wanted: { to, sha256, file, schema },
+      krillVersion,
+      before,
+    });
   });
 }
 

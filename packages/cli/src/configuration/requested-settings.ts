@@ -14,6 +14,7 @@ import {
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
 import { readGivenFiles } from './given-files.ts';
+import { readKrillSecrets } from './krill-secrets.ts';
 import { noConfiguration, readConfiguration, surroundingsOf } from './read-configuration.ts';
 
 /**
@@ -48,14 +49,15 @@ export async function requestedSettings(
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
   const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken });
-  // Krill reads its token only at its start.
+  const { isNew, ...secrets } = await readKrillSecrets(services.krill, present?.krill, machine);
+  // Krill reads its token and its secrets only at its start.
   const restarts =
-    present && (await getsOtherToken(given.adminToken, machine))
+    present && (isNew || (await getsOtherToken(given.adminToken, machine)))
       ? withRestarted(present, ['krill']).restarts
       : present?.restarts;
   return {
     services: kept ? { ...services, tls: present.tls } : services,
-    given,
+    given: { ...given, ...secrets },
     restarts,
     text,
     nodes: configuration.nodes ?? null,

@@ -1,5 +1,6 @@
 import {
   type Desired,
+  defaultsVersion,
   everything,
   type Ip,
   isMember,
@@ -22,6 +23,7 @@ import { changeCluster, refuse } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
 import { awaitCertificate, awaitRepository } from './await-clients.ts';
+import { bringFormerBack } from './former-settings.ts';
 import {
   clusterNodes,
   otherNodes,
@@ -72,7 +74,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       await recordReplaced(machine.files, before, servicesOf(desired.settings));
       if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
     },
-  });
+  }).catch((error: unknown) => bringFormerBack(context, error));
 }
 
 /** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
@@ -146,12 +148,14 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const joinSecret = secretFile === undefined ? undefined : await readJoinSecret(secretFile);
   const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);
   const drained = present?.drained?.filter((ip) => nodes.includes(ip)) ?? [];
+  const version = present === null ? defaultsVersion : present.defaultsVersion;
   const settings = {
     ...services,
     nodes,
     ...(stopped && { stopped }),
     ...(drained.length > 0 && { drained }),
     ...(restarts && { restarts }),
+    ...(version !== undefined && { defaultsVersion: version }),
   };
   const more = { ...given, ...(joinSecret && { joinSecret }) };
   const desired = desiredCluster(settings, release, { self, slaveDeadlineSeconds, ...more });

@@ -6,10 +6,12 @@ import {
   count,
   type Desired,
   nextSteps,
+  notificationUri,
   onVolume,
   type Ports,
   paths,
   publisherRequestFile,
+  repositoryUris,
   statusOfAll,
   until,
   type VolumeFiles,
@@ -66,11 +68,12 @@ function next({ ca, requests }: Summary): readonly string[] {
 
 const guide = `${paths.release}/docs/first-roa.md`;
 
-function addresses({ domains, krill }: ClusterSettings): readonly string[] {
+function addresses(settings: ClusterSettings): readonly string[] {
+  const { domains, krill } = settings;
   const [ui, ...repository] = [
     `  Krill   https://${domains.krill}/\n          token: ${paths.volume}/${onVolume.krillToken}`,
-    `  RRDP    https://${domains.rrdp}/rrdp/notification.xml`,
-    `  rsync   rsync://${domains.rsync}/repo/`,
+    `  RRDP    ${notificationUri(settings)}`,
+    `  rsync   ${repositoryUris(settings).rsync}`,
   ];
   return krill.mode === 'third-party' ? [ui] : [ui, ...repository];
 }

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { localStore } from '@krillmanager/agent';
 import {
   type ContainerSpec,
+  krillPortOf,
   limits,
   mebibyte,
   onVolume,
@@ -16,16 +17,16 @@ import {
 } from '@krillmanager/core';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
+import { asksForUser, configUser } from './hash-password.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
 
 /**
  * Runs krillc in a temporary container. krillc connects to our socket, which adds the
  * administrator's token and finds Krill's node. So the token is in no argument and no environment.
  */
-export async function krillcCommand(
-  { machine, say }: Context,
-  ...argv: readonly string[]
-): Promise<number> {
+export async function krillcCommand(context: Context, ...argv: readonly string[]): Promise<number> {
+  if (asksForUser(argv)) return configUser(context, argv);
+  const { machine, say } = context;
   machine.requireRoot('krillmanager krillc');
   refuseShownCalls(argv);
   const release = await machine.release();
@@ -46,6 +47,7 @@ export async function krillcCommand(
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,
     find: () => krillNode(settings.nodes, search, say),
+    port: krillPortOf(settings),
     token: token.trim(),
     authority,
   });

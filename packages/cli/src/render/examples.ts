@@ -24,7 +24,12 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager init --dry-run --json',
   ],
   edit: ['krillmanager edit', 'EDITOR=nano krillmanager edit'],
-  status: ['krillmanager status', 'krillmanager status --watch', 'krillmanager status --json'],
+  status: [
+    'krillmanager status',
+    'krillmanager status --watch',
+    'krillmanager status --quiet',
+    'krillmanager status --json',
+  ],
   probe: [
     'krillmanager probe',
     'krillmanager probe https://rrdp.example.net/rrdp/notification.xml',

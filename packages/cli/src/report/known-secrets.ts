@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Machine } from '@krillmanager/agent';
+import { type Machine, parseKrillSecrets, secretValues } from '@krillmanager/agent';
 import { onVolume, paths } from '@krillmanager/core';
 
 /** Shorter texts would also match where they are no secret. */
@@ -18,10 +18,12 @@ export async function knownSecrets({
   readonly local: Pick<Machine['local'], 'read'>;
   readonly files: Pick<Machine['files'], 'read'>;
 }): Promise<readonly string[]> {
-  const readings = [
+  const readings: readonly Promise<string | readonly string[] | null>[] = [
     files.read(onVolume.krillToken),
     // For when the volume does not answer.
     local.read(`${paths.brick}/${onVolume.krillToken}`),
+    files.read(onVolume.krillSecrets).then(valuesOf),
+    local.read(`${paths.brick}/${onVolume.krillSecrets}`).then(valuesOf),
     local.read('/etc/krillmanager/join-secret'),
     local.read(`${paths.told}/recruit.json`).then(joinSecretOf),
   ];
@@ -30,9 +32,14 @@ export async function knownSecrets({
       Promise.race([reading.catch(() => null), pause(patienceMs, null, { ref: false })]),
     ),
   );
-  const found = texts.map((text) => text?.trim() ?? '').filter(({ length }) => length >= shortest);
+  const found = texts
+    .flat()
+    .map((text) => text?.trim() ?? '')
+    .filter(({ length }) => length >= shortest);
   return [...new Set(found)];
 }
+
+const valuesOf = (text: string | null) => secretValues(parseKrillSecrets(text ?? ''));
 
 const joinSecretOf = (text: string | null): string | null =>
   text === null ? null : (JSON.parse(text) as { readonly secret: string | null }).secret;

@@ -3,9 +3,13 @@ import {
   type ClusterSettings,
   type KrillData,
   messageOf,
+  type RepositoryUris,
+  repositoryUris,
+  settingsOfUris,
   timeText,
   type UnpackedData,
   UserError,
+  usualSettings,
 } from '@krillmanager/core';
 import { describeObject, readRepository } from '@krillmanager/krill-data';
 
@@ -88,9 +92,9 @@ function listObjects(sign: '+' | '-', uris: readonly string[]): string[] {
 /** Certificates contain the names of their repository, so it cannot move to others. */
 function refuseOtherNames(
   restored: { readonly rrdp: string; readonly rsync: string } | null,
-  { krill, domains }: ClusterSettings,
+  settings: ClusterSettings,
 ): void {
-  if ((restored === null) !== (krill.mode === 'third-party')) {
+  if ((restored === null) !== (settings.krill.mode === 'third-party')) {
     throw new UserError(
       restored === null
         ? 'this Krill publishes in the repository of a third party, and the cluster in its own'
@@ -99,10 +103,16 @@ function refuseOtherNames(
     );
   }
   if (restored === null) return;
-  const own = { rrdp: `https://${domains.rrdp}/rrdp/`, rsync: `rsync://${domains.rsync}/repo/` };
+  const own = repositoryUris(settings);
   if (restored.rrdp === own.rrdp && restored.rsync === own.rsync) return;
   throw new UserError(
     `the data belongs to the repository ${restored.rrdp} and ${restored.rsync}, and this cluster serves ${own.rrdp} and ${own.rsync}`,
-    { hint: 'form the cluster with the domains of that repository' },
+    { hint: `form the cluster with the domains of that repository${keysFor(restored)}` },
   );
+}
+
+function keysFor(restored: RepositoryUris): string {
+  const keys = Object.entries(settingsOfUris(restored)?.uris ?? {});
+  const other = keys.filter(([key, value]) => Reflect.get(usualSettings.uris, key) !== value);
+  return other.map(([key, value]) => `, and with uris.${key}: ${value}`).join('');
 }

@@ -44,6 +44,7 @@ test("a backup brings its cluster's configuration, without its nodes and files",
     tls: { mode: 'private' },
     nodes: ['10.0.0.1'],
     release: '1',
+    nginx: { server: 'add_header A b;\n' },
   };
   const file = '# ours\ndomains: old.test\ntls: { mode: private }\nkrill: { adminTokenFile: /t }\n';
   await writeFile(join(content, 'volume/config/settings.json'), JSON.stringify(settings));
@@ -55,4 +56,5 @@ test("a backup brings its cluster's configuration, without its nodes and files",
   expect(text).toContain('# ours');
   expect(configuration.domains).toEqual(settings.domains);
   expect(configuration.krill).toEqual(settings.krill);
+  expect(configuration.nginx).toEqual(settings.nginx);
 });

@@ -3,6 +3,7 @@ import {
   type Configuration,
   openSettings,
   parseConfiguration,
+  settingsOfUris,
   UserError,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
@@ -40,23 +41,20 @@ export async function readOrigin(file: string, work: string): Promise<BackupOrig
 async function plainOrigin(file: string, data: string): Promise<BackupOrigin> {
   const cas = await listCas(data);
   const [ca = 'ca'] = cas;
-  const names = await repositoryNames(data);
-  const mode = names === null ? 'third-party' : 'own';
-  const domains = names === null ? 'example.net' : { ...names, krill: names.rrdp };
-  const defaults = { domains, krill: { mode, ca }, tls: { mode: 'private' } };
+  const found = await repositorySettings(data);
+  const mode = found === null ? 'third-party' : 'own';
+  const domains = found === null ? 'example.net' : { ...found.domains, krill: found.domains.rrdp };
+  const defaults = { ...found, domains, krill: { mode, ca }, tls: { mode: 'private' } };
   return { file, configuration: parseConfiguration({ file: null, defaults }), text: null, cas };
 }
 
-/** The names that every certificate of a Krill contains; null if it has no repository. */
-async function repositoryNames(data: string) {
+/** What every certificate of a Krill contains; null if it has no repository. */
+async function repositorySettings(data: string) {
   const uris = await readRepositoryUris(data);
   if (uris === null) return null;
-  const { rrdp, rsync } = uris;
-  const names = { rrdp: new URL(rrdp).host, rsync: new URL(rsync).host };
-  if (rrdp === `https://${names.rrdp}/rrdp/` && rsync === `rsync://${names.rsync}/repo/`) {
-    return names;
-  }
-  throw new UserError(`its repository is ${rrdp} and ${rsync}`, {
-    hint: 'a cluster serves only https://NAME/rrdp/ and rsync://NAME/repo/',
+  const found = settingsOfUris(uris);
+  if (found !== null) return found;
+  throw new UserError(`its repository is ${uris.rrdp} and ${uris.rsync}`, {
+    hint: 'a cluster serves only https://NAME[:PORT]/[PATH/] and rsync://NAME/MODULE/',
   });
 }

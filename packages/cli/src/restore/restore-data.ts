@@ -34,7 +34,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
     await convertData(backup, work, { containers: machine.containers, release, settings });
     await checkManifests(backup.data);
     const change = await compareData(backup, settings, machine.krillData);
-    const formerAddress = await moveService(backup.data, domains);
+    const formerAddress = await moveService(backup.data, domains, settings.uris.rsyncModule);
     const lost = [...describeChange(change), ...describeMove(formerAddress, domains)];
     for (const note of await checkNames(domains, nodes, machine.network.resolve)) say(`! ${note}`);
     if (options.dryRun && !options.json) machine.stdout.write(`${lost.join('\n')}\n`);

@@ -9,7 +9,7 @@ import {
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 
-type GivenFiles = 'adminToken' | 'joinSecret' | 'certificate' | 'acmeFiles';
+type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
 
 /** The cluster that has these settings, in this server's release. */
 export function desiredCluster(

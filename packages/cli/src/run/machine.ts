@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import {
+  askForTrial,
   clusterCopies,
   collectFacts,
   fetchExport,
@@ -12,8 +13,10 @@ import {
   isForeign,
   openMachine,
   tcpReaches,
+  tryServing,
 } from '@krillmanager/agent';
 import {
+  type Desired,
   type Ip,
   type KrillLocks,
   onVolume,
@@ -30,6 +33,7 @@ import {
   type FirewallScope,
   lockFile,
   planClusterPorts,
+  readSecretFile,
   requireRoot,
   resolveName,
   runCommand,
@@ -40,7 +44,7 @@ import {
 import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { openRelease } from '../upgrade/open-release.ts';
-import { knowsCommand, runInstalled } from '../upgrade/run-installed.ts';
+import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
 
 /** Standard output or standard error. Only a terminal has columns. */
 export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -69,6 +73,8 @@ export function openCommandMachine() {
 
     /** Reads a file that the operator has written. */
     readFile: (path: string): Promise<Uint8Array> => readFile(path),
+    /** The same for a file that only root may read. */
+    readSecretFile,
     withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>
       withWorkDirectory(paths.state, use),
 
@@ -106,9 +112,14 @@ export function openCommandMachine() {
       volume: paths.brick as string,
     }),
 
+    tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) =>
+      tryServing(service, desired, machine),
+    tryKrill: (node: Ip, self: Ip) => askForTrial(machine, node, self),
+
     /** The release that is installed here, or the one in a directory. */
     release: installedRelease,
     openRelease,
+    schemaOf,
     installed: { knowsCommand, run: runInstalled },
     copyToVolume: (file: string, path: string) =>
       copyDurably(file, join(paths.volume, path), rootOnly),

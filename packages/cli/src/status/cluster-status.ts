@@ -26,7 +26,8 @@ export async function clusterStatus(
     statusOfAll(own.nodes, { status: async (ip) => (ip === own.ip ? own : agents.status(ip)) }),
     own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
   ]);
-  return { ...summarise(own, answers), notes };
+  const summary = summarise(own, answers);
+  return { ...summary, notes: [...notes, ...summary.notes] };
 }
 
 /** The status from this server's agent. @throws UserError if it does not answer */

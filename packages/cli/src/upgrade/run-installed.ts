@@ -31,3 +31,9 @@ export async function runInstalled(
   for (const signal of signals) process.off(signal, interrupt);
   return isInterrupted && code !== 0 ? null : code;
 }
+
+/** The keys that the release in this directory knows, as JSON Schema. Every release prints them. */
+export async function schemaOf(directory: string): Promise<object> {
+  const { stdout } = await runCommand([join(directory, 'krillmanager'), 'config', 'schema']);
+  return JSON.parse(stdout);
+}

@@ -66,6 +66,8 @@ function put(document: Document, path: readonly string[], value: unknown): void 
   if (isScalar(present) && !isSection && !Array.isArray(value)) present.value = value;
   else if (!isSection || !isMap(present)) add(document, path, isSection ? {} : value);
   if (!isSection) return;
+  const keys = isMap(present) && path.length > 1 ? present.items.map(({ key }) => String(key)) : [];
+  for (const key of keys.filter((each) => !(each in value))) document.deleteIn([...path, key]);
   for (const [key, each] of Object.entries(value)) put(document, [...path, key], each);
 }
 

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { isIp, parseIp } from '../model/ip.ts';
-import { clusterUseOf } from '../port-numbers.ts';
+import { clusterUseOf, krillPort } from '../port-numbers.ts';
+import { krillKeyFaults } from './krill-keys.ts';
 import { nearest } from './nearest.ts';
 import type { Configuration } from './schema.ts';
 import { allKeys, expected, type KeyPath, keysBelow, keysWith, nodesAt } from './schema-tree.ts';
@@ -46,7 +47,8 @@ function faults(issue: Issue, given: unknown): readonly Fault[] {
     }));
   }
   const value = valueAt(given, path);
-  const wanted = expected(nodesAt(path));
+  // The schema lists no keys below `krill.environment`.
+  const wanted = expected(nodesAt(path)) || 'a text';
   const what =
     value === undefined && path.length > 0
       ? `is missing: expected ${wanted}`
@@ -94,7 +96,10 @@ function valueAt(given: unknown, path: KeyPath): unknown {
 
 /** An operator may write the secret instead of its file's name. No file name is that long. */
 const isSecret = (path: KeyPath, value: unknown): boolean =>
-  ['adminTokenFile', 'eabKeyFile'].includes(String(path.at(-1))) ||
+  ['adminTokenFile', 'eabKeyFile', 'secretsFile'].includes(String(path.at(-1))) ||
+  // It may be a whole krill.conf.
+  (path[0] === 'krill' && path[1] === 'settings') ||
+  (path[0] === 'proxy' && String(value).includes('@')) ||
   (path[0] === 'tls' && String(value).length > longest);
 
 function found({ code, path }: Issue, value: unknown): string {
@@ -125,7 +130,7 @@ function shown(value: unknown): string {
  * @param parts the valid parts of a configuration: a rule is skipped if one of its keys is missing
  */
 export function crossFaults(parts: Partial<Configuration>, listed: unknown): readonly Fault[] {
-  const { storage, nodes, managers, publication, tls, limits, ports } = parts;
+  const { storage, nodes, managers, publication, tls, limits } = parts;
   const arbiter = storage?.arbiter;
   const isWithout = arbiter !== undefined && nodes?.includes(arbiter) === false;
   const isMany = managers !== undefined && nodes !== undefined && managers > nodes.length;
@@ -145,8 +150,10 @@ export function crossFaults(parts: Partial<Configuration>, listed: unknown): rea
   ] as const;
   const broken = rules.filter(([isBroken]) => isBroken);
   return [
-    ...broken.map(([, key, what]) => ({ path: key.split('.'), atKey: false, what })),
-    ...portFaults(ports ?? {}),
+    ...broken.map(([, key, what]) => faultOf(key, what)),
+    ...portFaults(parts.ports ?? {}),
+    ...uriFaults(parts),
+    ...ownSettingFaults(parts),
     ...nodeFaults(listed),
   ];
 }
@@ -161,6 +168,43 @@ function portFaults(ports: Readonly<Record<string, number>>): readonly Fault[] {
     return [{ path: ['ports', key], atKey: false, what: `${port} is for ${user} already` }];
   });
 }
+
+function uriFaults({ uris, ports, krill }: Partial<Configuration>): readonly Fault[] {
+  const { rrdpPort: port, rsyncModule } = uris ?? {};
+  const [other] = Object.entries(ports ?? {}).find(([, each]) => each === port) ?? [];
+  // Krill makes way for it.
+  const isFree = port === undefined || port === krillPort || other === 'https';
+  const user = isFree ? undefined : ((other && `ports.${other}`) ?? clusterUseOf(port));
+  const isAnchors = krill?.mode === 'testbed' && rsyncModule?.split('/')[0] === 'ta';
+  return [
+    ...(user === undefined ? [] : [faultOf('uris.rrdpPort', `${port} is for ${user} already`)]),
+    ...(isAnchors
+      ? [faultOf('uris.rsyncModule', "ta is the module of the test bed's anchor")]
+      : []),
+  ];
+}
+
+const faultOf = (key: string, what: string): Fault => ({
+  path: key.split('.'),
+  atKey: false,
+  what,
+});
+
+function ownSettingFaults({ krill, nginx, publication }: Partial<Configuration>): readonly Fault[] {
+  const unused = publication?.mode === 'caching' ? Object.keys(nginx ?? {}) : [];
+  const names = Object.keys(krill?.environment ?? {}).filter((name) => !isVariable(name));
+  return [
+    ...unused.map((key) => faultOf(`nginx.${key}`, 'is for a cluster: edit the printed file')),
+    ...names.map((name) => ({ path: ['krill', 'environment', name], atKey: true, what: noName })),
+    ...krillKeyFaults(krill?.settings ?? {}).map((fault) => ({
+      ...fault,
+      path: ['krill', 'settings', ...fault.path],
+    })),
+  ];
+}
+
+const isVariable = (name: string): boolean => /^(?!KRILL_\w*TOKEN$)[A-Za-z_]\w*$/.test(name);
+const noName = "expected a name of letters, digits and _, and not that of Krill's token";
 
 /** Checks the valid addresses among others. Two spellings of one address are equal. */
 function nodeFaults(listed: unknown): readonly Fault[] {

@@ -34,7 +34,7 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
   const syntax = syntaxFaults(document);
   const unreadable = syntax.filter(({ readable }) => !readable);
   if (unreadable.length > 0) throw invalid(file, unreadable);
-  const written = readAllAs(plainValue(document, file), []);
+  const written = withTypedSettings(readAllAs(plainValue(document, file), []), file);
   const variables = environmentSettings(environment);
   const settings = [...variables.settings, ...flags];
   const whole = isMap(written) ? { ...defaults, ...written } : written;
@@ -74,6 +74,14 @@ const texts: Parameters<typeof parseDocument>[1] = {
   schema: 'failsafe',
   customTags: ['null'],
 };
+
+/** No schema here knows the types of Krill's own keys. So YAML decides: 72 is a number, "72" a text. */
+function withTypedSettings(written: unknown, file: NamedText | null): unknown {
+  const krill = isMap(written) ? written['krill'] : null;
+  if (file === null || !isMap(krill) || !isMap(krill['settings'])) return written;
+  const { settings } = parseDocument(withPlainQuotes(file.text)).toJS().krill;
+  return { ...Object(written), krill: { ...krill, settings } };
+}
 
 /** Text processors and web pages replace plain quotes by curly ones. */
 const withPlainQuotes = (text: string): string =>

@@ -11,29 +11,61 @@ import {
   email,
   handle,
   memory,
+  mountedPath,
   networks,
   notificationPath,
   origin,
+  ownLines,
   plainPath,
   port,
+  proxyExceptions,
+  proxyUrl,
   remote,
+  rrdpPath,
+  rsyncModule,
   tokenFile,
   whole,
 } from './values.ts';
+
+/** The keys of `krill` that every mode has. */
+const anyKrill = {
+  adminTokenFile: tokenFile,
+  bgp: z
+    .boolean()
+    .optional()
+    .describe(
+      'Krill compares ROAs with BGP, by a dump from RIPE NCC; if not set, on in a new cluster, except for a test bed',
+    ),
+  settings: z
+    .record(z.string(), z.unknown())
+    .optional()
+    .describe("keys of Krill's own krill.conf (docs/krill-settings.md)"),
+  secretsFile: absolutePath
+    .optional()
+    .describe('file with the keys of krill.conf that are secret, in TOML'),
+  files: z.array(mountedPath).max(64).optional().meta({
+    title: 'a list of absolute paths',
+    description: 'files and directories on every node that Krill needs, e.g. for an HSM',
+  }),
+  environment: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe("variables of Krill's environment; no secrets"),
+};
 
 const krill = z.discriminatedUnion('mode', [
   z.strictObject({
     mode: z.literal('own').describe('what Krill is for; permanent once Krill is initialised'),
     ca: handle,
-    adminTokenFile: tokenFile,
+    ...anyKrill,
   }),
-  z.strictObject({ mode: z.literal('third-party'), ca: handle, adminTokenFile: tokenFile }),
+  z.strictObject({ mode: z.literal('third-party'), ca: handle, ...anyKrill }),
   z.strictObject({
     mode: z.literal('testbed'),
     cas: count('number of CAs', 1000),
     // Krill's own limit.
     roas: count('number of ROAs of each CA', 100),
-    adminTokenFile: tokenFile,
+    ...anyKrill,
   }),
 ]);
 
@@ -57,6 +89,18 @@ const tls = z.discriminatedUnion('mode', [
       .describe(
         'program on every node that sets a DNS record, if port 80 is closed; it is called as by `exec` of lego',
       ),
+    dnsWaitSeconds: z
+      .int()
+      .min(0)
+      .max(3600)
+      .optional()
+      .describe(
+        'the wait after `tls.dnsHook` has set a record; if not set, until its name servers have it, 120 s at most',
+      ),
+    dnsFollowCname: z
+      .boolean()
+      .optional()
+      .describe('`tls.dnsHook` gets the name to which a CNAME of the record leads'),
     eabKeyId: z
       .string()
       .regex(/^[\x21-\x7e]{1,256}$/)
@@ -120,6 +164,16 @@ export const configurationSchema = z.strictObject({
     .transform((given) =>
       typeof given === 'string' ? { krill: given, rrdp: given, rsync: given } : given,
     ),
+  uris: section({
+    rrdpPath: rrdpPath.describe(`directory of the notification in the RRDP URIs; ${permanent}`),
+    rrdpPort: z
+      .int()
+      .min(1)
+      .max(65_535)
+      .optional()
+      .describe(`port in the RRDP URIs, on which NGINX listens, too; ${permanent}`),
+    rsyncModule: rsyncModule.describe(`module in the rsync URIs; ${permanent}`),
+  }),
   nodes: z.array(address).min(1).max(64).optional().meta({
     title: 'a list of 1 to 64 addresses',
     description: 'addresses of all nodes, that of this server too; `--slave-ips` overrides it',
@@ -167,10 +221,19 @@ export const configurationSchema = z.strictObject({
       .default([])
       .describe('other clients that may read more from the agents than `/live` and `/ready`'),
   }),
+  proxy: section({
+    url: proxyUrl,
+    except: proxyExceptions,
+  }),
+  nginx: section({
+    http: ownLines("your lines in NGINX's `http` block, on all nodes"),
+    server: ownLines("your lines in each of NGINX's `server` blocks for HTTPS, on all nodes"),
+  }),
   rsync: section({
     maxConnections: whole(1, 10_000, limits.rsyncMaxConnections).describe(
       'connections that rsyncd takes on each node',
     ),
+    extra: ownLines('your lines in rsyncd.conf, before the modules, on all nodes'),
   }),
   retention: section({
     replacedSeconds: whole(60, 604_800, 7200).describe(
@@ -231,8 +294,10 @@ export const configurationSchema = z.strictObject({
   }),
 });
 
-type Frozen<T> = T extends string | number | boolean | undefined
+type Frozen<T> = unknown extends T
   ? T
-  : { readonly [Key in keyof T]: Frozen<T[Key]> };
+  : T extends string | number | boolean | undefined
+    ? T
+    : { readonly [Key in keyof T]: Frozen<T[Key]> };
 
 export type Configuration = Frozen<z.infer<typeof configurationSchema>>;

@@ -10,7 +10,8 @@ export function serviceSettings(configuration: Configuration): ServiceSettings {
 
 /** The settings without what `init` and other commands record beside them. */
 export function servicesOf(settings: ClusterSettings): ServiceSettings {
-  const { release: _r, nodes: _n, stopped: _s, drained: _d, restarts: _t, ...services } = settings;
+  const { release: _r, nodes: _n, stopped: _s, drained: _d, restarts: _t, ...others } = settings;
+  const { defaultsVersion: _v, ...services } = others;
   return services;
 }
 

@@ -123,3 +123,52 @@ export const directory = z
   .regex(/^https:\/\/[^\s/]+(\/\S*)?$/)
   .default(letsEncrypt)
   .meta({ title: 'an https URI', description: 'ACME directory of the certificate authority' });
+
+/** NGINX answers 404 for all that begins with /metrics or /stats/. */
+export const rrdpPath = z
+  .string()
+  .max(200)
+  .regex(/^(?!\/metrics|\/stats\/)(\/[A-Za-z0-9_~-][A-Za-z0-9_.~-]*)*\/$/)
+  .default('/rrdp/')
+  .meta({ title: 'a path that begins and ends with "/", not below /metrics or /stats' });
+
+/** In rsyncd.conf, a section "global" is no module. */
+export const rsyncModule = z
+  .string()
+  .max(200)
+  .regex(/^(?!global(\/|$))[\w-][\w.-]*(\/[\w-][\w.-]*)*$/)
+  .default('repo')
+  .meta({ title: 'a name such as "repo", or with directories: "repo/rpki"' });
+
+export const ownLines = (what: string) =>
+  z.string().max(65_536).optional().meta({ title: 'a text', description: what });
+
+/** Docker cannot put anything over the root of a container. */
+export const mountedPath = z
+  .string()
+  .regex(/^(\/[^/\p{Cc}]+)+\/?$/u)
+  .meta({ title: 'an absolute path below /' });
+
+/** A user and a password are refused, because settings are readable. */
+export const proxyUrl = z
+  .string()
+  .regex(/^http:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):\d{1,5}\/?$/)
+  .optional()
+  .meta({
+    title: 'a URL such as "http://proxy.example.net:3128", without a password',
+    description: 'HTTP proxy for what Krill, ACME and rclone ask outside (docs/proxy.md)',
+  });
+
+export const proxyExceptions = z
+  .array(
+    z
+      .string()
+      .regex(/^[A-Za-z0-9:][A-Za-z0-9.:-]*$/)
+      .meta({ title: 'a domain name or an address' }),
+  )
+  .max(64)
+  .default([])
+  .meta({
+    title: 'a list of domain names and addresses',
+    description: 'servers that are asked without the proxy; a name includes those below it',
+  });

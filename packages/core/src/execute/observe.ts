@@ -186,6 +186,7 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
   const listed = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
   const recorded = [...new Set([...nodes, ...listed])];
   const token = await files.read(onVolume.krillToken);
+  const secrets = await files.read(onVolume.krillSecrets);
   const account = await json<AcmeAccount>(onVolume.acmeAccount);
   const wanted = await answersOf(nodes, (ip) => json<{ hash: string }>(onVolume.wanted(ip)));
   return {
@@ -215,5 +216,8 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
         (await isKrillCertified(ports)),
       token: token?.trim() ? new Secret(token.trim()) : null,
     },
+    krillSecrets: secrets === null ? null : new Secret(secrets),
+    hasFormerKrill: (await files.read(onVolume.krillFormer)) !== null,
+    tried: await answersOf(nodes, (ip) => files.read(onVolume.tried(ip))),
   };
 }

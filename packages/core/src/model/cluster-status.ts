@@ -1,3 +1,4 @@
+import { usualSettings } from '../config/service-settings.ts';
 import type { Agents } from '../ports/ports.ts';
 import { servingNames } from '../services/services.ts';
 import { answersOf } from './answers-of.ts';
@@ -8,12 +9,12 @@ import { type FaultAt, foldFaults } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
 import {
   type CaProgress,
-  type Domains,
   describeRefusal,
   faultsOf,
   hasPart,
   type NodeStatus,
 } from './node-status.ts';
+import { notificationUri, repositoryUris, type UriSettings } from './repository-uris.ts';
 
 /** The status of each node whose agent answers. */
 export type Answers = ReadonlyMap<Ip, NodeStatus>;
@@ -80,10 +81,15 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
     ca: caIn(answers),
     /** Useful information about the whole cluster that is no problem. */
-    notes: [] as readonly string[],
-    uris: own.domains && urisOf(own.domains, publishes(own)),
+    notes: (own.bgpOffByDefault ? [bgpIsOff] : []) as readonly string[],
+    uris:
+      own.domains &&
+      urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, publishes(own)),
   };
 }
+
+const bgpIsOff =
+  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to end this note';
 
 const faultsAt = (node: Ip | null, faults: readonly Fault[]): readonly FaultAt[] =>
   faults.map((each) => ({ ...each, node }));
@@ -196,11 +202,11 @@ function servicesOf(own: NodeStatus, answers: Answers, nodes: number) {
 /** The nodes do not serve a third party's repository. */
 const publishes = ({ mode }: NodeStatus): boolean => mode !== 'third-party';
 
-const urisOf = ({ krill, rrdp, rsync }: Domains, repository: boolean) => ({
-  ui: `https://${krill}/`,
-  api: `https://${krill}/api/v1/`,
-  rrdp: repository ? `https://${rrdp}/rrdp/notification.xml` : null,
-  rsync: repository ? `rsync://${rsync}/repo/` : null,
+const urisOf = (settings: UriSettings, repository: boolean) => ({
+  ui: `https://${settings.domains.krill}/`,
+  api: `https://${settings.domains.krill}/api/v1/`,
+  rrdp: repository ? notificationUri(settings) : null,
+  rsync: repository ? repositoryUris(settings).rsync : null,
 });
 
 /** A server may answer at an address of this cluster but belong to another cluster. */

@@ -28,6 +28,8 @@ export interface ClusterSettings extends ServiceSettings {
   readonly release: string;
   /** The node that ran the first `init` is first. */
   readonly nodes: readonly Ip[];
+  /** The defaults with which the cluster was formed; absent: those of 85a6ef85 and before. */
+  readonly defaultsVersion?: number;
   /** Set after `krillmanager stop`: nothing is served, and Krill does not run. */
   readonly stopped?: true;
   /** Set by `krillmanager drain`, also while these nodes are off; absent if none is drained. */
@@ -56,6 +58,8 @@ export interface Desired {
   readonly managers: number;
   readonly slaveDeadlineSeconds: number;
   readonly adminToken?: Secret;
+  /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
+  readonly krillSecrets?: Secret;
   /** The secret that slaves require from their master, if the operator gives one. */
   readonly joinSecret?: Secret;
   readonly certificate?: GivenCertificate;
@@ -92,6 +96,20 @@ export interface MemberRecord {
 
 export type KrillState = 'absent' | 'initialising' | 'initialised';
 
+/** The settings with which Krill last worked, while it has not started with newer ones. A secret. */
+export interface FormerKrill {
+  readonly settings: Pick<ServiceSettings, 'krill' | 'proxy' | 'limits'>;
+  readonly secrets: string | null;
+}
+
+/** What an agent starts a second Krill with, on empty data. A secret. */
+export interface KrillTrial {
+  readonly settings: ClusterSettings;
+  readonly secrets: string | null;
+  /** The first node may make a key in an HSM. The others have to find that key. */
+  readonly isFirst: boolean;
+}
+
 /** How far a run of `restore` came. */
 export interface RestoreRecord {
   readonly id: string;
@@ -124,6 +142,12 @@ export interface VolumeContents {
     readonly prepared: boolean;
     readonly token: Secret | null;
   };
+  /** The copy of `krill.secretsFile`. */
+  readonly krillSecrets: Secret | null;
+  /** Other settings are published, and Krill has not started with them yet. */
+  readonly hasFormerKrill: boolean;
+  /** For each node, the hash of the settings with which Krill was tried there. */
+  readonly tried: ReadonlyMap<Ip, string>;
 }
 
 /** What `init` observes before it plans. */

@@ -332,6 +332,15 @@ const table = {
     manual: 'troubleshooting.md#the-token-of-krills-administrator-is-missing',
     explains: ['krill-not-running'],
   },
+  'krill-settings-fail': {
+    means: 'Krill does not start with new settings, or its secret settings are missing',
+    manual: 'krill-settings.md#if-krill-does-not-start',
+    explains: ['krill-ends', 'krill-not-running'],
+  },
+  'krill-files-missing': {
+    means: 'A node lacks a file of `krill.files`, so Krill cannot move there',
+    manual: 'hsm.md#every-node-needs-the-files',
+  },
   'krill-no-permit': {
     means: '`init` has not permitted an initialisation',
     manual: 'troubleshooting.md#no-initialisation-was-permitted',

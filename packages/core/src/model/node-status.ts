@@ -31,6 +31,10 @@ export interface NodeStatus {
   /** All drained nodes, by the settings that this node has; absent if there is none. */
   readonly drainedNodes?: readonly Ip[];
   readonly domains: Domains | null;
+  /** Absent in no cluster, and if the agent's release has only the usual ones. */
+  readonly uris?: ServiceSettings['uris'];
+  /** Set if Krill does not compare ROAs with BGP, only because an earlier release formed the cluster. */
+  readonly bgpOffByDefault?: true;
   /** The purpose of Krill; null before it is known. */
   readonly mode: KrillSettings['mode'] | null;
   readonly storage: StorageHealth;

@@ -4,7 +4,13 @@ import type { DiskFacts, GlusterFacts } from '../model/node-facts.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
-import { clusterPort, krillPort, nginxHealthPort, swarmPorts } from '../port-numbers.ts';
+import {
+  clusterPort,
+  krillPortOf,
+  nginxHealthPort,
+  servedPorts,
+  swarmPorts,
+} from '../port-numbers.ts';
 import { type CheckNode, checkBelonging, checkFounder, tellsPool } from './check-membership.ts';
 import { copyMoves, idleCopies } from './copies.ts';
 
@@ -82,7 +88,13 @@ const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
 
 const checkPorts: CheckNode = (ip, { takenPorts }, _observed, { settings }) => {
   const ours = Object.values(settings.ports);
-  const needed = [...ours, krillPort, nginxHealthPort, clusterPort, ...swarmPorts];
+  const needed = [
+    ...Object.values(servedPorts(settings)),
+    krillPortOf(settings),
+    nginxHealthPort,
+    clusterPort,
+    ...swarmPorts,
+  ];
   const taken = takenPorts.filter((port) => needed.includes(port));
   if (taken.length === 0) return [];
   const another = ours.some((port) => taken.includes(port))

@@ -10,13 +10,17 @@ export interface Present {
 /** Permanent settings of the first initialisation of Krill that the configuration now changes. */
 export function checkPermanent(
   { settings: present, krill }: Present,
-  wanted: Pick<ServiceSettings, 'krill' | 'domains'>,
+  wanted: Pick<ServiceSettings, 'krill' | 'domains' | 'uris'>,
 ): readonly UserError[] {
   if (present === null || krill.state === 'absent') return [];
   const [is, other] = [present.krill.mode, wanted.krill.mode];
   const mode = is === other ? [] : [permanent('krill.mode', is, other)];
   // With a third party's repository, only NGINX uses the names.
-  return is === 'third-party' ? mode : [...mode, ...checkNames(present.domains, wanted.domains)];
+  if (is === 'third-party') return mode;
+  const uris = (['rrdpPath', 'rrdpPort', 'rsyncModule'] as const)
+    .filter((key) => present.uris[key] !== wanted.uris[key])
+    .map((key) => permanent(`uris.${key}`, present.uris[key], wanted.uris[key]));
+  return [...mode, ...checkNames(present.domains, wanted.domains), ...uris];
 }
 
 /**
@@ -30,8 +34,10 @@ function checkNames(present: Domains, wanted: Domains): readonly UserError[] {
     .map((name) => permanent(`domains.${name}`, present[name], wanted[name]));
 }
 
-const permanent = (key: string, is: string, wanted: string): UserError =>
+type Value = string | number | undefined;
+
+const permanent = (key: string, is: Value, wanted: Value): UserError =>
   usageError(
-    `${key} cannot change from "${is}" to "${wanted}" after Krill was initialised`,
-    `set ${key} back to ${is}, or form another cluster`,
+    `${key} cannot change from "${is ?? 'none'}" to "${wanted ?? 'none'}" after Krill was initialised`,
+    `${is === undefined ? `remove ${key}` : `set ${key} back to ${is}`}, or form another cluster`,
   );

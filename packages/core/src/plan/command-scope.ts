@@ -6,6 +6,7 @@ import { checkRelease } from './check-node.ts';
 import { planInit } from './plan-init.ts';
 import { isKrillDead, planKrillAsItIs } from './plan-krill.ts';
 import { planLabels, planVacating } from './plan-members.ts';
+import { planKrillSecrets } from './plan-own-settings.ts';
 import { type IsAway, planServing } from './plan-serving.ts';
 import { checkManager, preflight } from './preflight.ts';
 import type { Plan, Step } from './step.ts';
@@ -85,7 +86,9 @@ export const planRunning = (observed: Observed, desired: Desired, { krill }: Tou
   version: 1,
   steps: [
     ...planSettings(observed, desired),
-    ...(krill ? planKrillAsItIs(observed, desired) : []),
+    ...(krill
+      ? [...planKrillSecrets(observed, desired), ...planKrillAsItIs(observed, desired)]
+      : []),
     ...planServing(observed, desired, isAway),
   ],
 });

@@ -17,6 +17,12 @@ import {
   planPromotions,
 } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
+import {
+  planFormerKrill,
+  planKrillSecrets,
+  planKrillTrials,
+  planServingTrial,
+} from './plan-own-settings.ts';
 import { planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
 import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
@@ -45,12 +51,24 @@ export function planInit(seen: Observed, desired: Desired): Plan {
   const departing = leavingNodes(observed, desired).length > 0;
   const meanwhileKrill = [...planFirstServing(observed, desired), ...(departing ? [] : promotions)];
   const serving = planServing(observed, desired);
+  const trials = planKrillTrials(observed, desired);
+  const secrets = planKrillSecrets(observed, desired);
   return {
     version: 1,
     steps: [
       ...first,
+      ...planServingTrial(observed, desired),
+      ...trials.early,
+      ...planFormerKrill(observed, desired),
       ...planCluster(observed, desired),
-      ...meanwhile('member.await', planMembers(observed, desired), place),
+      // At once, because the published settings may need them.
+      ...(place.length > 0 ? [] : secrets),
+      ...meanwhile(
+        'member.await',
+        planMembers(observed, desired),
+        place.length > 0 ? [...place, ...secrets] : [],
+      ),
+      ...trials.late,
       // New managers come first, so that the quorum holds while the old ones are demoted.
       ...(departing ? promotions : []),
       ...planDrain(observed, desired),

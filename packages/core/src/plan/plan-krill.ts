@@ -77,7 +77,7 @@ export function planKrillAsItIs(observed: Observed, desired: Desired): readonly 
   if (found.state === 'absent' && !found.permit) steps.push({ kind: 'krill.permit' });
   if (service?.specHash !== specHash(spec)) steps.push({ kind: 'service.apply', spec });
   const well = found.state === 'initialised' && service?.running === 1 && !isRefused(observed);
-  if (!well || steps.length > 0) {
+  if (!well || steps.length > 0 || observed.contents?.hasFormerKrill) {
     steps.push({ kind: 'krill.await', mode: settings.krill.mode });
   }
   return steps;

@@ -1,10 +1,13 @@
+import type { SchemaNode } from '../config/schema-tree.ts';
+import { ignoredSettings, knownSettings } from '../config/unknown-keys.ts';
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { hasPart, isWell, type NodeStatus } from '../model/node-status.ts';
 import { isUnderWay, type ReleaseOrder } from '../model/release-change.ts';
 import { mebibyte } from '../model/units.ts';
-import { finding, type UserError } from '../model/user-error.ts';
+import { finding, type UserError, usageError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
+import { canonicalJson } from '../services/container-spec.ts';
 import type { CommandScope } from './command-scope.ts';
 import type { Plan, Step } from './step.ts';
 import { hasRelease } from './steps/release.ts';
@@ -13,17 +16,22 @@ import { hasRelease } from './steps/release.ts';
 export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
   /** Its archive on this server, unless all servers still have the release. */
   readonly file?: string;
+  /** Its keys, as its `config schema` prints them; absent if it has had these settings before. */
+  readonly schema?: SchemaNode;
 }
 
 /** The part of `upgrade` before the services follow: another release on each server. */
 export const releaseOnly = (wanted: WantedRelease): CommandScope => ({
   plan: (observed, desired) => planRelease(observed, desired, wanted),
-  check: (observed, desired) => checkServers(observed, desired, wanted),
+  check: (observed, desired) => [
+    ...checkSettings(desired, wanted),
+    ...checkServers(observed, desired, wanted),
+  ],
   asks: [],
 });
 
 function planRelease(observed: Observed, desired: Desired, wanted: WantedRelease): Plan {
-  const { file, sha256 } = wanted;
+  const { file, sha256, schema } = wanted;
   const changes = planChanges(observed, desired, wanted);
   const staged = observed.contents?.releases ?? [];
   const isNew = file !== undefined && changes.length > 0;
@@ -31,6 +39,11 @@ function planRelease(observed: Observed, desired: Desired, wanted: WantedRelease
   const steps: Step[] = [];
   if (isNew) steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
   if (isNew && !staged.includes(name)) steps.push({ kind: 'release.stage', file, name });
+  const present = observed.contents?.settings;
+  const known = present && schema && knownSettings(present, schema);
+  if (known && changes.length > 0 && canonicalJson(known) !== canonicalJson(present)) {
+    steps.push({ kind: 'settings.publish', settings: known });
+  }
   steps.push(...changes);
   if (isNew || staged.length > 0) steps.push({ kind: 'release.clear' });
   return { version: 1, steps };
@@ -54,6 +67,19 @@ function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 
 function stableRelease(status: NodeStatus | undefined): string {
   const change = status?.installation?.change;
   return change && isUnderWay(change) ? change.from : (status?.release ?? '');
+}
+
+/** Logins and signers would vanish without a word. */
+function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): readonly UserError[] {
+  const ignored = schema === undefined ? [] : ignoredSettings(settings, schema);
+  if (ignored.length === 0) return [];
+  const bgp = ignored.includes('krill.bgp') ? ' (krill.bgp: set it to false)' : '';
+  return [
+    usageError(
+      `release ${to} does not know these settings, and would ignore them: ${ignored.join(', ')}`,
+      `if you can do without them, remove them with "krillmanager edit"${bgp}, then run this command again`,
+    ),
+  ];
 }
 
 /** Everything that prevents the change on any server, before the first one is changed. */

@@ -7,6 +7,7 @@ import type { JoinStep } from './steps/join.ts';
 import type { KrillStep } from './steps/krill.ts';
 import type { LeaveStep } from './steps/leave.ts';
 import type { NodeStep } from './steps/node.ts';
+import type { OwnSettingsStep } from './steps/own-settings.ts';
 import type { ReleaseStep } from './steps/release.ts';
 import type { ServingStep } from './steps/serving.ts';
 import type { VolumeStep } from './steps/volume.ts';
@@ -18,6 +19,7 @@ export type Step =
   | KrillStep
   | LeaveStep
   | NodeStep
+  | OwnSettingsStep
   | ReleaseStep
   | ServingStep
   | VolumeStep;

@@ -20,7 +20,7 @@ export interface KrillData {
    */
   stage(
     from: UnpackedData,
-    nowMs: number,
+    times: { readonly nowMs: number; readonly issuedBeforeMs: number },
     progress: (copied: number, of: number) => void,
   ): Promise<void>;
   /** Marks the staged manifests that Krill has replaced since then. Call it when Krill has stopped. */

@@ -1,3 +1,4 @@
+import type { Desired } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus } from '../model/node-status.ts';
@@ -69,6 +70,10 @@ export interface Ports {
   readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
   /** Copies a large file of this server to the volume, for root only. */
   readonly copyToVolume: (file: string, path: string) => Promise<void>;
+  /** Why the real program refuses the desired files; null if it takes them. */
+  readonly tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) => Promise<string | null>;
+  /** Lets a node's agent try `onVolume.trialOrder`. Returns why Krill refuses it, or null. */
+  readonly tryKrill: (node: Ip, self: Ip) => Promise<string | null>;
   readonly clock: Clock;
   /** 32 random bytes in hex. */
   readonly randomToken: () => Secret;

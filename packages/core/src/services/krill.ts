@@ -1,7 +1,15 @@
 import type { ClusterSettings } from '../model/cluster.ts';
 import { mebibyte } from '../model/units.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../paths.ts';
-import { contentHash, readable, type SingletonSpec, tmpfs, writable } from './container-spec.ts';
+import {
+  type BindMount,
+  contentHash,
+  readable,
+  type SingletonSpec,
+  tmpfs,
+  writable,
+} from './container-spec.ts';
+import { comparesWithBgp, ownKrillSettings } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { executable, type Release, releaseDir, restartsOf } from './services.ts';
 
@@ -28,12 +36,23 @@ const pauseButFirst = `test -e /tmp/checked && sleep ${checkPauseSeconds}; : >/t
 const krillMessages = '/var/log/krill';
 
 /** The settings that krill.conf contains and `init` may change. Krill restarts after a change. */
-export const settingsForKrill = ({ domains, log }: ClusterSettings) => ({
-  domains,
-  logLevel: log.level,
-  // Without it, the specification stays as older releases made it, and Krill is not restarted.
-  ...(log.remote !== undefined && { messages: krillMessages }),
-});
+export function settingsForKrill(settings: ClusterSettings) {
+  const { domains, log, proxy } = settings;
+  const own = ownKrillSettings(settings);
+  return {
+    domains,
+    logLevel: log.level,
+    // Without these, the specification stays as older releases made it, and Krill is not restarted.
+    ...(log.remote !== undefined && { messages: krillMessages }),
+    ...(comparesWithBgp(settings) && { bgp: true }),
+    ...(proxy.url !== undefined && { proxy }),
+    ...(own !== null && { own }),
+  };
+}
+
+/** `krill.files`, at the same paths. Their owners and modes decide what Krill may do with them. */
+export const operatorsFiles = ({ krill }: ClusterSettings): readonly BindMount[] =>
+  (krill.files ?? []).map((path) => writable(path, path));
 
 /**
  * Krill under its supervisor. The source of the bind mount exists only while the volume is mounted.
@@ -66,6 +85,7 @@ export function krillSpec(
       // Whether the agent sees a majority. Swarm starts no container where this is missing.
       readable(paths.heartbeats),
       ...(settings.log.remote === undefined ? [] : [writable(paths.messages, krillMessages)]),
+      ...operatorsFiles(settings),
       tmpfs('/tmp'),
       // Krill rewrites its whole rsync tree at every change. Nothing reads it.
       tmpfs('/var/krill/data/repo/rsync', settings.limits.krillRsyncTreeMiB * mebibyte),

@@ -57,7 +57,7 @@ describe('the serving stack', () => {
     ['/rrdp/8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11/12/snapshot.xml', false],
     ['/ui/rrdp/8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11/12/9f0C/snapshot.xml', false],
   ])('NGINX asks the other nodes for %s: %s', (path, asked) => {
-    const [, pattern = ''] = /^"(.*)"$/.exec(servingView(settings).rrdpFile) ?? [];
+    const [, pattern = ''] = /^"(.*)"$/.exec(servingView(settings).rrdp.files) ?? [];
     expect(new RegExp(pattern).test(path)).toBe(asked);
   });
 

@@ -1,11 +1,14 @@
 import type { ClusterSettings } from '../model/cluster.ts';
+import { notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
 import { krillsyncUid, onVolume, paths } from '../paths.ts';
-import { krillPort, krillTlsName, nginxHealthPort } from '../port-numbers.ts';
+import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../port-numbers.ts';
 import type { FileEncoding } from '../ports/files.ts';
 import { servingAccess } from './access.ts';
 import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
+import { messageBytes } from './krill-settings.ts';
 import { limits } from './limits.ts';
+import { headerDirectives } from './nginx-headers.ts';
 import {
   executable,
   type Release,
@@ -35,9 +38,32 @@ export interface ServingSpec {
 
 export const servingHash = (spec: ServingSpec): string => contentHash(spec);
 
-// In quotes for its braces. Krill 0.16.1 writes <session>/<serial>/<unpredictable>/snapshot.xml.
-const rrdpFile =
-  '"^/rrdp/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,15}/[0-9A-Za-z]{1,64}/(snapshot|delta)\\.xml$"';
+// Krill 0.16.1 writes <session>/<serial>/<unpredictable>/snapshot.xml.
+const krillsFile =
+  '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,15}/[0-9A-Za-z]{1,64}/(snapshot|delta)\\.xml';
+
+/** The files lie in /publish/rrdp, whatever path their URIs have. */
+function rrdpLocations(path: string) {
+  const isUsual = path === '/rrdp/';
+  const file = isUsual ? krillsFile : `(?<rrdp_file>${krillsFile})`;
+  return {
+    path,
+    isUsual,
+    /** Krill's snapshots and deltas, as a pattern in quotes for its braces. */
+    files: `"^${path.replaceAll('.', '\\.')}${file}$"`,
+    filesFrom: isUsual ? 'root /publish;' : 'alias /publish/rrdp/$rrdp_file;',
+    notificationFrom: isUsual ? 'root /publish;' : 'alias /publish/rrdp/notification.xml;',
+  };
+}
+
+/** The operator's lines. NGINX drops outer headers in a block that has its own, so those repeat them. */
+const ownLines = ({ nginx: { http = '', server = '' }, rsync }: ClusterSettings) => ({
+  http: http.trimEnd(),
+  httpHeaders: headerDirectives(http),
+  server: server.trimEnd(),
+  serverHeaders: headerDirectives(server),
+  rsync: (rsync.extra ?? '').trimEnd(),
+});
 
 const connectionsOfWorker = (memoryMiB: number): number =>
   Math.min(
@@ -51,26 +77,27 @@ export const servingView = (settings: ClusterSettings) => ({
   /** The distinct names: one, two or three. */
   names: [...new Set(Object.values(settings.domains))],
   nodes: [...settings.nodes].sort(),
-  krillPort,
+  krillPort: krillPortOf(settings),
   /** The name in the certificate that Krill presents to NGINX. */
   krillTlsName,
   healthPort: nginxHealthPort,
   testbed: settings.krill.mode === 'testbed',
   /** The cluster publishes its own repository, not in a third party's. */
   repository: settings.krill.mode !== 'third-party',
-  /** The files that NGINX requests from its peers, as a pattern: Krill's snapshots and deltas. */
-  rrdpFile,
+  rrdp: rrdpLocations(settings.uris.rrdpPath),
+  rsyncModule: settings.uris.rsyncModule.split('/')[0],
+  own: ownLines(settings),
   /** NGINX answers the challenges of a public certificate authority by itself. */
   acme: settings.tls.mode === 'acme',
   access: servingAccess(settings.access),
-  messageBytes: limits.messageBytes,
+  messageBytes: messageBytes(settings),
   /** The number of NGINX's worker processes, and the connections that each accepts. */
   workers: {
     count: limits.nginxWorkers,
     connections: connectionsOfWorker(settings.limits.nginxMiB),
   },
   rsyncMaxConnections: settings.rsync.maxConnections,
-  ports: settings.ports,
+  ports: servedPorts(settings),
   logLevel: settings.log.level,
 });
 
@@ -122,7 +149,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   argv: [
     executable(release),
     'krillsync',
-    `https://${settings.domains.rrdp}/rrdp/notification.xml`,
+    notificationUri(settings),
     '--source-uri-base=/krill/data/repo/rrdp/',
     '--state-dir=/publish/state',
     '--rrdp-dir=/publish/rrdp',

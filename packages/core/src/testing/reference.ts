@@ -3,7 +3,7 @@ import { allKeys, expected, nodesAt, type SchemaNode } from '../config/schema-tr
 /** The table of all keys for the documentation, in Markdown. */
 export function configurationReference(): string {
   const rows = allKeys().flatMap((key) => {
-    const nodes = nodesAt(key.split('.')).filter(({ type }) => type !== 'object');
+    const nodes = nodesAt(key.split('.')).filter(({ properties }) => properties === undefined);
     return nodes.length === 0 ? [] : [row(key, nodes)];
   });
   return ['| key | default | expected | |', '|---|---|---|---|', ...rows].join('\n');

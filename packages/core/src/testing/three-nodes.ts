@@ -145,6 +145,9 @@ export const contents: VolumeContents = {
     notAfterMs: nowMs + 60 * dayMs,
   },
   acmeFiles: null,
+  krillSecrets: null,
+  hasFormerKrill: false,
+  tried: new Map(),
   krill: { state: 'initialised', permit: false, prepared: true, token: new Secret('token') },
 };
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Secret } from '@krillmanager/core';
+import type { ProxySettings, Secret } from '@krillmanager/core';
 import { serverRequest } from '../certificates/openssl-certificates.ts';
 import {
   type AccountBinding,
@@ -10,7 +10,7 @@ import {
 } from './account-key.ts';
 import { AcmeProblem, type ProblemDocument } from './acme-problem.ts';
 import { type Answer, askDirectory, retryAfter } from './ask-directory.ts';
-import { withDnsRecord } from './dns-record.ts';
+import { type DnsHook, withDnsRecord } from './dns-record.ts';
 import { type RenewalWindow, renewalWindow } from './renewal-info.ts';
 
 export interface AcmeOptions {
@@ -22,7 +22,8 @@ export interface AcmeOptions {
   readonly email: string;
   readonly binding: AccountBinding | null;
   /** The program that sets DNS records for challenges; null: NGINX answers on port 80. */
-  readonly dnsHook: string | null;
+  readonly dnsHook: DnsHook | null;
+  readonly proxy: ProxySettings;
   /** A tmpfs for the key of a request. */
   readonly scratch?: string;
 }
@@ -77,7 +78,7 @@ export type AcmeClient = ReturnType<typeof acmeClient>;
 /** A client of one ACME directory (RFC 8555), for challenges that NGINX answers by itself. */
 export function acmeClient(options: AcmeOptions) {
   const { key, email, binding, dnsHook, scratch } = options;
-  const ask = askDirectory(options.authority);
+  const ask = askDirectory(options.authority, options.proxy);
   let known: Promise<Directory> | undefined;
   let nonce: string | undefined;
   let account: string | undefined;
@@ -180,7 +181,7 @@ export function acmeClient(options: AcmeOptions) {
       end = await answer();
     } else {
       const record = dnsAnswer(identifier.value, challenge.token, key);
-      say(`${dnsHook} sets ${record.name}`);
+      say(`${dnsHook.program} sets ${record.name}`);
       end = await withDnsRecord(dnsHook, record, answer);
     }
     if (end.status === 'valid') return;

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { Agent } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { messageOf } from '@krillmanager/core';
+import { messageOf, type ProxySettings, proxyEnvironment } from '@krillmanager/core';
 import { knownAuthorities } from '../certificates/judge-as-client.ts';
 import { askHttp } from '../system/http.ts';
 
@@ -15,21 +16,22 @@ export type Ask = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: object) 
 const deadlineMs = 30_000;
 
 /** Requests to an ACME directory. @param authority PEM of the only one to trust; null: the usual */
-export function askDirectory(authority: string | null): Ask {
+export function askDirectory(authority: string | null, proxy: ProxySettings): Ask {
+  const agent = proxy.url !== undefined && new Agent({ proxyEnv: proxyEnvironment(proxy) });
   let trust: Promise<SecureContext> | undefined;
   return async (method, url, body) => {
     trust ??=
       authority === null
         ? knownAuthorities()
         : Promise.resolve(createSecureContext({ ca: authority }));
-    return send(method, url, await trust, body);
+    return send(method, url, { secureContext: await trust, agent }, body);
   };
 }
 
 async function send(
   method: string,
   url: string,
-  secureContext: SecureContext,
+  way: { readonly secureContext: SecureContext; readonly agent: Agent | false },
   body?: object,
 ): Promise<Answer> {
   const headers = {
@@ -37,7 +39,7 @@ async function send(
     ...(body && { 'content-type': 'application/jose+json' }),
   };
   try {
-    const question = { method, headers, secureContext, withinMs: deadlineMs };
+    const question = { method, headers, ...way, withinMs: deadlineMs };
     const answer = await askHttp(url, { ...question, ...(body && { body: JSON.stringify(body) }) });
     return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
   } catch (cause) {

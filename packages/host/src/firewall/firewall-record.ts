@@ -6,7 +6,7 @@ import {
   parseIp,
   paths,
   readableToAll,
-  type ServicePorts,
+  type ServedPorts,
 } from '@krillmanager/core';
 import type { Scope } from './nft-ruleset.ts';
 
@@ -63,7 +63,7 @@ export const writeLetIn = (files: Files, scope: Scope): Promise<void> =>
   files.write(appliedFile, JSON.stringify(scope === 'world' ? [] : scope), readableToAll);
 
 export interface FirewallWish {
-  readonly ports: ServicePorts;
+  readonly ports: ServedPorts;
   /** Load balancers and monitoring systems, which may reach the port for PROXY protocol. */
   readonly networks?: readonly string[];
   /** Addresses that are no longer admitted, whose rules in ufw and firewalld must be deleted. */

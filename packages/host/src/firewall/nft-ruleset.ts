@@ -2,7 +2,7 @@ import {
   agentPort,
   type Ip,
   type PortRange,
-  type ServicePorts,
+  type ServedPorts,
   serverPorts,
   usualSettings,
 } from '@krillmanager/core';
@@ -23,28 +23,32 @@ delete table inet krillmanager
  */
 export function nftRuleset(
   scope: Scope,
-  ports: ServicePorts = usualSettings.ports,
+  ports: ServedPorts = usualSettings.ports,
   networks: readonly string[] = [],
 ): string {
   return `${withoutTable}table inet krillmanager {
   chain input {
     type filter hook input priority filter - 5; policy accept;
     iifname "lo" accept
-    ${[...rulesOf(scope, worldPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
+    ${[...rulesOf(scope, worldPorts(ports), serverPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
   }
 }
 `;
 }
 
-const rulesOf = (scope: Scope, open: readonly PortRange[]): readonly string[] =>
+const rulesOf = (
+  scope: Scope,
+  open: readonly PortRange[],
+  between: readonly PortRange[],
+): readonly string[] =>
   scope === 'world'
-    ? accept([...open, ...serverPorts])
-    : [...accept(open), ...peerRules(scope), ...drop(serverPorts)];
+    ? accept([...open, ...between])
+    : [...accept(open), ...peerRules(scope, between), ...drop(between)];
 
 /** The port for PROXY protocol, with a rule for each network: those of one set must not overlap. */
 function balancerRules(
   scope: Scope,
-  { balancers }: ServicePorts,
+  { balancers }: ServedPorts,
   networks: readonly string[],
 ): readonly string[] {
   if (scope === 'world') return [];
@@ -55,14 +59,14 @@ function balancerRules(
   return [...from, ...drop(port)];
 }
 
-function peerRules(peers: readonly Ip[]): readonly string[] {
+function peerRules(peers: readonly Ip[], ports: readonly PortRange[]): readonly string[] {
   const families = [
     ['ip', peers.filter((ip) => !ip.includes(':'))],
     ['ip6', peers.filter((ip) => ip.includes(':'))],
   ] as const;
   return families
     .filter(([, ips]) => ips.length > 0)
-    .flatMap(([family, ips]) => accept(serverPorts, `${family} saddr ${set(ips)} `));
+    .flatMap(([family, ips]) => accept(ports, `${family} saddr ${set(ips)} `));
 }
 
 const accept = (ports: readonly PortRange[], from = ''): readonly string[] =>
@@ -95,8 +99,8 @@ const set = (elements: readonly string[]): string => `{ ${elements.join(', ')} }
  * whether its node is ready. The port for PROXY protocol is for load balancers only, so it is not
  * included.
  */
-export const worldPorts = ({ http, https, rsync }: ServicePorts): readonly PortRange[] =>
-  [http, https, rsync, agentPort].map((first) => ({ protocol: 'tcp', first }));
+export const worldPorts = ({ http, https, rrdp, rsync }: ServedPorts): readonly PortRange[] =>
+  [http, https, rrdp ?? [], rsync, agentPort].flat().map((first) => ({ protocol: 'tcp', first }));
 
 /** e.g. "24007-24008" */
 export const rangeText = ({ first, last }: PortRange, between = '-'): string =>

@@ -70,12 +70,13 @@ function changes(
   { ports, gone }: FirewallWish,
   { add, remove }: { readonly add: Change; readonly remove: Change },
 ): readonly Argv[] {
+  const between = serverPorts(ports);
   const forPeers = (change: Change, peers: readonly Ip[]) =>
-    peers.flatMap((peer) => serverPorts.map((port) => change(port, peer)));
+    peers.flatMap((peer) => between.map((port) => change(port, peer)));
   const forServers =
     scope === 'world'
-      ? serverPorts.map((port) => add(port))
-      : [...forPeers(add, scope), ...serverPorts.map((port) => remove(port))];
+      ? between.map((port) => add(port))
+      : [...forPeers(add, scope), ...between.map((port) => remove(port))];
   return [...worldPorts(ports).map((port) => add(port)), ...forServers, ...forPeers(remove, gone)];
 }
 

@@ -10,6 +10,7 @@ import {
   type PortRange,
   parseIp,
   paths,
+  servedPorts,
   serverPorts,
   typedWord,
   UserError,
@@ -75,24 +76,24 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
   const files = hostFiles();
   const { ports: services, networks } = await servicesHere(files);
   const plan = await planClusterPorts(scope, { ports: services, networks, gone: [] });
-  const world = worldPorts(services);
+  const [world, between] = [worldPorts(services), serverPorts(services)];
   if (dryRun) output.stdout(shown(plan));
   else {
     await applyClusterPorts(plan);
     await writeFirewallRecord(files, record);
-    if (scope !== 'world') output.stderr(openedTo(scope, world));
-    else output.stderr(`${openedToWorld}${keepOpen ? '' : narrowedLater}`);
+    if (scope !== 'world') output.stderr(openedTo(scope, world, between));
+    else output.stderr(`${openedToWorld(between)}${keepOpen ? '' : narrowedLater}`);
   }
   if (plan.closed.length === 0) return 0;
-  output.stderr(stillClosed(plan.closed, [...world, ...serverPorts]));
+  output.stderr(stillClosed(plan.closed, [...world, ...between]));
   return 1;
 }
 
 /** The settings of the cluster if this server is a member, otherwise the defaults. */
 async function servicesHere(files: HostFiles) {
   const stored = await recallJson<object>(files, `${paths.local}/settings.json`);
-  const { ports, access } = stored === null ? usualSettings : openSettings(stored);
-  return { ports, networks: knownNetworks(access) };
+  const settings = stored === null ? usualSettings : openSettings(stored);
+  return { ports: servedPorts(settings), networks: knownNetworks(settings.access) };
 }
 
 const shown = ({ ruleset, commands }: FirewallPlan): string =>
@@ -105,15 +106,21 @@ const quoted = (argv: Argv): string =>
 const ports = (of: readonly PortRange[]): string =>
   of.map((port) => `${rangeText(port)}/${port.protocol}`).join(' ');
 
-const openedToWorld = `! The cluster's ports are open to the WORLD: ${ports(serverPorts)}
+const openedToWorld = (
+  between: readonly PortRange[],
+): string => `! The cluster's ports are open to the WORLD: ${ports(between)}
   Anyone can reach Docker Swarm, GlusterFS and Krill on this machine. Restrict them to the
   servers of the cluster: open-cluster-ports --peers IP,IP… (or in a firewall in front of it).
 `;
 
 const narrowedLater = '  The agent restricts them when this server is a member of a cluster.\n';
 
-const openedTo = (peers: readonly Ip[], world: readonly PortRange[]): string =>
-  `✓ open to ${peers.join(', ')} only: ${ports(serverPorts)}\n✓ open to the world: ${ports(world)}\n`;
+const openedTo = (
+  peers: readonly Ip[],
+  world: readonly PortRange[],
+  between: readonly PortRange[],
+): string =>
+  `✓ open to ${peers.join(', ')} only: ${ports(between)}\n✓ open to the world: ${ports(world)}\n`;
 
 const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): string =>
   `✗ another firewall on this machine drops all packets that its rules do not allow: ${chains.join('; ')}

@@ -35,8 +35,8 @@ export async function askHttp(url: string, question: HttpQuestion): Promise<Http
   } = question;
   const signal = AbortSignal.timeout(withinMs);
   const asked = (url.startsWith('https:') ? https : http)(url, {
-    ...options,
     agent: false,
+    ...options,
     signal,
   });
   if (connectsWithinMs !== undefined) {

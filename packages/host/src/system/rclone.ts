@@ -1,4 +1,4 @@
-import { hourMs, UserError } from '@krillmanager/core';
+import { hourMs, type ProxySettings, proxyEnvironment, UserError } from '@krillmanager/core';
 import { errorCode } from '../files/read-text.ts';
 import { runCommand } from '../run.ts';
 
@@ -14,18 +14,24 @@ const usual = [
   '--timeout=60s',
 ];
 
+interface RcloneOptions {
+  /** Files for `--files-from-raw=-`. */
+  readonly names?: readonly string[];
+  readonly proxy?: ProxySettings | undefined;
+}
+
 /**
  * Runs rclone with root's configuration, which has the secrets. Returns its output.
- * @param names files, one a line, for `--files-from-raw=-`
  * @throws UserError with rclone's last message
  */
 export async function rclone(
   argv: readonly string[],
-  names: readonly string[] = [],
+  { names = [], proxy = { except: [] } }: RcloneOptions = {},
 ): Promise<string> {
   const input = names.map((name) => `${name}\n`).join('');
   const accept = [1, 2, 3, 4, 5, 6, 7, 8, 9];
-  const run = runCommand(['rclone', ...usual, ...argv], { input, accept, deadlineMs });
+  const options = { input, accept, deadlineMs, environment: proxyEnvironment(proxy) };
+  const run = runCommand(['rclone', ...usual, ...argv], options);
   const { exitCode, stdout, stderr } = await run.catch((error: unknown) => {
     const isMissing = error instanceof UserError && errorCode(error.cause) === 'ENOENT';
     throw isMissing ? new UserError('rclone is missing: run "apt-get install rclone"') : error;

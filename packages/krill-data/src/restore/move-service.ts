@@ -1,6 +1,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Domains } from '@krillmanager/core';
+import { type Domains, usualSettings } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 
@@ -12,12 +12,18 @@ const recorders = [layout.cas, layout.anchorProxy];
  * Krill with another address gets that of this cluster. Otherwise its CAs would reach neither.
  * @returns the former address, such as https://localhost:3000/; null if it is the same
  */
-export async function moveService(data: string, domains: Domains): Promise<string | null> {
+export async function moveService(
+  data: string,
+  domains: Domains,
+  rsyncModule = usualSettings.uris.rsyncModule,
+): Promise<string | null> {
   const address = `https://${domains.krill}/`;
   const cas = await directoriesOf(data);
   // Krill publishes to the address that it keeps beside a CA's objects.
   const records = [...cas, join(data, layout.caObjects)];
-  const publishing = records.map((each) => serviceOf(each, `rsync://${domains.rsync}/repo/`));
+  const publishing = records.map((each) =>
+    serviceOf(each, `rsync://${domains.rsync}/${rsyncModule}/`),
+  );
   const found = (await Promise.all(publishing)).filter((each) => each !== null);
   // With a third party's repository, only the parents tell.
   const known = found.length > 0 ? found : await parentServices(cas);

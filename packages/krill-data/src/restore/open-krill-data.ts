@@ -24,8 +24,8 @@ export function openKrillData(
   return {
     publishingTasks: (nowMs) => listPublishingTasks(files, nowMs),
     publishedObjects: async () => (await readRepository(present))?.objects ?? new Set(),
-    stage: async ({ data, madeAtMs }, nowMs, progress) => {
-      await raiseManifests(data, present, { madeAtMs, nowMs });
+    stage: async ({ data, madeAtMs }, times, progress) => {
+      await raiseManifests(data, present, { madeAtMs, ...times });
       await beginSession(data);
       await putData(data, restored, owner, progress);
     },

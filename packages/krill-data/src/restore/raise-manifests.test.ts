@@ -11,8 +11,14 @@ import { checkManifests, outdateChanged, raiseManifests } from './raise-manifest
 const read = async (name: string) => JSON.parse(await readFile(join(root, name), 'utf8'));
 const revisionOf = async (name: string) =>
   (await read(`old/ca_objects/${name}`)).classes[0].keys.current_set.revision;
-const raise = (madeAtMs = 0, nowMs = hourMs) =>
-  raiseManifests(join(root, 'old'), join(root, 'present'), { madeAtMs, nowMs });
+const raise = (madeAtMs = 0, nowMs = hourMs, issuedBeforeMs = 8 * hourMs) =>
+  raiseManifests(join(root, 'old'), join(root, 'present'), { madeAtMs, nowMs, issuedBeforeMs });
+
+test('a Krill that renews an hour before the end issues its manifests at once, too', async () => {
+  await put('old');
+  await raise(0, hourMs, hourMs);
+  expect((await revisionOf('ca.json')).next_update).toBe('1970-01-01T02:00:00.000Z');
+});
 
 test('relying parties take what follows from older data', async () => {
   await put('old');

@@ -1,6 +1,5 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hourMs } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
@@ -13,9 +12,8 @@ const mostPerSecond = 10;
 const copiedWithinSeconds = 3600;
 const clocksDifferMs = 60_000;
 
-/** Every five minutes, Krill issues the manifests that end within eight hours. */
+/** Every five minutes, Krill issues the manifests that end soon. */
 const roundMs = 5 * 60_000;
-const issuedBeforeMs = 8 * hourMs;
 /** With many more, Krill would not answer for minutes. */
 const manifestsPerRound = 100;
 
@@ -24,6 +22,8 @@ interface Times {
   /** When the data was current. */
   readonly madeAtMs: number;
   readonly nowMs: number;
+  /** Krill issues a manifest this long before its end. */
+  readonly issuedBeforeMs: number;
 }
 
 /**
@@ -35,7 +35,7 @@ interface Times {
 export async function raiseManifests(
   data: string,
   present: string,
-  { madeAtMs, nowMs }: Times,
+  { madeAtMs, nowMs, issuedBeforeMs }: Times,
 ): Promise<void> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {

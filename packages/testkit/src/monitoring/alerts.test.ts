@@ -61,6 +61,15 @@ const one = (name: string, value: string, labels = ''): Series => ({
 const faults: readonly (readonly [alert: string, fault: Series, minutes: number])[] = [
   ['ContentEnds', one('content_end_timestamp_seconds', steady(5 * 3600)), 70],
   ['ManifestEnds', one('valid_until_timestamp_seconds', steady(5 * 3600)), 80],
+  // Krill renews a day before the end.
+  [
+    'ContentEnds',
+    {
+      ...one('content_end_timestamp_seconds', steady(13 * 3600)),
+      ...one('manifest_warning_seconds', steady(12 * 3600)),
+    },
+    70,
+  ],
   ['NotReady', one('ready', steady(0)), 3],
   ['RequestsFail', one('requests_total', '0+60x210', ',file="delta",status="502"'), 10],
   ['RsyncdFull', one('rsync_connections', steady(190)), 6],
@@ -97,6 +106,12 @@ const shortLived: Series = {
   ...one('certificate_renewal_timestamp_seconds', steady(7200)),
 };
 
+const shortManifests: Series = {
+  ...one('content_end_timestamp_seconds', steady(7200)),
+  ...one('valid_until_timestamp_seconds', steady(7200)),
+  ...one('manifest_warning_seconds', steady(1800)),
+};
+
 const expected = (expr: string, minutes: number, alert?: string) => ({
   expr,
   eval_time: `${minutes}m`,
@@ -128,6 +143,11 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
       ]),
     ),
     scenario('a drained server is off', { ...healthy, ...drainedAway }, [expected(firing, 200)]),
+    // Krill renews an hour before the end.
+    scenario('short-lived manifests', { ...healthy, ...shortManifests }, [
+      expected(firing, 75),
+      expected(firing, 100, 'KrillManagerContentEnds'),
+    ]),
     scenario('a short-lived certificate', { ...healthy, ...shortLived }, [
       expected(firing, 119),
       expected(firing, 181, 'KrillManagerCertificateEnds'),

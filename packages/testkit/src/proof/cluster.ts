@@ -51,6 +51,9 @@ const complaintsOf = ({ nodes, problems: all, services, krill }: StatusJson): st
     `Krill on ${krill.node}`,
   ].join('; ');
 
+/** The wizard does not ask about BGP, and no Krill of a test may ask the Internet for a dump. */
+export const initWithoutBgp = ['env', 'KRILLMANAGER_KRILL_BGP=false', 'krillmanager', 'init'];
+
 /** The archive that scripts/build has made of this checkout. */
 export const ownRelease = (): string => globSync(`${root}dist/krillmanager-*.tar.gz`)[0] ?? '';
 
@@ -148,6 +151,12 @@ export class Cluster {
 
   krillc(host: LabHost, ...argv: readonly string[]): Promise<string> {
     return this.lab.exec(host, ['krillc', ...argv]);
+  }
+
+  /** What the Krill on this host has read at its start. */
+  krillConf(host: LabHost): Promise<string> {
+    const container = '$(docker ps -q --filter name=krillmanager-krill\\.)';
+    return this.lab.sh(host, `docker exec ${container} cat /tmp/krill.conf`);
   }
 
   adminToken(): Promise<string> {

@@ -13,7 +13,7 @@ jest.setTimeout(10 * 60_000);
 const [parent, child]: readonly [LabHost, LabHost] = ['h1', 'h2'];
 const krills = {
   [parent]: 'krill: { mode: testbed, cas: 1, roas: 1 }',
-  [child]: 'krill: { mode: own, ca: example }',
+  [child]: 'krill: { mode: own, ca: example, bgp: false }',
 };
 const nameOf = (host: LabHost): string => (host === parent ? 'registry.lab' : 'example.lab');
 

@@ -8,7 +8,7 @@ const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const configuration = `domains: { krill: krill.lab, rrdp: rrdp.lab, rsync: rsync.lab }
-krill: { mode: third-party, ca: example }
+krill: { mode: third-party, ca: example, bgp: false }
 tls: { mode: private }
 `;
 

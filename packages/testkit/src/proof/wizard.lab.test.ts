@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Terminal } from '../terminal.ts';
-import { Cluster, ownPackage } from './cluster.ts';
+import { Cluster, initWithoutBgp, ownPackage } from './cluster.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-wizard', net: '10.73.0', net6: 'fd73::' };
 const cluster = new Cluster(place);
@@ -24,7 +24,7 @@ afterAll(() => lab.down());
 
 /** Answers the pages, up to the question about the plan. */
 async function answerPages(): Promise<Terminal> {
-  const shown = lab.terminal('h1', ['krillmanager', 'init'], 80);
+  const shown = lab.terminal('h1', initWithoutBgp, 80);
   terminal = shown;
   await shown.answer('Servers:');
   await shown.answer('Krill:');
@@ -62,7 +62,8 @@ test('the wizard takes a fresh server to a running Krill', async () => {
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
   expect((await cluster.wellAgain('h1')).krill.node).toBe(cluster.ip('h1'));
-  expect(await lab.exec('h1', ['krillmanager', 'init', '--dry-run'])).toContain('nothing to do');
+  expect(await lab.exec('h1', [...initWithoutBgp, '--dry-run'])).toContain('nothing to do');
+  expect(await cluster.krillConf('h1')).toContain('bgp_riswhois_enabled = false');
 });
 
 test('edit applies a changed text, and keeps the file before', async () => {

@@ -18,6 +18,7 @@ import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { Pebble } from './pebble.ts';
 import { type ServingCertificates, servingCertificates } from './serving-certificates.ts';
+import { startProxy } from './tinyproxy.ts';
 
 // Processes of other programs start slowly on a busy machine.
 jest.setTimeout(120_000);
@@ -201,6 +202,21 @@ case $1 in present) echo "$2 $3" >>${zone} ;; cleanup) sed -i "/$3/d" ${zone} ;;
     change({ tls: { ...settings.tls, dnsHook: hook } as ClusterSettings['tls'] });
     expect(await obtain()).toBe('issued');
     expect(await readFile(zone, 'utf8')).toBe('');
+  });
+
+  test('is ordered through a proxy, unless the authority is an exception', async () => {
+    const proxy = await startProxy('127.0.18.8', pebble.ip, dir);
+    try {
+      change({ proxy: { url: proxy.url, except: [pebble.ip] } });
+      expect(await obtain()).toBe('issued');
+      expect(proxy.requests()).toEqual([]);
+      change({ proxy: { url: proxy.url, except: [] } });
+      expect(await obtain({ force: true })).toBe('issued');
+      expect(proxy.requests()[0]).toContain(`CONNECT ${pebble.ip}:14000`);
+    } finally {
+      await proxy.stop();
+    }
+    await expect(obtain({ force: true })).rejects.toThrow('ECONNREFUSED 127.0.18.8');
   });
 
   test('is ordered once, if the next node takes over from one that died', async () => {

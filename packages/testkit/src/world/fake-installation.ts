@@ -10,6 +10,8 @@ import type { VolumeTree } from './volume-tree.ts';
 export interface FakeRelease extends Release {
   /** Why a server goes back to the release before. */
   readonly problem?: string;
+  /** What its `config schema` prints; absent: the same as this checkout. */
+  readonly schema?: object;
 }
 
 /** The releases of one server. It follows the orders of `upgrade`, as the agent and `install` do. */

@@ -1,5 +1,11 @@
 import { judge } from '@krillmanager/agent/logic';
-import { type ClusterSettings, krillUid, onVolume } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  krillUid,
+  onVolume,
+  openSettings,
+  repositoryUris,
+} from '@krillmanager/core';
 import { caObjects, repository } from '@krillmanager/krill-data/testing/sample-data';
 import type { FakeService } from '../fakes/swarm-world.ts';
 import type { VolumeTree } from './volume-tree.ts';
@@ -51,7 +57,9 @@ export class FakeKrill {
     put('ca_objects/ca.json', caObjects());
     put('properties/main/snapshot.json', { krill_version: '0.16.1' });
     if (settings && settings.krill.mode !== 'third-party') {
-      put(content, repository({ 'ca.mft': '' }, settings.domains.rrdp, settings.domains.rsync));
+      const { rrdp, rsync } = repositoryUris(openSettings(settings));
+      const made = repository({ 'ca.mft': '' });
+      put(content, { rrdp: { ...made.rrdp, rrdp_base_uri: rrdp }, rsync: { base_uri: rsync } });
     }
     if (settings?.krill.mode === 'testbed') {
       tree.put(`${onVolume.trustAnchor}/ta.cer.b64`, Buffer.from('ta').toString('base64'), access);

@@ -79,7 +79,12 @@ export class FakeWorld {
   }
 
   /** The ports to the daemons and files of a node. simulated-machine.ts adds those of a command. */
-  portsAt(ip: Ip): Omit<Ports, 'krillData' | 'holdKrill' | 'backUp' | 'copyToVolume'> {
+  portsAt(
+    ip: Ip,
+  ): Omit<
+    Ports,
+    'krillData' | 'holdKrill' | 'backUp' | 'copyToVolume' | 'tryKrill' | 'tryServing'
+  > {
     const node = this.at(ip);
     const { swarm, pool } = node.machine;
     const { clock } = this.cluster;

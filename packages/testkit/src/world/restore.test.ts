@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type Ip, listFormerData, onVolume, rootOnly } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
-import { addresses, crashAnywhere, formedWorld } from './crash-scenarios.ts';
+import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { domains, initWith, krillmanager } from './run-command.ts';
 import { snapshot } from './snapshot.ts';
@@ -128,3 +128,18 @@ test('it can die anywhere', async () => {
   });
   expect(changes).toBeGreaterThan(20);
 }, 120_000);
+
+test('a Krill with other URIs needs a cluster with these, and the refusal names the keys', async () => {
+  const uris = { rrdpPath: '/', rrdpPort: 3000, rsyncModule: 'rpki' };
+  const other = freshWorld({ nodes: 1 });
+  await initWith(other, [h1], { more: { uris } });
+  const made = (await krillmanager(other, h1, `backup --json ${directory}/other.tgz`)).json.file;
+  await expect(
+    krillmanager(await formedWorld(1), h1, `restore --yes ${made}`),
+  ).rejects.toMatchObject({
+    hint: expect.stringMatching(
+      /uris.rrdpPath: \/, .*uris.rrdpPort: 3000, .*uris.rsyncModule: rpki$/,
+    ),
+  });
+  expect((await krillmanager(other, h1, `restore --yes ${made}`)).code).toBe(0);
+});

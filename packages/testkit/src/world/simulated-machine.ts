@@ -3,7 +3,15 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
 import type { CommandMachine } from '@krillmanager/cli';
-import { type Ip, paths, type Release, rootOnly, until } from '@krillmanager/core';
+import {
+  configurationJsonSchema,
+  type Ip,
+  paths,
+  type Release,
+  rootOnly,
+  until,
+  usageError,
+} from '@krillmanager/core';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
@@ -89,6 +97,11 @@ export function simulatedMachine(
       if (file === undefined) throw Object.assign(new Error(`no ${path}`), { code: 'ENOENT' });
       return file.bytes;
     },
+    readSecretFile: async (_what, path) => {
+      const text = await local.read(path);
+      if (text === null) throw usageError(`no ${path}`, 'write it', { code: 'ENOENT' });
+      return text;
+    },
     withWorkDirectory: async (use) => use(await newDirectory()),
 
     network: {
@@ -116,6 +129,9 @@ export function simulatedMachine(
       return 'made';
     },
 
+    tryServing: async () => null,
+    tryKrill: async () => null,
+
     // An archive of a release has the name of the release.
     release: async (directory = paths.release) =>
       installed(world.releases.get(basename(directory)) ?? node.installation.present),
@@ -124,6 +140,8 @@ export function simulatedMachine(
       if (release === undefined) throw new Error(`there is no file ${file}`);
       return { file, sha256: `sha-${release.release}`, release: installed(release) };
     },
+    schemaOf: async (directory) =>
+      world.releases.get(basename(directory))?.schema ?? configurationJsonSchema(),
     installed: { knowsCommand: async () => true, run: runInstalled },
     copyToVolume: (file, path) => ports.files.write(path, file, rootOnly),
   };
@@ -136,7 +154,7 @@ export function simulatedMachine(
 const installed = (release: Release) => ({
   ...release,
   krillPatches: [],
-  directory: paths.release,
+  directory: join(paths.releases, release.release),
   templates,
   imageArchive: async () => '/images.tar',
 });

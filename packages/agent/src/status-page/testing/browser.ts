@@ -6,12 +6,17 @@ import { type Browser, chromium } from 'playwright-core';
 const names = ['chromium-headless-shell', 'chromium'];
 
 /** Starts the machine's Chromium. It asks for nothing but the pages that a test opens. */
-export const openBrowser = (): Promise<Browser> =>
+export const openBrowser = (...more: readonly string[]): Promise<Browser> =>
   chromium.launch({
     executablePath: findProgram(names),
     // As root, Chromium has no sandbox.
     chromiumSandbox: process.getuid?.() !== 0,
-    args: ['--disable-background-networking', '--disable-component-update', '--disable-sync'],
+    args: [
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      ...more,
+    ],
   });
 
 function findProgram(wanted: readonly string[]): string {

@@ -1,11 +1,10 @@
-import { templateRenderer } from '@krillmanager/host';
 import { krillAnswerAt } from '../krill-process.ts';
 import { placesBelow } from '../paths.ts';
 import { lookEveryMs } from '../policy.ts';
 import { supervise } from '../supervise.ts';
 
-/** A supervisor for a real Krill on any directory: CLUSTER TEMPLATES */
-const [clusterId = '', templates = ''] = process.argv.slice(2);
+/** A supervisor for a real Krill on any directory: CLUSTER */
+const [clusterId = ''] = process.argv.slice(2);
 const stop = new AbortController();
 process.once('SIGTERM', () => stop.abort());
 
@@ -15,7 +14,6 @@ process.exit(
   await supervise({
     places,
     clusterId,
-    render: templateRenderer(templates),
     say: (line) => process.stderr.write(`${line}\n`),
     signal: stop.signal,
     isVolume: async () => true,

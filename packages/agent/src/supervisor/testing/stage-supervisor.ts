@@ -18,7 +18,6 @@ const places = placesBelow(root);
 const code = await supervise({
   places,
   clusterId,
-  render: (template, view) => `${template} ${JSON.stringify(view)}`,
   say: (line) => process.stderr.write(`${monotonicMs()} ${line}\n`),
   signal: stop.signal,
   isVolume: volume === 'fuse' ? isOnFuse : async () => !existsSync(join(root, 'not-a-volume')),

@@ -6,6 +6,7 @@ import { krillUid, onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
+import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
 import { moveDataAside } from './krill.ts';
 
@@ -35,10 +36,11 @@ export const dataHandlers: Handlers<DataStep> = {
   },
   'data.stage': {
     describe: () => "copy the data to the volume, beside Krill's own",
-    apply: async ({ id, from }, { ports: { krillData, files, clock }, progress }) => {
+    apply: async ({ id, from }, { ports: { krillData, files, clock }, desired, progress }) => {
       const stagedAtMs = clock.now();
       let toldAtMs = stagedAtMs;
-      await krillData.stage(from, stagedAtMs, (copied, of) => {
+      const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
+      await krillData.stage(from, times, (copied, of) => {
         if (clock.now() - toldAtMs < 2000) return;
         toldAtMs = clock.now();
         progress(`${copied} of ${of} files`);

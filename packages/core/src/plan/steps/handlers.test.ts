@@ -155,6 +155,19 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'node.replace', node: h2, destructive: true },
     'replace 10.55.0.2 by the new server there: what only the old one had is lost, and it must not be switched on again',
   ],
+  'serving.try': [{ kind: 'serving.try', service: 'nginx' }, 'let nginx check your lines'],
+  'krill.try': [
+    { kind: 'krill.try', nodes: [h2], hash: 'h' },
+    'let a second Krill try your settings on 10.55.0.2',
+  ],
+  'krill.keepFormer': [
+    { kind: 'krill.keepFormer' },
+    "keep Krill's present settings, until it has started with the new ones",
+  ],
+  'krill.secrets': [
+    { kind: 'krill.secrets' },
+    "bring Krill's secret settings on the volume up to date",
+  ],
   'krill.vacate': [{ kind: 'krill.vacate', node: h2 }, 'move Krill from 10.55.0.2 to another node'],
   'swarm.demote': [{ kind: 'swarm.demote', node: h2 }, 'make 10.55.0.2 a Swarm worker'],
   'node.evict': [

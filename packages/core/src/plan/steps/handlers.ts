@@ -6,6 +6,7 @@ import { joinHandlers } from './join.ts';
 import { krillHandlers } from './krill.ts';
 import { leaveHandlers } from './leave.ts';
 import { nodeHandlers } from './node.ts';
+import { ownSettingsHandlers } from './own-settings.ts';
 import { releaseHandlers } from './release.ts';
 import { servingHandlers } from './serving.ts';
 import { volumeHandlers } from './volume.ts';
@@ -17,6 +18,7 @@ const handlers: Handlers<Step> = {
   ...krillHandlers,
   ...leaveHandlers,
   ...nodeHandlers,
+  ...ownSettingsHandlers,
   ...releaseHandlers,
   ...servingHandlers,
   ...volumeHandlers,

@@ -10,6 +10,9 @@ const patienceMs = 250;
 /** A refusal counts only if the supervisor repeats it. A supervisor that has ended does not. */
 const timesToBelieve = 3;
 
+/** Its supervisor refuses it, or the wait for it has ended. */
+export class KrillDoesNotStart extends UserError {}
+
 /** What the agents report about Krill on their nodes, while `init` waits for it. */
 export function watchKrill(
   { agents, clock }: Pick<Ports, 'agents' | 'clock'>,
@@ -27,7 +30,7 @@ export function watchKrill(
     const times = heard.get(ip) ?? new Set();
     heard.set(ip, times.add(atMs));
     if (times.size < timesToBelieve) return;
-    refused = new UserError(`Krill is not started on ${ip}: ${because}`, { hint: todo });
+    refused = new KrillDoesNotStart(`Krill is not started on ${ip}: ${because}`, { hint: todo });
   };
   const ask = async (): Promise<void> => {
     const found = await Promise.all(nodes.map((ip) => agents.status(ip)));

@@ -1,5 +1,6 @@
 import { until } from '../../execute/until.ts';
 import type { ClusterRecord, ClusterSettings, Desired, KrillState } from '../../model/cluster.ts';
+import { UserError } from '../../model/user-error.ts';
 import { krillUid, onVolume } from '../../paths.ts';
 import { certificateDays, patienceMs } from '../../policy.ts';
 import { krillTlsName } from '../../port-numbers.ts';
@@ -9,7 +10,7 @@ import type { ServiceState } from '../../ports/swarm.ts';
 import type { SingletonSpec } from '../../services/container-spec.ts';
 import type { Handlers } from '../step.ts';
 import { authorityOf, type CertificatePorts, tellKrill } from './cluster.ts';
-import { watchKrill } from './krill-watch.ts';
+import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
 
 export type KrillStep = Readonly<
   | { kind: 'krill.prepare'; cluster: ClusterRecord }
@@ -101,7 +102,13 @@ export const krillHandlers: Handlers<KrillStep> = {
         withinMs: patienceMs.krillRunning,
         what: 'Krill to run and to answer',
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
+      }).catch((error: unknown) => {
+        const isLate = error instanceof UserError && error.exitCode === 5;
+        throw isLate
+          ? new KrillDoesNotStart(error.message, { hint: String(error.hint), exitCode: 5 })
+          : error;
       });
+      await ports.files.remove(onVolume.krillFormer);
     },
   },
 };

@@ -13,6 +13,8 @@ const configuration = `domains:
   krill: krill.lab
   rrdp: rrdp.lab
   rsync: rsync.lab
+krill:
+  bgp: false
 tls:
   mode: private
 `;

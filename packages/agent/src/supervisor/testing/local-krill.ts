@@ -1,0 +1,59 @@
+import { execFileSync } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
+import { stringify } from 'smol-toml';
+import { awaitAnswer } from '../initialise.ts';
+import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
+import { krillAnswerAt, startKrill } from '../krill-process.ts';
+
+const tool = join(import.meta.dirname, '../../../../../scripts/cargo-tool');
+
+/** Puts the real Krill into this process's PATH. */
+export function useRealKrill(): void {
+  const programs = execFileSync(tool, ['krill'], { encoding: 'utf8' }).trim();
+  process.env['PATH'] = `${programs}:${process.env['PATH']}`;
+}
+
+/** The settings of a new cluster. Its Krill asks for a dump only if the caller says so. */
+export const settingsWith = (krill: Partial<ClusterSettings['krill']>): ClusterSettings => ({
+  ...usualSettings,
+  defaultsVersion,
+  domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
+  krill: { mode: 'testbed', cas: 1, roas: 1, bgp: false, ...krill } as ClusterSettings['krill'],
+  release: 'r1',
+  nodes: [],
+});
+
+/** Starts a real Krill with the supervisor's configuration. It answers on its socket only. */
+export async function startLocalKrill(settings: ClusterSettings, dir: string) {
+  const places = { data: join(dir, 'data'), socket: join(dir, 'sock'), pid: join(dir, 'pid') };
+  const keys = krillKeys(settings, {
+    places,
+    adminToken: 't',
+    secrets: {},
+    secondsBetweenSerials: 0,
+  });
+  await mkdir(places.data, { recursive: true });
+  await writeFile(join(dir, 'krill.conf'), stringify({ ...keys, ip: '127.0.0.1', port: 0 }));
+  const log: string[] = [];
+  const environment = krillEnvironment(settings);
+  const krill = startKrill(join(dir, 'krill.conf'), {
+    environment,
+    onLine: (line) => log.push(line),
+  });
+  const answer = krillAnswerAt(places.socket);
+  await awaitAnswer(() => answer('/health'), AbortSignal.timeout(120_000));
+  const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
+  return {
+    ...places,
+    log,
+    process: krill,
+    krillc: (...argv: string[]) =>
+      execFileSync('krillc', argv, { env, encoding: 'utf8', stdio: 'pipe' }),
+    stop: () => {
+      krill.kill();
+      return krill.ended;
+    },
+  };
+}

@@ -1,0 +1,30 @@
+import { minuteMs } from '@krillmanager/core';
+import { readDumpFetch } from '@krillmanager/krill-data';
+
+/** Krill tries again every 10 minutes, and logs nothing after a success. */
+const standsMs = 15 * minuteMs;
+const longest = 300;
+
+const todo = 'Let it reach that server, or set krill.bgp: false';
+
+/** Tells from Krill's log and tasks whether it gets the dump of BGP. Krill's API does not say that. */
+export function dumpWatch(data: string, now: () => number = Date.now) {
+  let failure = { why: '', atMs: Number.NEGATIVE_INFINITY };
+  return {
+    read: (line: string): void => {
+      const [, why] = /\[ERROR\].* Failed to update BGP announcements: (.*)/.exec(line) ?? [];
+      if (why !== undefined) failure = { why: why.slice(0, longest), atMs: now() };
+    },
+    notes: async (): Promise<readonly string[]> => {
+      // Krill does one task at a time, and has no time limit for a server that says nothing.
+      if (now() - ((await readDumpFetch(data)) ?? now()) > minuteMs) {
+        const what = 'Krill still waits for the dump of BGP, and publishes nothing meanwhile';
+        return [`${what}. ${todo}. "krillmanager restart krill" ends the wait`];
+      }
+      if (now() - failure.atMs > standsMs) return [];
+      const what =
+        'Krill does not get the dump of BGP, so it compares ROAs with an old one or none';
+      return [`${what}: ${failure.why}. ${todo}`];
+    },
+  };
+}

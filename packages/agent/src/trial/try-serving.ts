@@ -1,0 +1,65 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type Certificates,
+  type ContainerSpec,
+  type Desired,
+  nginxSpec,
+  paths,
+  readable,
+  rsyncdSpec,
+  tmpfs,
+} from '@krillmanager/core';
+import { withWorkDirectory } from '@krillmanager/host';
+import { runTrial, type TrialPorts } from './run-trial.ts';
+
+/**
+ * rsyncd has no option that checks its file, and it only logs most faults. So a client asks one
+ * that reads from a pipe for its modules, and the log must have nothing else.
+ */
+const checkRsyncd = `export RSYNC_LOG=/tmp/log
+RSYNC_CONNECT_PROG='rsync --daemon --config=/serving/rsyncd.conf --log-file=/tmp/log' \\
+  rsync rsync://localhost/ >/dev/null 2>/tmp/client
+code=$?
+grep -Eiv 'connect from|module-list request' /tmp/log 2>/dev/null | cut -d' ' -f4- | sort -u | grep . && exit 1
+[ $code = 0 ] || { echo 'it cannot read its file'; exit 1; }`;
+
+const checks = {
+  nginx: { spec: nginxSpec, argv: ['nginx', '-t', '-q', '-c', '/serving/nginx.conf'] },
+  rsyncd: { spec: rsyncdSpec, argv: ['sh', '-c', checkRsyncd] },
+} as const;
+
+/** Lets the real program read the desired files. @returns why it refuses them, or null */
+export const tryServing = (
+  service: keyof typeof checks,
+  { serving, release, settings }: Desired,
+  ports: TrialPorts & { readonly certificates: Certificates },
+): Promise<string | null> =>
+  withWorkDirectory(paths.state, async (work) => {
+    // A new cluster has no certificate yet.
+    const { certificate, key } = await ports.certificates.authority('trial', 1);
+    const standIns = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
+    await mkdir(join(work, 'tls'));
+    for (const { to } of serving.follows.filter((file) => file.to.startsWith('tls/'))) {
+      await writeFile(join(work, to), Reflect.get(standIns, to.split('.').at(-1) ?? ''));
+    }
+    for (const { path, content } of serving.files) await writeFile(join(work, path), content);
+    const spec: ContainerSpec = {
+      ...checks[service].spec(release, settings),
+      name: `${service}-trial-${process.pid}`,
+      argv: checks[service].argv,
+      mounts: [readable(work, '/serving'), ...['/tmp', '/run', '/logs'].map((at) => tmpfs(at))],
+      health: null,
+    };
+    const refusal = await runTrial(spec, null, ports);
+    const lines = serving.files.find(({ path }) => path === 'nginx.conf')?.content.split('\n');
+    // The operator does not have the rendered file, so the number of a line would not help.
+    const quote = (_: string, at: string): string => `, at: ${lines?.[Number(at) - 1]?.trim()}`;
+    return (
+      refusal &&
+      (/\[emerg\] (?:\d+#\d+: )?(.*?)(?:; nginx: |$)/.exec(refusal)?.[1] ?? refusal).replace(
+        / in \/serving\/nginx\.conf:(\d+)/,
+        quote,
+      )
+    );
+  });

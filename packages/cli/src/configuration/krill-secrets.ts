@@ -1,0 +1,27 @@
+import { parseKrillSecrets } from '@krillmanager/agent';
+import { type KrillSettings, onVolume, Secret } from '@krillmanager/core';
+import { errorCode } from '@krillmanager/host';
+import type { CommandMachine } from '../run/machine.ts';
+
+/**
+ * Reads `krill.secretsFile`. The file may lie on another server, because the volume has its copy.
+ * @param present the applied settings
+ * @returns the secrets unless that copy stays, and whether they differ from it
+ * @throws UserError (usage)
+ */
+export async function readKrillSecrets(
+  { secretsFile: file }: KrillSettings,
+  present: KrillSettings | undefined,
+  { files, readSecretFile }: Pick<CommandMachine, 'files' | 'readSecretFile'>,
+): Promise<{ readonly krillSecrets?: Secret; readonly isNew: boolean }> {
+  if (file === undefined) return { isNew: false };
+  const copy = present && (await files.read(onVolume.krillSecrets).catch(() => undefined));
+  const text = await readSecretFile('krill.secretsFile', file).catch((error: Error) => {
+    const isElsewhere = errorCode(error.cause) === 'ENOENT' && present?.secretsFile === file;
+    if (isElsewhere && copy !== null) return null;
+    throw error;
+  });
+  if (text === null) return { isNew: false };
+  parseKrillSecrets(text, file);
+  return { krillSecrets: new Secret(text), isNew: text !== copy };
+}

@@ -1,0 +1,42 @@
+import {
+  type FormerKrill,
+  KrillDoesNotStart,
+  onVolume,
+  readJson,
+  Secret,
+  servicesOnly,
+  UserError,
+  withRestarted,
+} from '@krillmanager/core';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { presentCluster } from '../run/present-cluster.ts';
+
+/**
+ * If Krill does not start with new settings, it gets those with which it worked before.
+ * @throws in any case: the error, or one that says what was done
+ */
+export async function bringFormerBack(context: Context, error: unknown): Promise<never> {
+  const { machine, say } = context;
+  if (!(error instanceof KrillDoesNotStart)) throw error;
+  const former = await readJson<FormerKrill>(machine.files, onVolume.krillFormer);
+  if (former === null) throw error;
+  const { settings, secrets } = former;
+  say(`✗ ${error.message}\nKrill's former settings come back …`);
+  await changeCluster(context, {
+    name: 'init',
+    scope: servicesOnly({ krill: true }),
+    desired: async () => ({
+      // If only the secrets differ, nothing else would start Krill again.
+      ...(await presentCluster(machine, (now) =>
+        withRestarted({ ...now, ...settings }, ['krill']),
+      )),
+      ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
+    }),
+    finish: () => undefined,
+  });
+  throw new UserError(`${error.message}. It runs with its former settings again`, {
+    hint: 'see why in "krillmanager logs krill"; your file still has the new settings: correct them, and run the command again',
+    cause: error,
+  });
+}

@@ -1,0 +1,59 @@
+import type { Fault } from './faults.ts';
+import { isMap } from './overrides.ts';
+import type { KeyPath } from './schema-tree.ts';
+
+const reasons: readonly (readonly [keys: string, reason: string])[] = [
+  [
+    'ip port https_mode tls_keys_dir',
+    'NGINX finds and verifies Krill by it; see "ports" and "tls"',
+  ],
+  ['storage_uri data_dir repo_dir', "Krill's data lies on the volume, so that it can move"],
+  ['unix_socket unix_socket_enabled unix_users pid_file', "Krill's supervisor needs it"],
+  ['service_uri', 'set domains.krill instead'],
+  ['admin_token auth_token', 'set krill.adminTokenFile instead'],
+  ['log_level', 'set log.level instead'],
+  ['log_type log_file syslog_facility', '"krillmanager logs krill" reads the log from Docker'],
+  ['rfc8181_log_dir rfc6492_log_dir', 'set log.remote instead'],
+  ['bgp_riswhois_enabled', 'set krill.bgp instead'],
+  ['testbed benchmark', 'set krill.mode: testbed instead'],
+];
+
+/** Why the cluster sets this top-level key of krill.conf itself; null if the operator may set it. */
+export const whyClusterOwns = (key: string): string | null =>
+  reasons.find(([keys]) => keys.split(' ').includes(key))?.[1] ?? null;
+
+/** Whether the value at this path of krill.conf belongs in `krill.secretsFile`. */
+export function isKrillSecret(path: KeyPath): boolean {
+  const [table, second, third] = path;
+  if (table === 'auth_users') return third === 'password_hash' || third === 'salt';
+  if (table === 'signers') return third === 'user_pin' || third === 'password';
+  return table === 'auth_openidconnect' && second === 'client_secret';
+}
+
+/**
+ * What the cluster cannot take of these keys of krill.conf. Krill itself judges the others. No
+ * fault names a value.
+ */
+export function krillKeyFaults(keys: object, { maySecrets = false } = {}): readonly Fault[] {
+  const below = (value: unknown, path: KeyPath): readonly Fault[] => {
+    const what = faultAt(path, value) ?? (!maySecrets && isKrillSecret(path) ? secret : null);
+    if (what !== null) return [{ path, atKey: true, what }];
+    if (Array.isArray(value)) return value.flatMap((each, at) => below(each, [...path, at]));
+    if (!isMap(value)) return [];
+    return Object.entries(value).flatMap(([key, each]) => below(each, [...path, key]));
+  };
+  return below(keys, []);
+}
+
+const secret = 'is a secret: put it into the file that krill.secretsFile names';
+
+function faultAt(path: KeyPath, value: unknown): string | null {
+  const owned = path.length === 1 ? whyClusterOwns(String(path[0])) : null;
+  if (owned !== null) return `belongs to the cluster: ${owned}`;
+  if (path[0] === 'signers' && path[2] === 'keys_storage_uri') {
+    return 'belongs to the cluster: keys in another place would not move with Krill';
+  }
+  if (value === null) return 'has no value: give one, or remove the key';
+  const isRounded = typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER);
+  return isRounded ? 'is too large for a number: put it in quotes' : null;
+}

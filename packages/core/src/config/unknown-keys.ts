@@ -1,0 +1,70 @@
+import type { ClusterSettings } from '../model/cluster.ts';
+import { canonicalJson } from '../services/container-spec.ts';
+import { comparesWithBgp } from '../services/krill-settings.ts';
+import { isMap } from './overrides.ts';
+import { nodesAt, type SchemaNode } from './schema-tree.ts';
+import { servicesOf } from './service-settings.ts';
+
+type Path = readonly string[];
+
+interface Unknown {
+  readonly path: Path;
+  readonly value: unknown;
+  /** The release knows the key, but not this choice. */
+  readonly isChoice: boolean;
+}
+
+/** What a JSON Schema does not have. The settings of a map count by its mode. */
+function unknownIn(value: unknown, path: Path, nodes: readonly SchemaNode[]): readonly Unknown[] {
+  if (nodes.length === 0) return [{ path, value, isChoice: false }];
+  const maps = nodes.filter(({ properties }) => properties !== undefined);
+  if (!isMap(value) || maps.length === 0) {
+    return nodes.some((node) => takes(node, value)) ? [] : [{ path, value, isChoice: true }];
+  }
+  const ofMode = maps.filter(({ properties }) => takes(properties?.['mode'], value['mode']));
+  return Object.entries(value).flatMap(([key, each]) => {
+    const below = (ofMode.length > 0 ? ofMode : maps).flatMap((map) => nodesAt([key], map));
+    return unknownIn(each, [...path, key], below);
+  });
+}
+
+const takes = (node: SchemaNode | undefined, value: unknown): boolean =>
+  (node?.enum ?? [node?.const ?? value]).includes(value);
+
+/** The keys at or below a path that have an effect. A switch without a default is off. */
+function keysInUse(value: unknown, path: Path): readonly string[] {
+  const nodes = nodesAt(path);
+  if (isMap(value) && nodes.some(({ properties }) => properties !== undefined)) {
+    return Object.entries(value).flatMap(([key, each]) => keysInUse(each, [...path, key]));
+  }
+  const usual = nodes.find((node) => node.default !== undefined)?.default;
+  const idle = usual === undefined ? [undefined, false, '', [], {}] : [usual];
+  return idle.map(canonicalJson).includes(canonicalJson(value)) ? [] : [path.join('.')];
+}
+
+/**
+ * The settings that another release would ignore, and that differ from their defaults. A new key
+ * needs no entry here.
+ * @param schema what its `config schema` prints
+ */
+export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {
+  // The comparison with BGP may be on without its key.
+  const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
+  return unknownIn({ ...servicesOf(settings), krill }, [], [schema]).flatMap(
+    ({ path, value, isChoice }) =>
+      isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
+  );
+}
+
+/** The settings without the keys that another release does not know. Its `edit` would refuse them. */
+export function knownSettings(settings: ClusterSettings, schema: SchemaNode): ClusterSettings {
+  const unknown = unknownIn(servicesOf(settings), [], [schema]).filter(({ isChoice }) => !isChoice);
+  // This record came with that key.
+  const record = nodesAt(['krill', 'bgp'], schema).length > 0 ? [] : [['defaultsVersion']];
+  const known = JSON.parse(JSON.stringify(settings));
+  for (const path of [...unknown.map((each) => each.path), ...record]) {
+    const map = path.slice(0, -1).reduce((above, key) => above[key], known);
+    Reflect.deleteProperty(map, path.at(-1) ?? '');
+  }
+  return known;
+}

@@ -1,0 +1,89 @@
+import { openSettings } from '../../config/service-settings.ts';
+import type { Desired, FormerKrill, KrillTrial } from '../../model/cluster.ts';
+import type { Ip } from '../../model/ip.ts';
+import { usageError } from '../../model/user-error.ts';
+import { krillUid, onVolume, paths } from '../../paths.ts';
+import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import type { Handlers, StepContext } from '../step.ts';
+
+export type OwnSettingsStep = Readonly<
+  | { kind: 'serving.try'; service: 'nginx' | 'rsyncd' }
+  | { kind: 'krill.try'; nodes: readonly Ip[]; hash: string }
+  | { kind: 'krill.keepFormer' }
+  | { kind: 'krill.secrets' }
+>;
+
+const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
+const krillsSecret = { ...krills, mode: 0o600 } as const;
+
+const keysOf = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
+
+export const ownSettingsHandlers: Handlers<OwnSettingsStep> = {
+  'serving.try': {
+    describe: ({ service }) => `let ${service} check your lines`,
+    apply: async ({ service }, { ports, desired }) => {
+      const refusal = await ports.tryServing(service, desired);
+      if (refusal === null) return;
+      throw usageError(
+        `${service} refuses your lines: ${refusal}`,
+        `correct ${keysOf[service]}, and run the command again; no node has got these lines`,
+      );
+    },
+  },
+  'krill.try': {
+    describe: ({ nodes }) => `let a second Krill try your settings on ${nodes.join(', ')}`,
+    apply: async ({ nodes, hash }, context) => {
+      const { files } = context.ports;
+      await files.directory(onVolume.trialSigners, krills);
+      try {
+        // One after the other: an HSM may lock its user after a few wrong PINs.
+        for (const node of nodes) {
+          await tryKrillOn(node, node === nodes[0], context);
+          await files.write(onVolume.tried(node), hash, readableToAll);
+        }
+      } finally {
+        await files.remove(onVolume.trialOrder);
+      }
+    },
+  },
+  'krill.keepFormer': {
+    describe: () => "keep Krill's present settings, until it has started with the new ones",
+    apply: async (_step, { ports: { files } }) => {
+      const { krill, proxy, limits } = openSettings(
+        (await readJson(files, onVolume.settings)) ?? {},
+      );
+      const secrets = await files.read(onVolume.krillSecrets);
+      const former: FormerKrill = { settings: { krill, proxy, limits }, secrets };
+      await files.write(onVolume.krillFormer, JSON.stringify(former), rootOnly);
+    },
+  },
+  'krill.secrets': {
+    describe: () => "bring Krill's secret settings on the volume up to date",
+    apply: async (_step, { ports: { files }, desired }) => {
+      const text = await wantedSecrets(desired, files);
+      if (text === null) await files.remove(onVolume.krillSecrets);
+      else await files.write(onVolume.krillSecrets, text, krillsSecret);
+    },
+  },
+};
+
+const wantedSecrets = async ({ settings, krillSecrets }: Desired, files: VolumeFiles) =>
+  settings.krill.secretsFile === undefined
+    ? null
+    : (krillSecrets?.reveal() ?? (await files.read(onVolume.krillSecrets)));
+
+async function tryKrillOn(node: Ip, isFirst: boolean, { ports, desired, progress }: StepContext) {
+  const { files } = ports;
+  progress(`on ${node}`);
+  const secrets = await wantedSecrets(desired, files);
+  const trial: KrillTrial = { settings: desired.settings, secrets, isFirst };
+  await files.write(onVolume.trialOrder, JSON.stringify(trial), rootOnly);
+  const refusal = await ports.tryKrill(node, desired.self);
+  if (refusal === null) return;
+  // If the nodes have different HSMs, the next trial must not know a key in each of them.
+  if (!isFirst) await files.remove(onVolume.trialSigners);
+  throw usageError(
+    `Krill does not work with your settings on ${node}: ${refusal}`,
+    `correct that, and run the command again; a running Krill goes on as before. See ${paths.release}/docs/krill-settings.md`,
+  );
+}

@@ -1,0 +1,45 @@
+import type { ClusterSettings, ServiceSettings } from '../model/cluster.ts';
+import { hourMs } from '../model/units.ts';
+import { limits } from './limits.ts';
+
+type OfKrill = Pick<ClusterSettings, 'krill' | 'defaultsVersion'>;
+
+/** A cluster keeps the defaults with which it was formed, so that an upgrade changes no traffic. */
+export const defaultsVersion = 2;
+
+/** Since version 2: the comparison with BGP, and deltas for four hours. */
+export const hasNewDefaults = (settings: OfKrill): boolean => (settings.defaultsVersion ?? 1) >= 2;
+
+/** The routes of a test bed are in no dump. */
+export const comparesWithBgp = (settings: OfKrill): boolean =>
+  settings.krill.bgp ?? (hasNewDefaults(settings) && settings.krill.mode !== 'testbed');
+
+export const isBgpOffByOldDefault = (settings: OfKrill): boolean =>
+  comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);
+
+/** What the operator adds to Krill's configuration and container; null if nothing. */
+export function ownKrillSettings({ krill }: Pick<ServiceSettings, 'krill'>) {
+  const { settings, secretsFile, files, environment } = krill;
+  const own = { settings, secretsFile, files, environment };
+  return Object.values(own).some((each) => each !== undefined) ? own : null;
+}
+
+/** A number that other parts must follow. Krill itself refuses a value of another type. */
+export function krillNumber({ krill }: OfKrill, key: string, usual: number): number {
+  const value = krill.settings?.[key];
+  return typeof value === 'number' ? value : usual;
+}
+
+/** Krill renews a manifest this long before it expires. */
+export const manifestRenewalMs = (settings: OfKrill): number =>
+  krillNumber(settings, 'timing_publish_hours_before_next', 8) * hourMs;
+
+/** If a manifest has less time left, Krill has missed many chances to renew it. */
+export const manifestWarningMs = (settings: OfKrill): number => manifestRenewalMs(settings) / 2;
+
+/** The largest requests, in bytes. NGINX and Krill have the same limits. */
+export const messageBytes = (settings: OfKrill) => ({
+  publication: krillNumber(settings, 'post_limit_rfc8181', limits.messageBytes.publication),
+  provisioning: krillNumber(settings, 'post_limit_rfc6492', limits.messageBytes.provisioning),
+  api: krillNumber(settings, 'post_limit_api', limits.messageBytes.api),
+});

@@ -1,0 +1,22 @@
+import { readFile } from 'node:fs/promises';
+import { runCommand } from '../run.ts';
+
+/** systemd gives a unit no home directory, and many programs look for their settings there. */
+const usual = {
+  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+  HOME: '/root',
+};
+
+/** By these, another program would speak to systemd in the unit's name. */
+const ofSystemd = /^(NOTIFY_SOCKET|WATCHDOG_\w+|JOURNAL_STREAM|INVOCATION_ID|SYSTEMD_EXEC_PID)$/;
+
+/** The variables of a running unit, with those of the operator's drop-in files. */
+export async function unitEnvironment(unit: string): Promise<Readonly<Record<string, string>>> {
+  const text = await runCommand(['systemctl', 'show', '--property=MainPID', '--value', unit])
+    .then(({ stdout }) => readFile(`/proc/${Number(stdout)}/environ`, 'utf8'))
+    .catch(() => '');
+  const variables = [...text.matchAll(/([^=\0]+)=([^\0]*)/g)]
+    .map(([, name = '', value = '']) => [name, value] as const)
+    .filter(([name]) => !ofSystemd.test(name));
+  return { ...usual, ...Object.fromEntries(variables) };
+}
