@@ -40,7 +40,8 @@ publication: { mode: caching, origin: "https://ps.example.net/rrdp/" }`;
 
 describe('the install script', () => {
   const install = `${unpacked}/install`;
-  const state = 'find /opt /usr/local /etc/systemd -printf "%p %i %T@ %l\\n" | sort | sha256sum';
+  // Not by inode: an overlay gives a directory another number when it has left the cache.
+  const state = 'find /opt /usr/local /etc/systemd -printf "%p %C@ %T@ %l\\n" | sort';
 
   test('says what it would do and changes nothing when run dry', async () => {
     const before = await h1(state);

@@ -5,17 +5,17 @@ import { comparisonKeeper, recordComparison } from './comparison-keeper.ts';
 function keeperOf(result = {}) {
   const files = new Map();
   const local = {
-    read: async (path) => files.get(path) ?? null,
-    write: async (path, text) => void files.set(path, text),
+    read: async (path: string) => files.get(path) ?? null,
+    write: async (path: string, text: string) => void files.set(path, text),
   } as never;
   let now = dayMs;
-  const comparedAfter = [];
+  const comparedAfter: number[] = [];
   const compareCopies = async () => {
     comparedAfter.push(now - dayMs);
     await recordComparison(local, { atMs: now, ...result });
   };
   const keeper = comparisonKeeper({ local, clock: { now: () => now }, compareCopies });
-  const pass = async (ms, isChosen, stepMs = minuteMs) => {
+  const pass = async (ms: number, isChosen: boolean, stepMs = minuteMs) => {
     for (const end = now + ms; now < end; now += stepMs) await keeper.look(isChosen);
   };
   return { keeper, comparedAfter, pass };

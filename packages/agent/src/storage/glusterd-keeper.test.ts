@@ -1,26 +1,28 @@
 import { expect, test } from '@jest/globals';
-import { parseIp } from '@krillmanager/core';
+import { type NodeFacts, parseIp } from '@krillmanager/core';
 import type { View } from '../node/view.ts';
 import { glusterdKeeper } from './glusterd-keeper.ts';
 
 const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);
 
-function keeperOf(given) {
+function keeperOf(given: object) {
   const state = { failed: false, idle: false, damaged: false, silent: null, drained: [], ...given };
-  const done = [];
+  const done: string[] = [];
   let now = 0;
   const glusterd = {
     hasFailed: async () => state.failed,
     hasDamagedPeers: async () => state.damaged,
-    writePeers: async (peers) => void done.push(peers.map(({ uuid }) => uuid).join()),
+    writePeers: async (peers: readonly { uuid: string }[]) =>
+      void done.push(peers.map(({ uuid }) => uuid).join()),
     restart: async () => void done.push(`restart at ${now / 1000}`),
   };
-  const facts = async (ip) => (ip === state.silent ? null : { glusterUuid: `id of ${ip}` });
+  const facts = async (ip: string) =>
+    ip === state.silent ? null : ({ glusterUuid: `id of ${ip}` } as NodeFacts);
   const keeper = glusterdKeeper(
     { glusterd, agents: { facts }, clock: { now: () => now }, isCopyIdle: () => state.idle },
     () => undefined,
   );
-  const pass = async (seconds) => {
+  const pass = async (seconds: number) => {
     for (const end = now + seconds * 1000; now < end; now += 1000) {
       const memory = { settings: { nodes, drained: state.drained } };
       await keeper.look({ memory, addresses: [nodes[0]] } as unknown as View);

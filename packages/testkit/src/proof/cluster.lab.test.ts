@@ -73,6 +73,17 @@ describe('what Krill was told', () => {
     for (const host of hosts)
       await seen(host, (vrps) => !vrps.includes(added) && vrps.length === 100);
   });
+
+  test('the notification has the same Last-Modified and ETag on all hosts', async () => {
+    const dateOn = async (host: LabHost): Promise<string> => {
+      const asked = { ip: cluster.ip(host), curl: ['--insecure'] };
+      const { headers } = await fetched('https://rrdp.lab/rrdp/notification.xml', asked);
+      return `${headers['last-modified']} ${headers['etag']}`;
+    };
+    const agree = (dates: readonly string[]) => new Set(dates).size === 1;
+    const [date] = await eventually(() => Promise.all(hosts.map(dateOn)), agree, 10_000);
+    expect(date).toMatch(/ GMT "/);
+  });
 });
 
 const seen = (host: LabHost, satisfies: (vrps: readonly string[]) => boolean) =>

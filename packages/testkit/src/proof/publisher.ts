@@ -53,7 +53,7 @@ interface KrillsAnswer {
 }
 
 /** Changes the ROAs of benchmark-0 through the NGINX of a node. Without a change, it lists them. */
-export function askRoutes(
+function askRoutes(
   host: string,
   { ca, token, agent }: Omit<PublisherOptions, 'ips'> & { readonly agent: Agent | false },
   change?: object,

@@ -5,6 +5,7 @@ import { eventually } from '../proof/until.ts';
 import type { Scene } from './scene.ts';
 
 const notification = 'https://rrdp.lab/rrdp/notification.xml';
+const adminToken = 'a-token-for-this-test';
 const isUp = ({ status }: { status: number }): boolean => status === 200;
 
 /**
@@ -67,15 +68,16 @@ export function krillFrontDoor(scene: () => Scene): void {
     const post = async (path: string, bytes: number): Promise<number> => {
       const script = `head -c ${bytes} /root/large | curl -sk -o /dev/null -w '%{http_code}' -m 50 \
         -H 'Content-Type: application/rpki-publication' -H 'Expect:' --data-binary @- \
+        -H 'Authorization: Bearer ${adminToken}' \
         --resolve krill.lab:443:127.0.0.1 https://krill.lab/${path}`;
       return Number(await h1.sh(script));
     };
-    // Krill reads each request completely before it reports an unknown publisher or CA.
+    // Krill reads each request completely before it reports an unknown publisher or CA, or bad JSON.
     expect(await post('rfc8181/nobody/', 100 * mebibyte)).toBe(400);
     expect(await post('rfc8181/nobody/', 129 * mebibyte)).toBe(413);
     expect([400, 404]).toContain(await post('rfc6492/nobody/', 10 * mebibyte));
     expect(await post('rfc6492/nobody/', 17 * mebibyte)).toBe(413);
-    expect([401, 403]).toContain(await post('api/v1/cas', 15 * mebibyte));
+    expect(await post('api/v1/cas', 15 * mebibyte)).toBe(400);
     expect(await post('api/v1/cas', 17 * mebibyte)).toBe(413);
     expect((await ask(notification)).status).toBe(200);
   });
@@ -134,7 +136,7 @@ log_type = "stderr"
 pid_file = "/tmp/krill.pid"
 unix_socket = "/tmp/krill.sock"
 service_uri = "https://krill.lab/"
-admin_token = "a-token-for-this-test"
+admin_token = "${adminToken}"
 bgp_riswhois_enabled = false
 post_limit_rfc8181 = ${limits.messageBytes.publication}
 post_limit_rfc6492 = ${limits.messageBytes.provisioning}

@@ -84,11 +84,12 @@ const rrdp = (path: string): string => `https://rrdp.lab/rrdp/${path}`;
 const snapshot = (): string => rrdp(publication.repository.paths[0] ?? '');
 
 describe('what relying parties get over RRDP', () => {
-  test.each(['notification', 'snapshot', 'delta'])(
+  // These nodes share no barrier. So the cluster's suite compares the dates of the notification.
+  test.each(['snapshot', 'delta'])(
     'the %s has the same Last-Modified and ETag on all nodes',
     async (which) => {
       const [first = '', second = ''] = publication.repository.paths;
-      const uri = { notification, snapshot: rrdp(first), delta: rrdp(second) }[which] ?? '';
+      const uri = rrdp(which === 'snapshot' ? first : second);
       const [one, other] = await Promise.all(nodes.map(({ ip }) => ask(uri, { ip })));
       expect(one).toMatchObject({ status: 200, body: other?.body });
       for (const name of ['last-modified', 'etag', 'content-type', 'content-length']) {
