@@ -84,6 +84,6 @@ export function lookOn({ storage, comparison, link, ...others }: Parts, { view }
   // Before there are heartbeats, the agent on the Swarm's leader polls.
   const polls = link.polls() ?? view.swarm?.leader === true;
   void storage.look(view, polls);
-  if ((storage.copyCount ?? 0) > 1) void comparison.look(polls);
+  if (view.memory.settings !== null && (storage.copyCount ?? 0) > 1) void comparison.look(polls);
   for (const part of [link, ...Object.values(others)]) void part.look(view);
 }

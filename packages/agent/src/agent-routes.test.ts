@@ -20,7 +20,7 @@ function scene(problem?: string, spare: Spare | null = null) {
     },
     swarm: { membership: nothing },
     pool: { peers: none, version: nothing },
-    glusterd: { family: nothing },
+    glusterd: { family: nothing, uuid: nothing, hasFailed: nothing },
     local: { read: nothing },
     names: { named: none },
   };

@@ -25,6 +25,7 @@ const status = {
 const settings = {
   nodes: ['10.0.0.1', 'fd55::2'],
   domains: { krill: 'krill.example', rrdp: 'rrdp.example', rsync: 'rsync.example' },
+  krill: { mode: 'own' },
   ports: { rsync: 1 },
   rsync: { maxConnections: 200 },
   backup: { everyHours: 24 },

@@ -24,7 +24,7 @@ export function localStore(files: HostFiles) {
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
-    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'history']) {
+    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'history', 'compared']) {
       await files.remove(at(`${name}.json`));
     }
     await files.remove(paths.identity);

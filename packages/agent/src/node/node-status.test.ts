@@ -37,7 +37,7 @@ test.each([
   ['nothing of ours runs', [], true],
   ['Docker does not say what runs', null, false],
 ])('a stopped node is healthy: %s', (_what, containers, healthy) => {
-  const settings = { stopped: true, krill: { mode: 'own' } };
+  const settings = { stopped: true, nodes: [], krill: { mode: 'own' } };
   const memory = { settings, serving: { hash: 's', spec: { containers: [] } } };
   const seen = { memory, containers } as unknown as Partial<View>;
   expect(statusOf(seen, {}).serving.healthy).toBe(healthy);

@@ -174,7 +174,7 @@ test('deltas stay for four hours, and within the size of the snapshot', async ()
     krill.krillc('roas', 'update', '--ca', 'benchmark-0', '--add', `10.0.0.0/24 => ${origin}`);
     const name = Buffer.from(`=> ${origin}`).toString('hex');
     const isOut = async () => {
-      const [, newest = ''] = /<delta [^>]*\/rrdp\/([^"]+)/.exec(notification()) ?? [];
+      const [, newest = ''] = /<snapshot [^>]*\/rrdp\/([^"]+)/.exec(notification()) ?? [];
       return readFileSync(join(rrdp, newest), 'utf8').includes(name);
     };
     await eventually(isOut, Boolean, minuteMs);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { CaProgress, ClusterSettings } from '@krillmanager/core';
+import { type CaProgress, type ClusterSettings, usualSettings } from '@krillmanager/core';
 import { summaryText } from './print-summary.ts';
 
 const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
@@ -7,7 +7,7 @@ const child = '<child_request version="1" child_handle="main">\n';
 const publisher = '<publisher_request version="1" publisher_handle="main">\n';
 
 const summary = (mode: 'own' | 'third-party', lacks: CaProgress['lacks']) => {
-  const settings = { domains, krill: { mode, ca: 'main' } } as unknown as ClusterSettings;
+  const settings = { ...usualSettings, domains, krill: { mode, ca: 'main' } } as unknown as ClusterSettings;
   const requests = mode === 'own' ? { child } : { child, publisher };
   const ca = { handle: 'main', lacks };
   return summaryText({ desired: { nodes: [], settings }, done: 3, ca, requests });

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { type HostFiles, parseIp, type Units } from '@krillmanager/core';
 import {
@@ -90,9 +91,10 @@ test('the records of glusterd go while neither it nor a brick runs', async () =>
 
 test('a new server gets the identity of the lost one, and its peers', async () => {
   const [a, b] = ['10.0.0.1', '10.0.0.2'].map(parseIp) as [never, never];
+  const [ofA, ofB] = [randomUUID(), randomUUID()];
   const members = [
-    { ip: a, uuid: 'u-a' },
-    { ip: b, uuid: 'u-b' },
+    { ip: a, uuid: ofA },
+    { ip: b, uuid: ofB },
   ];
   const written: Record<string, string> = {};
   const write = async (path: string, text: string) => {
@@ -111,8 +113,8 @@ test('a new server gets the identity of the lost one, and its peers', async () =
   const seen = events.filter((event) => ['start', 'asked'].includes(event));
   expect(seen).toEqual(['start', 'asked', 'asked', 'start']);
   expect(written).toEqual({
-    'glusterd.info': 'UUID=u-b\noperating-version=100000\n',
-    'peers/u-a': 'uuid=u-a\nstate=3\nhostname1=km-10-0-0-1\n',
+    'glusterd.info': `UUID=${ofB}\noperating-version=100000\n`,
+    [`peers/${ofA}`]: `uuid=${ofA}\nstate=3\nhostname1=km-10-0-0-1\n`,
     '/srv/krillmanager/brick': 'directory',
   });
 });

@@ -61,7 +61,7 @@ test('requests to Krill may be as large as it takes them', () => {
   const sizes = [...cluster.matchAll(/client_max_body_size (\w+);/g)].map(([, bytes]) =>
     Number(bytes),
   );
-  expect(sizes).toEqual([publication, provisioning, api]);
+  expect(sizes).toEqual([publication, provisioning, api, api]);
 });
 
 test.each([128, 512, 4096])(

@@ -126,8 +126,10 @@ describe('a certificate of a public authority', () => {
     const root = await pebble.root();
     await writeFile(both, `${before.authority}\n${root}`);
     await writeFile(newOne, root);
+    // Over HTTP/2, an old worker tells a client to ask again, and curl takes that for a failure.
+    const curl = ['--http1.1'];
     const ask = (authority: string) =>
-      fetched(`https://rrdp.lab:${ports.https}/`, { ip: first ?? '', authority });
+      fetched(`https://rrdp.lab:${ports.https}/`, { ip: first ?? '', authority, curl });
     const failures: string[] = [];
     let isDone = false;
     const client = (async () => {

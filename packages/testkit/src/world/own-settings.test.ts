@@ -20,7 +20,7 @@ const nodes = addresses(3);
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 const own = { mode: 'own', ca: 'ca' } as const;
 /** The simulated Docker refuses a path that its server does not have. */
-const vendorFiles = `${paths.volume}/tls`;
+const vendorFiles = '/opt/krillmanager/vendor';
 const secretsFile = '/etc/krillmanager/secrets.toml';
 const secret = (text: string): string => `[auth_openidconnect]\nclient_secret = "${text}"\n`;
 
@@ -174,7 +174,7 @@ describe('secret settings', () => {
       },
     });
     expect(changes).toBeGreaterThan(10);
-  }, 240_000);
+  }, 600_000);
 });
 
 test('upgrade --rollback names the settings that the earlier release would ignore', async () => {

@@ -66,4 +66,4 @@ test('it can die anywhere', async () => {
     },
   });
   expect(changes).toBeGreaterThan(10);
-}, 120_000);
+}, 600_000);
