@@ -54,6 +54,9 @@ const complaintsOf = ({ nodes, problems: all, services, krill }: StatusJson): st
 /** The wizard does not ask about BGP, and no Krill of a test may ask the Internet for a dump. */
 export const initWithoutBgp = ['env', 'KRILLMANAGER_KRILL_BGP=false', 'krillmanager', 'init'];
 
+/** With a variable, `init` asks only if it is told to. */
+export const wizardWithoutBgp = [...initWithoutBgp, '--wizard'];
+
 /** The archive that scripts/build has made of this checkout. */
 export const ownRelease = (): string => globSync(`${root}dist/krillmanager-*.tar.gz`)[0] ?? '';
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { Cluster, initWithoutBgp } from './cluster.ts';
+import { Cluster, wizardWithoutBgp } from './cluster.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-moved', net: '10.74.0', net6: 'fd74::' };
@@ -49,7 +49,7 @@ async function isPublished(): Promise<void> {
 }
 
 test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
-  const shown = lab.terminal('h1', initWithoutBgp, 80);
+  const shown = lab.terminal('h1', wizardWithoutBgp, 80);
   await shown.answer('Servers:');
   await shown.shows('Krill:');
   shown.press('down');

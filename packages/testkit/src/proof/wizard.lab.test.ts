@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import type { Terminal } from '../terminal.ts';
-import { Cluster, initWithoutBgp, ownPackage } from './cluster.ts';
+import { Cluster, initWithoutBgp, ownPackage, wizardWithoutBgp } from './cluster.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-wizard', net: '10.73.0', net6: 'fd73::' };
 const cluster = new Cluster(place);
@@ -23,8 +23,8 @@ afterEach(() => terminal?.kill());
 afterAll(() => lab.down());
 
 /** Answers the pages, up to the question about the plan. */
-async function answerPages(): Promise<Terminal> {
-  const shown = lab.terminal('h1', initWithoutBgp, 80);
+async function answerPages(argv: readonly string[]): Promise<Terminal> {
+  const shown = lab.terminal('h1', argv, 80);
   terminal = shown;
   await shown.answer('Servers:');
   await shown.answer('Krill:');
@@ -49,7 +49,7 @@ test('without a terminal there is no question', async () => {
 });
 
 test('Ctrl-C before the plan is accepted leaves nothing behind', async () => {
-  const shown = await answerPages();
+  const shown = await answerPages(['krillmanager', 'init']);
   shown.press('interrupt');
   expect(await shown.end()).toBe(3);
   expect(await lab.sh('h1', 'ls /etc/krillmanager 2>&1 || true')).not.toContain('yaml');
@@ -57,7 +57,7 @@ test('Ctrl-C before the plan is accepted leaves nothing behind', async () => {
 });
 
 test('the wizard takes a fresh server to a running Krill', async () => {
-  const shown = await answerPages();
+  const shown = await answerPages(wizardWithoutBgp);
   shown.press('enter');
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
