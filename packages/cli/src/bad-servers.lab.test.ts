@@ -29,13 +29,13 @@ beforeAll(async () => {
 }, 10 * minuteMs);
 afterAll(() => lab.down(), minuteMs);
 
-/** Everything that `init` would change on a host. */
+/** Everything that `init` would change on a host. A waiting agent loads its images by itself. */
 const traces = `
   docker info --format '{{.Swarm.LocalNodeState}} {{.Containers}}' 2>/dev/null || true
   gluster --mode=script pool list 2>/dev/null | awk '{print $2}' || true
   gluster --mode=script volume list 2>/dev/null || true
   cat /etc/hosts; mount | grep glusterfs || true; find /srv/krillmanager -maxdepth 2 | sort
-  systemctl is-enabled krillmanager-agent || true; ls /var/lib/krillmanager/local 2>/dev/null || true`;
+  systemctl is-enabled krillmanager-agent || true; ls -I loading.json /var/lib/krillmanager/local 2>/dev/null || true`;
 
 const allTraces = () => Promise.all(hosts.map((host) => lab.sh(host, traces)));
 

@@ -23,6 +23,8 @@ export const counts = {
   brickRounds: isFull ? 3 : 1,
   /** The number of system calls at which krillsync is killed. Infinity: at every one. */
   killedCalls: isFull ? Number.POSITIVE_INFINITY : 8,
+  /** A command on the simulated cluster dies after each change, or after every third one. */
+  crashStride: isFull ? 1 : 3,
   /** Random histories of a repository. */
   histories: isFull ? 2000 : 12,
   /** How long each of five properties is fuzzed in a long run. Others have a count of documents. */

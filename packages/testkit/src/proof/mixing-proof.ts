@@ -68,21 +68,19 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
     nft 'add rule inet apart output oifname != lo tcp dport { 24007, 49152-49251 } drop'
     nft 'add rule inet apart input iifname != lo tcp dport { 24007, 49152-49251 } drop'`;
 
-    // For a client, this host looks like one without power. So it is tested only with --full.
-    const cut: readonly [string, Deed, Deed] = [
-      'is cut off from everybody',
-      (host) => lab.cut(host),
-      (host) => lab.join(host),
+    // The drill has faults like these two. So they are tested only with --full.
+    const others: readonly (readonly [string, Deed, Deed])[] = [
+      ['is slow', (host) => lab.sh(host, slow), (host) => lab.sh(host, fast)],
+      ['is cut off from everybody', (host) => lab.cut(host), (host) => lab.join(host)],
     ];
 
     test.each<readonly [string, Deed, Deed]>([
-      ['is slow', (host) => lab.sh(host, slow), (host) => lab.sh(host, fast)],
       [
         'is cut off from the volume',
         (host) => lab.sh(host, drop),
         (host) => lab.sh(host, 'nft delete table inet apart'),
       ],
-      ...(isFull ? [cut] : []),
+      ...(isFull ? others : []),
     ])(
       'finds everything while a node %s',
       async (_what, begin, end) => {
@@ -93,6 +91,8 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
       15 * minuteMs,
     );
   });
+
+  if (!isFull) return;
 
   describe('a node loses its power', () => {
     const notification = async (host: LabHost) =>

@@ -1,3 +1,4 @@
+import { counts } from '../counts.ts';
 import {
   type Ip,
   type KrillSettings,
@@ -105,9 +106,9 @@ interface CrashTest {
   readonly check: (world: FakeWorld) => Promise<void> | void;
 }
 
-/** Lets a command die after each of its changes, and runs it again. @returns how many there are */
+/** Lets a command die after each of its changes, and runs it again. @returns about how many there are */
 export async function crashAnywhere({ prepare, command, check }: CrashTest): Promise<number> {
-  for (let change = 1; ; change += 1) {
+  for (let change = 1; ; change += counts.crashStride) {
     const world = await prepare();
     let hasDied = false;
     const dying = mortal(world, { dies: 'after', change }, Number.POSITIVE_INFINITY);
