@@ -92,6 +92,22 @@ importers:
         specifier: 1.64.1
         version: 1.64.1
 
+  packages/audit:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
+      '@krillmanager/krillsync':
+        specifier: workspace:*
+        version: link:../krillsync
+    devDependencies:
+      '@krillmanager/agent':
+        specifier: workspace:*
+        version: link:../agent
+
   packages/cli:
     dependencies:
       '@inquirer/prompts':
@@ -100,6 +116,9 @@ importers:
       '@krillmanager/agent':
         specifier: workspace:*
         version: link:../agent
+      '@krillmanager/audit':
+        specifier: workspace:*
+        version: link:../audit
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core

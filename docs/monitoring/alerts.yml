@@ -26,6 +26,14 @@ groups:
           summary: "Relying parties get a CA whose content ends in {{ humanizeDuration $value }}"
           todo: 'See "krillc issues" for the CA that does not publish, or ask its publisher.'
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
+      - alert: KrillManagerRoasInvalid
+        expr: max by (cluster) (krillmanager_faults{code=~"roas-invalid|ca-cannot-sign"}) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Relying parties do not get the ROAs that are configured, or will lose them"
+          todo: '"krillmanager audit" names each ROA, and why.'
+          manual: "docs/audit.md#roas-are-missing-or-left-over"
       - alert: KrillManagerNotReady
         expr: krillmanager_ready == 0 and krillmanager_stopped == 0
         for: 2m

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import { auditKeeper, auditState } from './audit/audit-keeper.ts';
 import { backupKeeper } from './backup/backup-keeper.ts';
 import { exportPath, exportRoute } from './backup/fetch-export.ts';
 import { uploadBackups } from './backup/off-site.ts';
@@ -47,8 +48,10 @@ export function openParts(
   };
   const storage = storageWatch(ports, log);
   const link = clusterLink(ports, routes, log);
+  const audit = auditKeeper({ ...machine, state: () => auditState(release.release) });
   return {
     link,
+    audit,
     peers,
     rsync: rsyncWatch(monotonicMs),
     rsyncPlaces: rsyncPlaces(monotonicMs),
@@ -72,7 +75,15 @@ export function openParts(
     logs: logRotation(machine),
     requests: requestCounts(machine.clock),
     logUpload: logUpload(machine),
-    backups: backupKeeper({ ...machine, uploadBackups, others: () => link.seen().nodes }, say),
+    backups: backupKeeper(
+      {
+        ...machine,
+        uploadBackups,
+        others: () => link.seen().nodes,
+        keysSinceMs: () => audit.record?.keysSinceMs ?? 0,
+      },
+      say,
+    ),
     releases: releaseKeeper(machine, release),
   };
 }
@@ -80,10 +91,14 @@ export function openParts(
 export type Parts = ReturnType<typeof openParts>;
 
 /** No part fails, and the loop waits for none. */
-export function lookOn({ storage, comparison, link, ...others }: Parts, { view }: Tick): void {
+export function lookOn(
+  { storage, comparison, audit, link, ...others }: Parts,
+  { view }: Tick,
+): void {
   // Before there are heartbeats, the agent on the Swarm's leader polls.
   const polls = link.polls() ?? view.swarm?.leader === true;
   void storage.look(view, polls);
   if (view.memory.settings !== null && (storage.copyCount ?? 0) > 1) void comparison.look(polls);
+  void audit.look(view, polls);
   for (const part of [link, ...Object.values(others)]) void part.look(view);
 }

@@ -60,6 +60,7 @@ export async function agentStatus(
     notes: [
       storage.note,
       parts.comparison.note,
+      parts.audit.note,
       rsync.note,
       servedCertificate.note,
       backups.note,
@@ -72,6 +73,7 @@ export async function agentStatus(
   const { last, lastFile, copied } = backups;
   return {
     ...status,
+    audit: parts.audit.record?.summary ?? null,
     ...(last !== undefined && { lastBackup: last }),
     ...(lastFile !== undefined && { lastBackupFile: lastFile }),
     ...(installation !== null && { installation }),

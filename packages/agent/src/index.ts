@@ -1,3 +1,4 @@
+export { auditState } from './audit/audit-keeper.ts';
 export { fetchExport } from './backup/fetch-export.ts';
 export { uploadBackup } from './backup/off-site.ts';
 export { type AcmePorts, readAcmeState } from './certificates/acme-state.ts';
@@ -18,7 +19,6 @@ export { collectFacts, type Machine, openMachine, ourselves } from './machine.ts
 export { type Metric, metricsText, secondsOf } from './metrics/metrics-text.ts';
 export { certificateTimeProblem } from './node/ask-nginx.ts';
 export { localStore } from './node/local-store.ts';
-export { printable } from './node/read-reports.ts';
 export { forgetTerms, writeTerms } from './node/recruitment.ts';
 export { tcpReaches } from './node/tcp-answers.ts';
 export {

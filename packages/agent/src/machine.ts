@@ -73,6 +73,7 @@ export const openMachine = () => ({
   },
   compareCopies: () =>
     runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1] }),
+  audit: () => runCommand(['nice', ...ourselves('audit')], { deadlineMs: hourMs, accept: [1] }),
   addresses: ownAddresses,
   hasIpv6,
   randomToken: () => new Secret(randomBytes(32).toString('hex')),

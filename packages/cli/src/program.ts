@@ -2,6 +2,7 @@ import { logSources } from '@krillmanager/agent';
 import { serviceNames } from '@krillmanager/core';
 import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
+import { auditCommand } from './commands/audit.ts';
 import { backupCommand } from './commands/backup.ts';
 import { certsCommand } from './commands/certs.ts';
 import { compareCopiesCommand } from './commands/compare-copies.ts';
@@ -182,6 +183,9 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'restore', [dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that moves in")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
+  add(program, 'audit', [json], auditCommand).description(
+    'check that relying parties get exactly the ROAs that are configured',
+  );
   add(program, 'compare-copies', [dryRun, json], compareCopiesCommand).description(
     'find files in which the copies of the volume differ, and let the majority replace them',
   );

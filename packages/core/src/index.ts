@@ -14,6 +14,7 @@ export * from './execute/observe.ts';
 export * from './execute/observe-spare.ts';
 export { requireReadable } from './execute/readable-volume.ts';
 export * from './execute/until.ts';
+export * from './model/audit.ts';
 export type * from './model/cluster.ts';
 export * from './model/cluster-status.ts';
 export * from './model/compare-copies.ts';

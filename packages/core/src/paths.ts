@@ -89,6 +89,7 @@ export const onVolume = {
   /** Where the nodes' krillsync processes wait for each other. Only they write here. */
   barrier: 'barrier',
   storage: 'status/storage.json',
+  audit: 'status/audit.json',
   /** The record that a held update is accepted. */
   accepted: 'barrier/accepted.json',
   krill: 'krill',

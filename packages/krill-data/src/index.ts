@@ -12,6 +12,13 @@ export {
 export { describeObject, listCas } from './cas.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';
+export {
+  type CaConfiguration,
+  type CertifiedKey,
+  listKeys,
+  readCaConfiguration,
+  readCertifiedKeys,
+} from './read-ca.ts';
 export { readRepository, readRepositoryUris } from './repository.ts';
 export { convertData } from './restore/convert-data.ts';
 export { describeMove, moveService } from './restore/move-service.ts';

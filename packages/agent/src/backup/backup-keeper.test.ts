@@ -20,6 +20,7 @@ function keeper(own = nodes[1], change: object = {}) {
     fails: false,
     isAway: false,
     busyUntil: 0,
+    keysSinceMs: 0,
   };
   const others: Record<string, { seenMs: number } | null> = {};
   const copies: string[] = [];
@@ -42,7 +43,14 @@ function keeper(own = nodes[1], change: object = {}) {
     copies.push(names.at(-1) ?? '');
   };
   const kept = backupKeeper(
-    { local, clock, backUp, uploadBackups, others: () => others },
+    {
+      local,
+      clock,
+      backUp,
+      uploadBackups,
+      others: () => others,
+      keysSinceMs: () => state.keysSinceMs,
+    },
     () => undefined,
   );
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
@@ -140,4 +148,16 @@ test('a backup waits for that of another node, but not for ever', async () => {
 test('a backup from a clock that was ahead does not prevent the next ones', async () => {
   await writeFile(join(directory, 'backup-20300101-000000.tgz'), '');
   expect(await keeper().after(1)).toEqual({ made: 2, last: '2026-12-23T01:00:00Z', problem: null });
+});
+
+test('a new key causes a backup within minutes, but not more than three a day', async () => {
+  const { after, state } = keeper(nodes[0], { keep: 9 });
+  await after(1);
+  const counts = [];
+  for (const _ of [1, 2, 3, 4]) {
+    state.keysSinceMs = state.now + 1000;
+    await after(0.1);
+    counts.push((await after(0.1)).made);
+  }
+  expect(counts).toEqual([2, 3, 4, 4]);
 });

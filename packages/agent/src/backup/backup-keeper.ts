@@ -9,6 +9,7 @@ import {
   hourMs,
   type Ip,
   messageOf,
+  minuteMs,
   until,
 } from '@krillmanager/core';
 import { watch } from '../node/periodic.ts';
@@ -18,6 +19,8 @@ import { type MadeBackup, type OffSitePorts, offSiteKeeper } from './off-site-ke
 const lookEveryMs = 60_000;
 /** A new cluster is left alone at first. After a failure the next attempt waits as long. */
 const restMs = hourMs;
+/** Backups after a new key: the least time since the last attempt, and how many in one interval. */
+const extra = { restMs: 5 * minuteMs, most: 3 };
 /** The number of nodes that make backups. */
 const keepers = 2;
 /** If a node does not answer for this long, the next one in the list makes backups in its place. */
@@ -28,6 +31,8 @@ interface BackupPorts extends OffSitePorts {
   readonly local: Pick<HostFiles, 'directory' | 'list'>;
   /** Busy: Krill gives one copy at a time, and another backup has it. */
   readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
+  /** When a CA last got a new key; 0 if that is not known. */
+  readonly keysSinceMs: () => number;
   /** The other nodes, as their heartbeats show them. */
   readonly others: () => Readonly<Record<string, { readonly seenMs: number } | null>>;
 }
@@ -70,6 +75,18 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     }
   };
 
+  /** A backup without a CA's present key is of little use. But extra ones must not push out all others. */
+  let extraAtMs: readonly number[] = [];
+  const takesExtra = (newest: string | null, everyHours: number): boolean => {
+    const nowMs = clock.now();
+    const lacksKey = (newest === null ? 0 : Date.parse(newest)) < ports.keysSinceMs();
+    extraAtMs = extraAtMs.filter((atMs) => nowMs - atMs < everyHours * hourMs);
+    if (!lacksKey || nowMs - triedAtMs < extra.restMs || extraAtMs.length >= extra.most)
+      return false;
+    extraAtMs = [...extraAtMs, nowMs];
+    return true;
+  };
+
   const isUp = (ip: Ip): boolean => {
     const seen = others()[ip];
     return seen === undefined || (seen?.seenMs ?? clock.now() - startedAtMs) < awayMs;
@@ -88,8 +105,9 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const isOlder = (at: string | null, hours: number): boolean =>
       at === null || clock.now() - Date.parse(at) >= hours * hourMs;
     const newest = async () => (await backupsIn(ports, directory)).at(-1)?.at ?? null;
-    const isDue = isOlder(await newest(), everyHours);
-    if (isDue && clock.now() - triedAtMs >= restMs) await backUpNow(directory, keep);
+    const before = await newest();
+    const isDue = isOlder(before, everyHours) && clock.now() - triedAtMs >= restMs;
+    if (isDue || takesExtra(before, everyHours)) await backUpNow(directory, keep);
     const made = await backupsIn(ports, directory);
     const last = made.at(-1)?.at ?? null;
     found.last = last;

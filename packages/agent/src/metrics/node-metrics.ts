@@ -38,6 +38,7 @@ export function nodeMetrics(found: NodeFindings): readonly Metric[] {
       samples: faultsOf(status).map(({ code }) => [{ code }, 1]),
     },
     ...contentMetrics(found),
+    ...auditMetrics(found),
     ...partMetrics(found),
     ...clusterMetrics(found),
   ];
@@ -46,6 +47,18 @@ export function nodeMetrics(found: NodeFindings): readonly Metric[] {
 /** krillsync's container could write anything there. */
 const count = (value: unknown): number | undefined =>
   typeof value === 'number' ? value : undefined;
+
+/** Absent before the first audit. */
+const auditMetrics = ({ status: { audit } }: NodeFindings): readonly Metric[] => [
+  single('audit_timestamp_seconds', 'When the last audit began.', secondsOf(audit?.at)),
+  {
+    name: 'audit_roas',
+    help: 'ROAs of all CAs at the last audit.',
+    samples: (audit ? (['configured', 'valid', 'missing', 'extra', 'pending'] as const) : []).map(
+      (state) => [{ state }, audit?.[state] ?? 0],
+    ),
+  },
+];
 
 function contentMetrics({
   status,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { type Fault, fault, hourMs, paths } from '@krillmanager/core';
+import { type Fault, fault, hourMs, paths, printable } from '@krillmanager/core';
 import { volumeFault } from './explain-error.ts';
-import { printable, readReport } from './read-reports.ts';
+import { readReport } from './read-reports.ts';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
 const freshMs = 30_000;

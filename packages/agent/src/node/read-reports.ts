@@ -9,6 +9,7 @@ import {
   type KrillRefusal,
   otherFault,
   paths,
+  printable,
   type RepositoryVersion,
   sessionAndSerial,
   snapshotPath,
@@ -28,9 +29,6 @@ async function readHead(path: string, bytes: number) {
 
 /** For krillsync's reports. Those of Krill's supervisor are smaller. */
 const usualBytes = 64 * 1024;
-
-/** The text is printed on a terminal, so control characters are replaced. */
-export const printable = (text: string): string => text.replaceAll(/[\p{Cc}\p{Cf}]/gu, ' ');
 
 /** A small JSON object that a container wrote; one without keys if the file is not valid. */
 export async function readReport(

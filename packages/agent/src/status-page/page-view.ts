@@ -4,6 +4,7 @@ import {
   type ClusterSummary,
   count,
   dayMs,
+  describeAudit,
   durationText,
   hasPart,
   type Ip,
@@ -185,7 +186,7 @@ function certificateOf({ certificate }: NodeStatus, nowMs: number) {
 
 /** Each as a name and a text. */
 function factsOf(
-  { krill, backup, ca, uris, cluster }: ClusterSummary,
+  { krill, audit, backup, ca, uris, cluster }: ClusterSummary,
   { release }: NodeStatus,
   { events, nowMs }: { readonly events: readonly HistoryEvent[]; readonly nowMs: number },
 ) {
@@ -194,6 +195,7 @@ function factsOf(
   const facts: readonly (readonly [name: string, text: string | null])[] = [
     ['Krill', krill.node === null ? 'runs on no node' : `on ${krill.node}${since}`],
     ['CA', ca?.handle ?? null],
+    ['Audit', describeAudit(audit, nowMs)],
     ['Last backup', backup === null ? 'none' : backupText(backup, nowMs)],
     ['RRDP', uris?.rrdp ?? null],
     ['rsync', uris?.rsync ?? null],

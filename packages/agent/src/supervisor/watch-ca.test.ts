@@ -68,19 +68,9 @@ test('the ROAs of a complete CA are not asked for again', async () => {
   expect(await judge(certified(yearLater, prefixes), null, true)).toMatchObject({ lacks: null });
 });
 
-test('a certificate that expires soon is a note, and an expired one a problem', async () => {
+test('a certificate that expires soon is a note', async () => {
   expect(await judge(certified('2026-12-05T00:00:00Z'))).toMatchObject({
-    faults: [],
     notes: [expect.stringMatching(/parent up ends at 2026-12-05T.* renewed/)],
-  });
-  expect(await judge(certified('2026-11-30T00:00:00Z'))).toMatchObject({
-    faults: [
-      {
-        code: 'ca-certificate-expired',
-        what: expect.stringMatching(/^the certificate of Krill's CA main .* expired at 2026-11/),
-      },
-    ],
-    notes: [],
   });
 });
 

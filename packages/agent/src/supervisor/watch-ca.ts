@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type CaProgress, dayMs, type Fault, fault, type KrillSettings } from '@krillmanager/core';
+import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
 import { readText, writeDurably } from '@krillmanager/host';
 import { unless } from './abortable.ts';
 import type { KrillAnswers } from './krill-process.ts';
-import { replaceRecord, withTexts } from './records.ts';
+import { replaceRecord } from './records.ts';
 import type { Supervision } from './supervise.ts';
 
 /**
- * Reports to the agent what Krill's CA lacks, and the problems of its certificates, until Krill
+ * Reports to the agent what Krill's CA lacks, and which certificates end soon, until Krill
  * ends. While a request has to go to a parent or a repository, it is a file on the volume. Never
  * rejects.
  */
@@ -32,7 +32,7 @@ export async function watchCa(
       await keepRequest('child', ca, { places, answer, over });
     }
     over.throwIfAborted();
-    await replaceRecord(places.ca, { ...report, ...withTexts(report.faults), atMs: Date.now() });
+    await replaceRecord(places.ca, { ...report, atMs: Date.now() });
   };
   while (!over.aborted) {
     // Krill continues to run after any failure here, and the next look may succeed.
@@ -89,7 +89,6 @@ interface ResourceClass {
 }
 
 interface CaReport extends CaProgress {
-  readonly faults: readonly Fault[];
   readonly notes: readonly string[];
 }
 
@@ -116,8 +115,8 @@ export async function judgeCa(
   const info: CaInfo = JSON.parse(text.toString('utf8'));
   const ends = endsOf(info);
   const leftMs = ({ at }: CertificateEnd) => Date.parse(at) - nowMs;
-  const told = ({ parent, at }: CertificateEnd, verb: string) =>
-    `the certificate of Krill's CA ${ca} from its parent ${parent} ${verb} at ${at}`;
+  const told = ({ parent, at }: CertificateEnd) =>
+    `the certificate of Krill's CA ${ca} from its parent ${parent} ends at ${at}`;
   const lack = lackOf(info, ends);
   const routes =
     lack === null && !isComplete && needsRoa(info) ? await answer(`/api/v1/cas/${ca}/routes`) : '';
@@ -125,13 +124,9 @@ export async function judgeCa(
   return {
     handle: ca,
     lacks: lack ?? (routes.toString() === '[]' ? 'roas' : null),
-    faults: ends
-      .filter((end) => leftMs(end) <= 0)
-      .map((end) => `${told(end, 'expired')}: relying parties reject what it publishes`)
-      .map((what) => fault('ca-certificate-expired', what, `see ${where}`)),
     notes: ends
       .filter((end) => leftMs(end) > 0 && leftMs(end) < soonMs)
-      .map((end) => `${told(end, 'ends')}, and the parent has not renewed it. See ${where}`),
+      .map((end) => `${told(end)}, and the parent has not renewed it. See ${where}`),
   };
 }
 

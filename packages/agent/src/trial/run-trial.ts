@@ -1,6 +1,11 @@
 import { Readable } from 'node:stream';
-import { type Clock, type ContainerSpec, type Containers, until } from '@krillmanager/core';
-import { printable } from '../node/read-reports.ts';
+import {
+  type Clock,
+  type ContainerSpec,
+  type Containers,
+  printable,
+  until,
+} from '@krillmanager/core';
 
 export interface TrialPorts {
   readonly containers: Pick<Containers, 'runOnce' | 'missingImages'>;

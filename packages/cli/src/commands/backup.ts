@@ -1,5 +1,12 @@
 import { localStore, uploadBackup } from '@krillmanager/agent';
-import { type ClusterSettings, kilobytes, messageOf, paths, UserError } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  hardwareSigners,
+  kilobytes,
+  messageOf,
+  paths,
+  UserError,
+} from '@krillmanager/core';
 import { backupName, makeBackup } from '@krillmanager/krill-data';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { findKrill } from '../backup/find-krill.ts';
@@ -55,13 +62,12 @@ export async function backupCommand(context: Context, given?: string): Promise<n
 }
 
 /** What Krill needs after a restore, and what is not on the volume. */
-function missingInBackup({ krill: { settings, files = [] } }: ClusterSettings): readonly string[] {
-  const signers: unknown = settings?.['signers'];
-  const hardware = (Array.isArray(signers) ? signers : []).filter(
-    ({ type }) => !/^openssl$/i.test(type),
-  );
+function missingInBackup(settings: ClusterSettings): readonly string[] {
+  const { files = [] } = settings.krill;
   return [
-    ...hardware.map(({ name }) => `the keys in the HSM "${name}": save them by its own means`),
+    ...hardwareSigners(settings).map(
+      (name) => `the keys in the HSM "${name}": save them by its own means`,
+    ),
     ...(files.length === 0 ? [] : [`krill.files: save ${files.join(', ')} yourself`]),
   ];
 }

@@ -1,4 +1,4 @@
-import { printable } from '@krillmanager/agent';
+import { printable } from '@krillmanager/core';
 import type { describeCertificate } from '@krillmanager/host';
 import type { StepTimes } from './fetch-from-address.ts';
 

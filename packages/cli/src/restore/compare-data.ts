@@ -1,8 +1,8 @@
-import { printable } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   type KrillData,
   messageOf,
+  printable,
   type RepositoryUris,
   repositoryUris,
   settingsOfUris,

@@ -43,6 +43,7 @@ import {
 } from '@krillmanager/host';
 import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
+import { auditHere } from '../audit/audit-here.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
 
@@ -96,6 +97,7 @@ export function openCommandMachine() {
     },
 
     copies: clusterCopies(machine),
+    auditCas: auditHere(machine.containers),
     krillData: openKrillData(paths.volume, machine.files),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {
       const { check, release } = await holdKrill(withinMs);

@@ -1,6 +1,7 @@
 import {
   type CaProgress,
   type ClusterFault,
+  describeAudit,
   describeFault,
   hourMs,
   isInHeadline,
@@ -30,7 +31,8 @@ export function statusText(status: ClusterStatus): string {
     ...table(rows),
     '',
     ...table(services.map(({ name, running, desired }) => [name, `${running}/${desired}`])),
-    ...(status.backup === null ? [] : ['', lastBackup(status.backup)]),
+    ...(cluster.id === null ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
+    ...(status.backup === null ? [] : [lastBackup(status.backup)]),
     ...(problems.length > 0 ? ['', ...problems] : []),
     ...(notes.length > 0 ? ['', ...notes] : []),
     ...(status.configuration === undefined ? [] : ['', drift(status.configuration)]),

@@ -77,6 +77,8 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     services,
     /** The newest scheduled or manual backup in `backup.directory`, and the nodes that have one. */
     backup: newestBackup(own, answers),
+    /** The last audit of the ROAs; null if there was none. */
+    audit: newestAudit(answers),
     krill: { node: own.nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null },
     /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
     ca: caIn(answers),
@@ -135,6 +137,12 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
 /** A node that ran Krill a moment ago may still report the CA. */
 export const caIn = (answers: Answers): CaProgress | null =>
   [...answers.values()].find((status) => status.ca && hasPart(status, 'krill'))?.ca ?? null;
+
+const newestAudit = (answers: Answers) =>
+  [...answers.values()]
+    .flatMap(({ audit }) => audit ?? [])
+    .toSorted((a, b) => a.at.localeCompare(b.at))
+    .at(-1) ?? null;
 
 function newestBackup({ nodes }: NodeStatus, answers: Answers) {
   const found = nodes.flatMap((ip) => {

@@ -12,6 +12,9 @@ interface Row<Code> {
 /** A node that lacks the volume also takes its copy for down, and cannot start krillsync. */
 const withoutVolume = ['copy-down', 'nothing-new', 'node-behind', 'service-missing'] as const;
 
+/** The audit sees the end of every chain of faults. */
+const ofAudit = ['roas-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
+
 /**
  * A new fault needs a row here, and a call of `fault` where it is found. Then write the table of the
  * manual: `KRILLMANAGER_WRITE=1 pnpm test fault-codes`.
@@ -26,7 +29,7 @@ const table = {
   stopped: {
     means: '`krillmanager stop` has stopped the cluster',
     manual: 'operations.md#start-stop-restart',
-    explains: ['service-surplus'],
+    explains: ['service-surplus', ...ofAudit],
   },
   'node-down': {
     means: 'The agent of a node does not answer',
@@ -144,6 +147,7 @@ const table = {
       'copy-down',
       'nothing-new',
       'krill-not-running',
+      ...ofAudit,
     ],
     ofCluster: true,
   },
@@ -243,13 +247,13 @@ const table = {
   'update-held': {
     means: 'An update waits for `krillmanager accept`',
     manual: 'operations.md#an-update-is-held',
-    explains: ['node-behind'],
+    explains: ['node-behind', ...ofAudit],
     ofCluster: true,
   },
   'nothing-new': {
     means: 'krillsync does not take what Krill writes',
     manual: 'troubleshooting.md#krillsync-does-not-take-what-krill-writes',
-    explains: ['node-behind'],
+    explains: ['node-behind', ...ofAudit],
   },
   'node-behind': {
     means: 'A node serves an older serial than the others',
@@ -262,6 +266,7 @@ const table = {
   'content-expired': {
     means: 'All manifests of a node have expired',
     manual: 'troubleshooting.md#all-manifests-of-a-node-have-expired',
+    explains: ofAudit,
   },
 
   // Krill.
@@ -277,19 +282,31 @@ const table = {
   'krill-not-publishing': {
     means: 'Krill accepts changes, and does not publish them',
     manual: 'troubleshooting.md#krill-accepts-changes-but-does-not-publish-them',
+    explains: ofAudit,
   },
   'ca-exchange-fails': {
     means: 'A CA does not reach its parent or repository',
     manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',
   },
-  'ca-certificate-expired': {
-    means: "The certificate of Krill's CA has expired",
-    manual: 'troubleshooting.md#a-parent-withdraws-resources-or-does-not-renew-a-certificate',
+  'roas-invalid': {
+    means: 'Relying parties do not get the ROAs that a CA has configured',
+    manual: 'audit.md#roas-are-missing-or-left-over',
+    ofCluster: true,
+  },
+  'ca-cannot-sign': {
+    means: 'A CA lacks a key, or is late with its next manifest',
+    manual: 'audit.md#a-ca-publishes-no-new-manifests',
+    ofCluster: true,
+  },
+  'audit-fails': {
+    means: 'The audit has not come to its end for half an hour',
+    manual: 'audit.md#when-it-runs',
+    ofCluster: true,
   },
   'data-damaged': {
     means: "Files of Krill's data are empty",
     manual: 'troubleshooting.md#its-data-is-damaged',
-    explains: ['krill-ends', 'krill-not-running'],
+    explains: ['krill-ends', 'krill-not-running', ...ofAudit],
     ofCluster: true,
   },
   'data-empty': {

@@ -1,3 +1,4 @@
+import type { AuditSummary } from './audit.ts';
 import type { KrillSettings, ServiceSettings } from './cluster.ts';
 import type { BrickReport } from './copy-state.ts';
 import { describeFault, type Fault, otherFault } from './fault.ts';
@@ -81,6 +82,8 @@ export interface NodeStatus {
   readonly privateTls?: true;
   /** The certificate that NGINX presents here; absent if there is none. */
   readonly certificate?: ServedCertificate;
+  /** The last audit, as this node has read it from the volume; null if there was none. */
+  readonly audit?: AuditSummary | null;
   /** When the newest backup in `backup.directory` here was made, ISO 8601; null: there is none. */
   readonly lastBackup?: string | null;
   /** The path of that backup. */

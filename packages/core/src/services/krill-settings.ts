@@ -43,3 +43,11 @@ export const messageBytes = (settings: OfKrill) => ({
   provisioning: krillNumber(settings, 'post_limit_rfc6492', limits.messageBytes.provisioning),
   api: krillNumber(settings, 'post_limit_api', limits.messageBytes.api),
 });
+
+/** The names of the signers whose keys are not among Krill's files. */
+export function hardwareSigners({ krill }: Pick<ServiceSettings, 'krill'>): readonly string[] {
+  const signers: unknown = krill.settings?.['signers'];
+  return (Array.isArray(signers) ? signers : [])
+    .filter(({ type }) => !/^openssl$/i.test(type))
+    .map(({ name }) => String(name));
+}

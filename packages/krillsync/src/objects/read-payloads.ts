@@ -131,7 +131,10 @@ function readCertifiedPayload(der: Buffer): Payloads | undefined {
 }
 
 /** [3] { { { oid, critical DEFAULT FALSE, OCTET STRING } … */
-function readExtensions(der: Buffer, field: Element | undefined): ReadonlyMap<string, Buffer> {
+export function readExtensions(
+  der: Buffer,
+  field: Element | undefined,
+): ReadonlyMap<string, Buffer> {
   const list = field?.tag === tags.context3 ? childAt(der, field, 0) : undefined;
   const found = new Map<string, Buffer>();
   for (const extension of list ? children(der, list) : []) {

@@ -70,6 +70,7 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
     },
     70,
   ],
+  ['RoasInvalid', one('faults', steady(1), ',code="roas-invalid"'), 6],
   ['NotReady', one('ready', steady(0)), 3],
   ['RequestsFail', one('requests_total', '0+60x210', ',file="delta",status="502"'), 10],
   ['RsyncdFull', one('rsync_connections', steady(190)), 6],

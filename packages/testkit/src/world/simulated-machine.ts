@@ -129,6 +129,7 @@ export function simulatedMachine(
       return 'made';
     },
 
+    auditCas: async () => ({ cas: [], keys: [] }),
     tryServing: async () => null,
     tryKrill: async () => null,
 
@@ -168,6 +169,7 @@ const notSimulated = {
   memoryOf: refuse,
   uploadLogs: refuse,
   compareCopies: refuse,
+  audit: refuse,
   copies: { list: refuse, replaceFile: refuse },
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };

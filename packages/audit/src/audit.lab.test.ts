@@ -1,0 +1,147 @@
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { type CaAudit, hourMs, isSound, minuteMs } from '@krillmanager/core';
+import { readCaConfiguration } from '@krillmanager/krill-data';
+import type { Audited } from './audit-cas.ts';
+import { configuredRoa } from './roa-text.ts';
+import { startTestBed } from './testing/test-bed.ts';
+
+jest.setTimeout(3 * minuteMs);
+
+let bed: Awaited<ReturnType<typeof startTestBed>>;
+const ca = 'benchmark-0';
+const own = (tree: string) => ({ own: { uri: 'rsync://rsync.lab/repo/', tree } });
+/** When no change counts as on its way any more. */
+const later = { now: () => Date.now() + 2 * hourMs };
+const ofCa = async (given: Partial<Audited> = {}) =>
+  (await bed.audit({ ...later, ...given })).find(({ handle }) => handle === ca) as CaAudit;
+
+async function until(isDone: () => Promise<boolean>): Promise<void> {
+  const endMs = Date.now() + 2 * minuteMs;
+  // Krill replaces its files meanwhile.
+  while (!(await isDone().catch(() => false))) {
+    if (Date.now() > endMs) throw new Error(`not within 2 min: ${JSON.stringify(await ofCa())}`);
+    await sleep(500);
+  }
+}
+
+const settled = (configured: number) =>
+  until(async () => {
+    const cas = await bed.audit(later);
+    return (
+      cas.every(isSound) && cas.some((each) => each.handle === ca && each.valid === configured)
+    );
+  });
+
+/** The audit of a CA, after rpki-client has agreed with it. */
+async function agreed(data: string, tree: string): Promise<CaAudit> {
+  const found = await ofCa({ data, ...own(tree) });
+  const configured = [...(await readCaConfiguration(data, ca)).roas].map(configuredRoa);
+  const valid = [...configured.filter((roa) => !found.missing.includes(roa)), ...found.extra];
+  expect(bed.validate(tree).toSorted()).toEqual(valid.toSorted());
+  return found;
+}
+
+beforeAll(async () => {
+  bed = await startTestBed(1, 2);
+  await settled(2);
+}, 10 * minuteMs);
+
+afterAll(() => bed.remove());
+
+test('all that Krill has published is valid', async () => {
+  expect(await agreed(bed.data, bed.copyOf(bed.published))).toMatchObject({
+    configured: 2,
+    valid: 2,
+    missing: [],
+    extra: [],
+    cannotSign: null,
+    unchecked: null,
+  });
+});
+
+test('a repository that is behind has missing and extra ROAs, after their time', async () => {
+  const [tree, data] = [bed.copyOf(bed.published), bed.copyOf(bed.data)];
+  const added = '10.0.0.0/24-25 => 64999';
+  bed.krillc(`roas update --ca ${ca} --add`, added);
+  await settled(3);
+  expect(await ofCa({ ...own(tree), now: Date.now })).toMatchObject({
+    pending: [added],
+    missing: [],
+  });
+  expect(await agreed(bed.data, tree)).toMatchObject({
+    missing: [added],
+    reasons: [{ why: 'it is not published', roas: [added] }],
+  });
+  expect(await agreed(data, bed.copyOf(bed.published))).toMatchObject({ extra: [added] });
+});
+
+test('one damaged object spoils all that its manifest lists', async () => {
+  const tree = bed.copyOf(bed.published);
+  const names = readdirSync(join(tree, ca, '0'));
+  writeFileSync(join(tree, ca, '0', names.find((name) => name.endsWith('.roa')) ?? ''), 'other');
+  expect(await agreed(bed.data, tree)).toMatchObject({
+    valid: 0,
+    reasons: [{ why: expect.stringContaining('is not as its manifest lists it') }],
+  });
+});
+
+test('a CA without its keys cannot sign, unless they may be in an HSM', async () => {
+  const data = bed.copyOf(bed.data);
+  rmSync(join(data, 'keys'), { recursive: true });
+  expect((await ofCa({ data })).cannotSign).toMatch(/^Krill does not have its key [\dA-F]{40}$/);
+  expect((await ofCa({ data, hasHsm: true })).cannotSign).toBeNull();
+});
+
+test('a manifest is late before it expires', async () => {
+  const after = (hours: number) =>
+    ofCa({ now: () => Date.now() + hours * hourMs, lateMs: 8 * hourMs });
+  expect(await after(22)).toMatchObject({ valid: 3, cannotSign: expect.stringContaining('late') });
+  expect(await after(30)).toMatchObject({
+    valid: 0,
+    reasons: [{ why: expect.stringContaining('manifest expired') }],
+  });
+});
+
+test('other repositories are read by rsync; one out of reach is not checked', async () => {
+  const shell = bed.shellFor(bed.copyOf(bed.published));
+  expect(await ofCa({ own: null, shell })).toMatchObject({ valid: 3, unchecked: null });
+  const unknown = await ofCa({ own: null, shell: bed.shellFor(null) });
+  expect(unknown).toMatchObject({
+    valid: 0,
+    missing: [],
+    unchecked: expect.stringMatching(/^rsync.lab/),
+  });
+  expect(isSound(unknown)).toBe(true);
+});
+
+test('data from before a key roll has no valid ROA, because the parent names another key', async () => {
+  const [data, tree] = [bed.copyOf(bed.data), bed.copyOf(bed.published)];
+  const keys = () =>
+    JSON.parse(bed.krillc(`--format json show --ca ${ca}`)).resource_classes[0].keys;
+  bed.krillc(`keyroll init --ca ${ca}`);
+  await until(async () => 'roll_new' in keys());
+  bed.krillc(`keyroll activate --ca ${ca}`);
+  await until(async () => 'active' in keys());
+  await until(async () => (await ofCa({ data })).lostCertificate);
+  await settled(3);
+
+  const restored = bed.copyOf(bed.published);
+  rmSync(join(restored, ca), { recursive: true });
+  cpSync(join(tree, ca), join(restored, ca), { recursive: true });
+  expect(await agreed(data, restored)).toMatchObject({ valid: 0, lostCertificate: true });
+  // It is no change that is on its way, and other repositories show it, too.
+  const fetched = { data, own: null, shell: bed.shellFor(restored), now: Date.now };
+  expect(await ofCa(fetched)).toMatchObject({ valid: 0, pending: [], lostCertificate: true });
+});
+
+test('a prefix that the parent has taken away is missing', async () => {
+  bed.krillc(`children update --ca testbed --child ${ca} --ipv4 10.0.0.0/25`);
+  bed.krillc(`parents refresh --ca ${ca}`);
+  const why = 'no certificate of the CA has this prefix';
+  await until(async () => (await ofCa()).reasons[0]?.why === why);
+  await sleep(3000);
+  expect((await agreed(bed.data, bed.copyOf(bed.published))).missing).toHaveLength(3);
+});

@@ -1,0 +1,2 @@
+export { type Audited, auditCas } from './audit-cas.ts';
+export type { RsyncShell } from './published-files.ts';

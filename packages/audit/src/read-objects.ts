@@ -1,0 +1,111 @@
+import { X509Certificate } from 'node:crypto';
+import {
+  allChildren,
+  childAt,
+  children,
+  type Element,
+  readElement,
+  readExtensions,
+  readTime,
+  signedContent,
+  tags,
+} from '@krillmanager/krillsync/objects';
+import { type Resources, readResources } from './resources.ts';
+
+/** Times are in milliseconds since the epoch. */
+export interface Certificate {
+  readonly serial: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly key: Buffer;
+  readonly resources: Resources;
+  /** The issuer's list of revoked certificates. */
+  readonly crlUri: string | undefined;
+  readonly manifestUri: string | undefined;
+}
+
+/** 2.5.29.31, and 1.3.6.1.5.5.7.1.7, .8 and .11 */
+const oids = {
+  crl: '551d1f',
+  addresses: '2b06010505070107',
+  numbers: '2b06010505070108',
+  access: '2b0601050507010b',
+};
+
+const whole = (der: Buffer) => readElement(der, 0, der.length);
+const hexOf = (der: Buffer, element: Element | undefined): string =>
+  element ? der.toString('hex', element.start, element.end) : '';
+
+/** RFC 6487, 4. Undefined if it is not well-formed. */
+export function readCertificate(der: Buffer): Certificate | undefined {
+  const body = childAt(der, whole(der), 0);
+  const fields = (body && allChildren(der, body)) ?? [];
+  const [, serial, , , validity, , key] = fields;
+  const [notBefore, notAfter] = [0, 1].map((at) => readTime(der, childAt(der, validity, at)));
+  if (notBefore === undefined || notAfter === undefined || key === undefined) return undefined;
+  const extensions = readExtensions(der, fields.at(-1));
+  const uriIn = (oid: string, ending: string) =>
+    urisIn(extensions.get(oid)).find((uri) => uri.startsWith('rsync://') && uri.endsWith(ending));
+  return {
+    serial: hexOf(der, serial),
+    notBeforeMs: notBefore * 1000,
+    notAfterMs: notAfter * 1000,
+    key: der.subarray(key.start, key.end),
+    resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),
+    crlUri: uriIn(oids.crl, '.crl'),
+    manifestUri: uriIn(oids.access, '.mft'),
+  };
+}
+
+const [uriTag, constructed, deepest] = [0x86, 0x20, 6];
+
+function urisIn(
+  der: Buffer | undefined,
+  element = der && whole(der),
+  depth = 0,
+): readonly string[] {
+  if (!der || !element || depth > deepest) return [];
+  if (element.tag === uriTag) return [der.toString('latin1', element.start, element.end)];
+  if ((element.tag & constructed) === 0) return [];
+  return children(der, element).flatMap((child) => urisIn(der, child, depth + 1));
+}
+
+/** The certificate in a manifest or a ROA (RFC 6488, 2.1.4). */
+export function embeddedCertificate(der: Buffer): Buffer {
+  const list = childAt(der, childAt(der, childAt(der, whole(der), 1), 0), 3);
+  return der.subarray(list?.start ?? 0, childAt(der, list, 0)?.end ?? 0);
+}
+
+export function isIssuedBy(certificate: Buffer, issuer: Buffer): boolean {
+  try {
+    return new X509Certificate(certificate).verify(new X509Certificate(issuer).publicKey);
+  } catch {
+    return false;
+  }
+}
+
+const mostEntries = 2_000_000;
+
+/** The serial numbers in a CRL (RFC 6487, 5). */
+export function readRevoked(der: Buffer): ReadonlySet<string> {
+  const list = childAt(der, childAt(der, whole(der), 0), 5);
+  const entries = (list?.tag === tags.sequence && allChildren(der, list, mostEntries)) || [];
+  return new Set(entries.map((entry) => hexOf(der, childAt(der, entry, 0))));
+}
+
+/** The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). */
+export function readFileList(object: Buffer): ReadonlyMap<string, string> | undefined {
+  const der = signedContent(object)?.content;
+  const manifest = der && whole(der);
+  const list = manifest && children(der, manifest).at(-1);
+  const entries = list && allChildren(der, list, mostEntries);
+  if (!der || !entries) return undefined;
+  const files = entries.map((entry) => {
+    const [name, hash] = children(der, entry, 2);
+    return [
+      der.toString('latin1', name?.start ?? 0, name?.end ?? 0),
+      hexOf(der, hash).slice(2),
+    ] as const;
+  });
+  return files.every(([name]) => /^[\w-]+\.[a-z]{3}$/.test(name)) ? new Map(files) : undefined;
+}

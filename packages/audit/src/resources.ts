@@ -1,0 +1,76 @@
+import {
+  allChildren,
+  childAt,
+  type Element,
+  readElement,
+  tags,
+} from '@krillmanager/krillsync/objects';
+
+/** The first and the last number. */
+type Range = readonly [bigint, bigint];
+
+/** By the bits of an address, or 0 for AS numbers. Null: the certificate inherits them. */
+export type Resources = ReadonlyMap<number, readonly Range[] | null>;
+
+const mostRanges = 1_000_000;
+
+/** Reads the two extensions of RFC 3779. What is not well-formed counts as no resource. */
+export function readResources(
+  addresses: Buffer | undefined,
+  numbers: Buffer | undefined,
+): Resources {
+  const found = new Map<number, readonly Range[] | null>();
+  if (numbers)
+    found.set(0, rangesOf(numbers, childAt(numbers, childAt(numbers, whole(numbers), 0), 0), 0));
+  if (!addresses) return found;
+  for (const family of listOf(addresses, whole(addresses))) {
+    const bits = addresses[(childAt(addresses, family, 0)?.start ?? 0) + 1] === 1 ? 32 : 128;
+    found.set(bits, rangesOf(addresses, childAt(addresses, family, 1), bits));
+  }
+  return found;
+}
+
+const whole = (der: Buffer) => readElement(der, 0, der.length);
+const listOf = (der: Buffer, list: Element | undefined): readonly Element[] =>
+  (list?.tag === tags.sequence && allChildren(der, list, mostRanges)) || [];
+
+function rangesOf(der: Buffer, list: Element | undefined, bits: number): readonly Range[] | null {
+  if (list?.tag === tags.null) return null;
+  return listOf(der, list).flatMap((each) => {
+    const [first, last] = each.tag === tags.sequence ? listOf(der, each) : [each, each];
+    return first && last
+      ? [[rangeAt(der, first, bits)[0], rangeAt(der, last, bits)[1]] as const]
+      : [];
+  });
+}
+
+/** A BIT STRING is a prefix, and an INTEGER is an AS number. */
+function rangeAt(der: Buffer, { tag, start, end }: Element, bits: number): Range {
+  const isPrefix = tag === tags.bitString;
+  const value = BigInt(`0x0${der.toString('hex', isPrefix ? start + 1 : start, end)}`);
+  if (!isPrefix) return [value, value];
+  const given = (end - start - 1) * 8;
+  return prefixRange(value << BigInt(bits - given), given - (der[start] ?? 0), bits);
+}
+
+export const prefixRange = (first: bigint, length: number, bits: number): Range => [
+  first,
+  first | ((1n << BigInt(Math.max(0, bits - length))) - 1n),
+];
+
+/** The ranges of a certificate are sorted, and no two of them touch (RFC 3779, 2.2.3.6). */
+export function holds(resources: Resources, bits: number, [first, last]: Range): boolean {
+  const ranges = resources.get(bits);
+  if (!ranges) return ranges === null;
+  let [low, high] = [0, ranges.length - 1];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if ((ranges[middle]?.[0] ?? 0n) <= first) low = middle;
+    else high = middle - 1;
+  }
+  const range = ranges[low];
+  return range !== undefined && range[0] <= first && last <= range[1];
+}
+
+export const holdsAll = (parent: Resources, child: Resources): boolean =>
+  [...child].every(([bits, ranges]) => ranges?.every((each) => holds(parent, bits, each)) ?? true);

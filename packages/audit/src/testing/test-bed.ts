@@ -1,0 +1,81 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
+import { hourMs } from '@krillmanager/core';
+import { type Audited, auditCas } from '../audit-cas.ts';
+
+export const repository = 'rsync://rsync.lab/repo/';
+
+/** A real Krill with a trust anchor, and what it publishes as a directory. */
+export async function startTestBed(cas: number, roas: number) {
+  useRealKrill();
+  const dir = mkdtempSync('/tmp/audit-');
+  const settings = settingsWith({ cas, roas });
+  let krill = await startLocalKrill(settings, dir);
+  const { data } = krill;
+  const published = join(data, 'repo/rsync/current');
+  let copies = 0;
+  const newDirectory = (): string => join(dir, `copy-${copies++}`);
+
+  const copyOf = (from: string): string => {
+    const to = newDirectory();
+    cpSync(from, to, { recursive: true });
+    return to;
+  };
+
+  /** The real rsync, with a daemon on a pipe. @param tree null: the server does not answer */
+  const shellFor = (tree: string | null): Audited['shell'] => {
+    const directory = newDirectory();
+    writeFileSync(`${directory}.conf`, `use chroot = no\nuid = 0\n[repo]\npath = ${tree}\n`);
+    const daemon = `rsync --server --daemon --config=${directory}.conf .`;
+    const env = { ...process.env, LC_ALL: 'C', RSYNC_CONNECT_PROG: tree ? daemon : 'false' };
+    const run = async (script: string, input: string) =>
+      execFileSync('sh', ['-c', script], { cwd: directory, input, env, encoding: 'utf8' });
+    return { directory, run };
+  };
+
+  return {
+    data,
+    published,
+    copyOf,
+    shellFor,
+    krillc: (line: string, ...more: string[]) => krill.krillc(...line.split(' '), ...more),
+    audit: async (given: Partial<Audited> = {}) => {
+      const own = { uri: repository, tree: published };
+      const usual = { data, own, shell: shellFor(null), hasHsm: false, lateMs: 4 * hourMs };
+      return (await auditCas({ ...usual, now: Date.now, ...given })).cas;
+    },
+    /** What rpki-client takes from a tree, as the audit writes ROAs. */
+    validate: (tree: string): readonly string[] => validate(tree, anchorOf(), newDirectory()),
+    stop: () => krill.stop(),
+    start: async () => {
+      krill = await startLocalKrill(settings, dir);
+    },
+    remove: async () => {
+      await krill.stop();
+      rmSync(dir, { recursive: true, force: true });
+    },
+  };
+
+  function anchorOf() {
+    const ask = (name: string) =>
+      execFileSync('curl', ['-sf', '--unix-socket', krill.socket, `http://localhost/ta/${name}`]);
+    return { tal: ask('ta.tal'), certificate: ask('ta.cer') };
+  }
+}
+
+function validate(tree: string, anchor: { tal: Buffer; certificate: Buffer }, at: string) {
+  for (const each of ['cache/ta/test', 'out']) mkdirSync(join(at, each), { recursive: true });
+  cpSync(tree, join(at, 'cache/rsync.lab/repo'), { recursive: true });
+  writeFileSync(join(at, 'cache/ta/test/ta.cer'), anchor.certificate);
+  writeFileSync(join(at, 'test.tal'), anchor.tal);
+  execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: at });
+  const argv = ['-n', '-c', '-t', `${at}/test.tal`, '-d', `${at}/cache`, `${at}/out`];
+  execFileSync('rpki-client', argv, { stdio: 'pipe' });
+  const [, ...rows] = readFileSync(join(at, 'out/csv'), 'utf8').trim().split('\n');
+  return rows.map((row) => {
+    const [as = '', prefix = '', longest] = row.split(',');
+    return `${prefix}${prefix.endsWith(`/${longest}`) ? '' : `-${longest}`} => ${as.slice(2)}`;
+  });
+}

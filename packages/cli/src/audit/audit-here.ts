@@ -1,0 +1,87 @@
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { installedRelease } from '@krillmanager/agent';
+import { type Audited, auditCas, type RsyncShell } from '@krillmanager/audit';
+import {
+  type ClusterSettings,
+  type Containers,
+  hardwareSigners,
+  limits,
+  manifestWarningMs,
+  mebibyte,
+  onVolume,
+  paths,
+  repositoryUris,
+  UserError,
+  writable,
+} from '@krillmanager/core';
+import { orWhenMissing, withWorkDirectory } from '@krillmanager/host';
+import { listCas } from '@krillmanager/krill-data';
+
+interface Asked extends Pick<Audited, 'progress'> {
+  /** This server's copy of the volume is good. It is much faster than the volume. */
+  readonly fromOwnCopy: boolean;
+}
+
+/** Audits Krill's data against what this server serves, and what other repositories publish. */
+export const auditHere =
+  (containers: Pick<Containers, 'runOnce'>) =>
+  (settings: ClusterSettings, { fromOwnCopy, ...asked }: Asked) =>
+    withWorkDirectory(paths.state, async (work) => {
+      const data = join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
+      if ((await listCas(data)).length === 0 && !(await orWhenMissing(null, realpath(data)))) {
+        throw new UserError("Krill's data cannot be read here", {
+          hint: 'see "krillmanager status"',
+        });
+      }
+      // The tree of one serial stays for some minutes, whatever is published meanwhile.
+      const tree = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+      const publishes = settings.krill.mode !== 'third-party';
+      return auditCas({
+        ...asked,
+        data,
+        own: publishes ? { uri: repositoryUris(settings).rsync, tree } : null,
+        shell: rsyncContainer(containers, join(work, 'fetched')),
+        hasHsm: hardwareSigners(settings).length > 0,
+        lateMs: manifestWarningMs(settings),
+        now: Date.now,
+      });
+    });
+
+const nobody = 65_534;
+
+/** rsync talks to servers of others. So it runs without privileges, and can write to one directory. */
+const rsyncContainer = (
+  containers: Pick<Containers, 'runOnce'>,
+  directory: string,
+): RsyncShell => ({
+  directory,
+  uid: nobody,
+  run: async (script, input) => {
+    let output = '';
+    const take = (chunk: Uint8Array): void => {
+      output += Buffer.from(chunk).toString('latin1');
+    };
+    const spec = {
+      name: `audit-${process.pid}`,
+      image: (await installedRelease()).images.rsyncd,
+      argv: ['sh', '-c', script],
+      directory: '/mnt',
+      env: { LC_ALL: 'C' },
+      user: `${nobody}:${nobody}`,
+      capabilities: [],
+      mounts: [writable(directory, '/mnt')],
+      memoryBytes: 256 * mebibyte,
+      pids: limits.pids,
+      nofile: 1024,
+      stopSignal: 'SIGTERM',
+      stopGraceSeconds: 2,
+      health: null,
+    };
+    const stdin = (async function* () {
+      yield Buffer.from(input);
+    })();
+    await containers.runOnce(spec, { stdin, stdout: take, stderr: take });
+    return output;
+  },
+});

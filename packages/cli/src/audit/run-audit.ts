@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto';
+import { auditState, localStore } from '@krillmanager/agent';
+import {
+  type AuditRecord,
+  auditFindings,
+  type ClusterSettings,
+  copyState,
+  messageOf,
+  noAudit,
+  onVolume,
+  readableToAll,
+  readJson,
+  statusOfAll,
+  UserError,
+} from '@krillmanager/core';
+import { rarely } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
+
+/** Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too. */
+export async function runAudit({ machine, say }: Context) {
+  const { files, clock } = machine;
+  const { settings } = await localStore(machine.local).recall();
+  if (settings === null) {
+    throw new UserError('this server is not a member of a cluster', {
+      hint: 'run "krillmanager init" first',
+    });
+  }
+  const [triedAtMs, state] = [clock.now(), await auditState((await machine.release()).release)];
+  const before = (await readJson<AuditRecord>(files, onVolume.audit).catch(() => null)) ?? noAudit;
+  const record = (change: Partial<AuditRecord>): Promise<void> => {
+    const { user, system } = process.cpuUsage();
+    const whole = {
+      ...before,
+      ...change,
+      triedAtMs,
+      state,
+      cpuMs: Math.round((user + system) / 1000),
+    };
+    return files
+      .write(onVolume.audit, JSON.stringify(whole), readableToAll)
+      .catch((error: unknown) => say(`! "status" will not show this audit: ${messageOf(error)}`));
+  };
+  try {
+    const tell = rarely(say);
+    const { cas, keys } = await machine.auditCas(settings, {
+      fromOwnCopy: await hasGoodCopy(settings, machine),
+      progress: (done, of) => tell(`${done} of ${of} CAs are read`),
+    });
+    const hash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
+    const findings = auditFindings(cas, hash, before, triedAtMs);
+    await record(findings);
+    return { cas, summary: findings.summary };
+  } catch (error) {
+    await record({
+      failure: { sinceMs: before.failure?.sinceMs ?? triedAtMs, why: messageOf(error) },
+    });
+    throw error;
+  }
+}
+
+async function hasGoodCopy({ nodes, storage }: ClusterSettings, machine: Context['machine']) {
+  const self = nodes.find((ip) => machine.addresses().includes(ip));
+  if (self === undefined || self === storage.arbiter) return false;
+  return copyState(self, await statusOfAll(nodes, machine.agents)) === 'good';
+}

@@ -1,0 +1,12 @@
+export {
+  allChildren,
+  childAt,
+  children,
+  type Element,
+  readElement,
+  readTime,
+  signedContent,
+  tags,
+} from './der.ts';
+export { manifestTimes } from './next-update.ts';
+export { readExtensions, readPayloads } from './read-payloads.ts';
