@@ -24,7 +24,14 @@ export { readCertificates, readPair, requireFit } from './certificates/read-pair
 export * from './facts/local-facts.ts';
 export { allListeningPorts, countConnections } from './facts/net-tables.ts';
 export { filesBelow } from './files/files-below.ts';
-export { readGivenFile, readJoinSecret, readSecretFile, unfit } from './files/given-file.ts';
+export {
+  readGivenFile,
+  readJoinSecret,
+  readSecretFile,
+  readSmallFile,
+  unfit,
+  whyUnreadable,
+} from './files/given-file.ts';
 export { glusterd, syncGlusterdWrites, takePlace, tuneGlusterd } from './files/glusterd-options.ts';
 export { hashFile } from './files/hash-file.ts';
 export { copyDurably, hostFiles } from './files/host-files.ts';

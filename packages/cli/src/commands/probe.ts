@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import {
   type Agents,
   decodeText,
@@ -9,7 +8,7 @@ import {
   usageError,
   usualSettings,
 } from '@krillmanager/core';
-import { inspectCertificate, knownAuthorities } from '@krillmanager/host';
+import { inspectCertificate, knownAuthorities, readSmallFile } from '@krillmanager/host';
 import { probeText } from '../probe/print-probe.ts';
 import { probe, type RrdpReader } from '../probe/probe.ts';
 import { probeMetrics, requireTextfile, writeTextfile } from '../probe/textfile.ts';
@@ -93,7 +92,7 @@ function requireUris(uri: string, rsync: string | undefined, reader: RrdpReader)
 
 async function readAuthority(file: string): Promise<string> {
   try {
-    const text = decodeText(await readFile(file));
+    const text = decodeText(await readSmallFile(file));
     // TLS silently ignores an invalid certificate.
     inspectCertificate(text);
     return text;

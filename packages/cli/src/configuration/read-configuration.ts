@@ -11,7 +11,7 @@ import {
   type UserError,
   usageError,
 } from '@krillmanager/core';
-import { errorCode } from '@krillmanager/host';
+import { errorCode, whyUnreadable } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
@@ -135,7 +135,7 @@ async function read(file: string, { readFile }: Surroundings): Promise<string | 
     }
     const isDenied = code === 'EACCES';
     const hint = isDenied ? 'give root the right to read it' : 'see whether it is the right file';
-    throw usageError(`cannot read the configuration ${file}: ${code}`, hint);
+    throw usageError(`cannot read the configuration ${file}: ${whyUnreadable(error)}`, hint);
   }
 }
 

@@ -1,5 +1,6 @@
-import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { createReadStream, statSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { localStore } from '@krillmanager/agent';
 import {
   type ContainerSpec,
@@ -51,10 +52,12 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     token: token.trim(),
     authority,
   });
+  const copies = `${paths.run}/krillc-${process.pid}`;
   try {
     const directory = process.cwd();
-    const files = namedFiles(argv, directory);
-    const spec = krillcSpec(release, proxy.socket, argv, { directory, files });
+    const words = await copyDescriptors(argv, copies);
+    const files = namedFiles(words, directory);
+    const spec = krillcSpec(release, proxy.socket, words, { directory, files });
     return await machine.containers.runOnce(spec, {
       stdin: process.stdin.isTTY ? null : process.stdin,
       stdout: (chunk) => writeText(machine.stdout, chunk),
@@ -62,7 +65,23 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     });
   } finally {
     proxy.close();
+    await rm(copies, { recursive: true, force: true });
   }
+}
+
+/** What `<(…)` names exists only in this process. @returns the words, with the paths of copies */
+export async function copyDescriptors(argv: readonly string[], to: string): Promise<string[]> {
+  const words: string[] = [];
+  for (const word of argv) {
+    const [, option = '', path] =
+      /^(-\w|--?[\w-]+=)?(\/(?:dev|proc\/self)\/fd\/[1-9]\d*)$/.exec(word) ?? [];
+    const copy = join(to, String(words.length));
+    words.push(path === undefined ? word : `${option}${copy}`);
+    if (path === undefined) continue;
+    await mkdir(to, { recursive: true, mode: 0o700 });
+    await writeFile(copy, createReadStream(path));
+  }
+  return words;
 }
 
 /** Krill 0.16.1 promises with `--api` that it only shows a call. But it makes the call. */
@@ -126,5 +145,7 @@ const pathsIn = (word: string): readonly string[] => [
   ...(/^-\w(.+)$/s.exec(word)?.slice(1) ?? []),
 ];
 
+/** The container has a standard input of its own, which gets ours. */
 const isFile = (path: string): boolean =>
+  !/^\/(?:dev\/stdin|dev\/fd\/0|proc\/self\/fd\/0)$/.test(path) &&
   statSync(path, { throwIfNoEntry: false })?.isFile() === true;

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { namedFiles } from './krillc-command.ts';
+import { copyDescriptors, namedFiles } from './krillc-command.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'named-'));
 const here = join(root, 'here');
@@ -24,4 +24,17 @@ test.each([
   [['--request', request.slice(1)], '/', [request]],
 ])('%j in %s names %j', (argv, directory, files) => {
   expect(namedFiles(argv, directory)).toEqual(files);
+});
+
+test('what a descriptor has gets a file, and standard input stays as it is', async () => {
+  writeFileSync(delta, 'A: 192.0.2.0/25 => 64496');
+  const copies = join(root, 'copies');
+  const words = await copyDescriptors(
+    [`--delta=/dev/fd/${openSync(delta, 'r')}`, '/dev/stdin'],
+    copies,
+  );
+  expect(words).toEqual([`--delta=${copies}/0`, '/dev/stdin']);
+  expect(namedFiles(words, here).map((file) => readFileSync(file, 'utf8'))).toEqual([
+    'A: 192.0.2.0/25 => 64496',
+  ]);
 });

@@ -39,11 +39,40 @@ interface Request {
 
 const deadlineMs = 10_000;
 
+const mostRedirects = 5;
+
+/** Asks one address of a name. Like relying parties, it follows redirects within the origin (RFC 9674). */
+export async function fetchFrom<T>(
+  address: string,
+  asked: Request,
+  client: Client,
+  read: (response: IncomingMessage) => Promise<T>,
+): Promise<Answer<T>> {
+  let { url } = asked;
+  for (let redirects = 0; redirects <= mostRedirects; redirects += 1) {
+    const from = url;
+    const answer = await fetchOnce(address, { ...asked, url }, client, async (response) => {
+      const next = redirectOf(response, from);
+      return next === null ? { body: await read(response) } : { next };
+    });
+    if (answer.body.next === undefined) return { ...answer, body: answer.body.body as T };
+    url = answer.body.next;
+  }
+  throw new Error(`more than ${mostRedirects} redirects`);
+}
+
+function redirectOf({ statusCode = 0, headers }: IncomingMessage, from: string): string | null {
+  if (![301, 302, 303, 307, 308].includes(statusCode) || headers.location === undefined)
+    return null;
+  const to = URL.parse(headers.location, from);
+  return to?.origin === new URL(from).origin ? to.href : null;
+}
+
 /**
- * Asks one address of a name. A certificate that clients refuse is reported and does not end the
+ * A certificate that clients refuse is reported and does not end the
  * request, so the content is known in any case.
  */
-export async function fetchFrom<T>(
+async function fetchOnce<T>(
   address: string,
   { url, method, gzip = false }: Request,
   { trust, stop }: Client,

@@ -1,12 +1,20 @@
 import { table } from '../render/table.ts';
 import type { ProbeResult } from './probe.ts';
 
-export function probeText({ ok, uri, addresses, problems, validUntil }: ProbeResult): string {
+export function probeText({
+  ok,
+  uri,
+  addresses,
+  problems,
+  notes,
+  validUntil,
+}: ProbeResult): string {
   const told = [
     ...problems.map((problem) => `  ✗ ${problem}`),
     ...addresses.flatMap((each) =>
       each.problems.map((problem) => `  ✗ ${label(each)}: ${problem}`),
     ),
+    ...notes.map((note) => `  ! ${note}`),
     ...addresses.flatMap((each) => each.notes.map((note) => `  ! ${label(each)}: ${note}`)),
   ];
   return [

@@ -120,6 +120,22 @@ const run = async (target = {}, found = addresses, ofRsync = [first]) =>
 const problemsOf = ({ addresses: all }: Awaited<ReturnType<typeof run>>) =>
   all.map(({ problems }) => problems);
 
+test.each([
+  ['within the origin is followed', '/rrdp/notification.xml?moved', []],
+  ['to another origin is not', 'https://other.example.net/', [expect.stringContaining('301')]],
+])('a redirect %s', async (_what, location, problems) => {
+  await replaceThird((request, response) => {
+    if (request.url === '/rrdp/notification.xml') response.writeHead(301, { location }).end();
+    else
+      files(third)(Object.assign(request, { url: request.url?.replace('?moved', '') }), response);
+  });
+  expect(problemsOf(await run())[2]).toEqual(problems);
+});
+
+test('it says if it has checked no content', async () => {
+  expect(probeText(await run())).toContain('! whether the content has expired is not checked');
+});
+
 test('equal and current addresses are well', async () => {
   const result = await run();
   expect(result).toMatchObject({ ok: true, problems: [] });

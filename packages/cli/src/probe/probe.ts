@@ -66,8 +66,12 @@ export async function probe(
     addresses: results.map(summary),
     /** Problems of names and content. Each address also has its own. */
     problems: [...problems],
+    /** What was not checked. */
+    notes: [...content.notes, ...(place === undefined ? [noRsync] : [])],
   };
 }
+
+const noRsync = 'rsync is not checked, because no manifest names its server: give it with --rsync';
 
 /** This machine has no route to it, which is no fault of the address. */
 const isUnreachable = ({ ms, problems }: AddressResult): boolean =>
@@ -100,6 +104,7 @@ interface ContentResult {
   readonly sample: Manifest | null;
   readonly anyUri?: string | undefined;
   readonly problems: readonly string[];
+  readonly notes: readonly string[];
 }
 
 /** The content of the newest notification. All addresses are compared with that one. */
@@ -108,14 +113,20 @@ async function contentOf(
   client: Client,
   readManifests: ReadManifests,
 ): Promise<ContentResult> {
-  const nothing = { validUntil: null, sample: null };
+  const nothing = { validUntil: null, sample: null, notes: [] };
   const newest = newestOf(results);
   if (newest === null) return { ...nothing, problems: [] };
   const { address, notified } = newest;
   try {
     const { isExpired, ...content } = await readContent(address, notified, client, readManifests);
     const expired = 'all manifests have expired: relying parties ignore the content';
-    return { ...content, problems: isExpired ? [expired] : [] };
+    const why =
+      content.anyUri === undefined ? 'no manifest was found' : 'the snapshot is too large';
+    const notes =
+      content.validUntil === null && !isExpired
+        ? [`whether the content has expired is not checked: ${why}`]
+        : [];
+    return { ...content, notes, problems: isExpired ? [expired] : [] };
   } catch (error) {
     return { ...nothing, problems: [`${address}: ${messageOf(error)}`] };
   }

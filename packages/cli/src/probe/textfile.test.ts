@@ -12,6 +12,7 @@ const result: ProbeResult = {
   ok: false,
   uri,
   names: [],
+  notes: [],
   validUntil: '2026-12-24T00:00:00.000Z',
   problems: [],
   addresses: [

@@ -102,10 +102,12 @@ const isSecret = (path: KeyPath, value: unknown): boolean =>
   (path[0] === 'proxy' && String(value).includes('@')) ||
   (path[0] === 'tls' && String(value).length > longest);
 
-function found({ code, path }: Issue, value: unknown): string {
+function found(issue: Issue, value: unknown): string {
+  const { code, path } = issue;
   if (isSecret(path, value)) return 'something else';
-  const counted = code === 'too_big' || code === 'too_small';
-  if (counted && Array.isArray(value)) return String(value.length);
+  if (code === 'too_big' && Array.isArray(value))
+    return `${value.length}, and the limit is ${issue.maximum}`;
+  if (code === 'too_small' && Array.isArray(value)) return String(value.length);
   const [foreign] = /[^ -~]/u.exec(typeof value === 'string' ? value : '') ?? [];
   return foreign === undefined ? shown(value) : `${shown(value)} with ${characterName(foreign)}`;
 }

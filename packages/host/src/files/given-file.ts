@@ -1,14 +1,35 @@
-import { constants } from 'node:fs';
-import { open, readFile } from 'node:fs/promises';
-import { decodeText, Secret, usageError } from '@krillmanager/core';
+import { constants, createReadStream } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import { decodeText, mebibyte, Secret, usageError } from '@krillmanager/core';
 import { errorCode } from './read-text.ts';
+
+const largestBytes = mebibyte;
+
+/** A file of settings or keys. @throws as readFile does, and EFBIG if it is too large for one */
+export async function readSmallFile(file: string | FileHandle): Promise<Uint8Array> {
+  const range = { end: largestBytes };
+  const stream =
+    typeof file === 'string'
+      ? createReadStream(file, range)
+      : file.createReadStream({ ...range, autoClose: false });
+  const bytes = await buffer(stream);
+  if (bytes.length <= largestBytes) return bytes;
+  throw Object.assign(new Error(tooLarge), { code: 'EFBIG' });
+}
+
+const tooLarge = 'it is too large: the limit is 1 MiB';
+
+/** Why a file cannot be read, in short. */
+export const whyUnreadable = (error: unknown): string =>
+  errorCode(error) === 'EFBIG' ? tooLarge : String(errorCode(error));
 
 /** The text of a file that a configuration key names. @throws UserError (usage) */
 export async function readGivenFile(key: string, file: string): Promise<string> {
   try {
-    return decodeText(await readFile(file));
+    return decodeText(await readSmallFile(file));
   } catch (cause) {
-    const because = `${key}: cannot read ${file}: ${errorCode(cause)}`;
+    const because = `${key}: cannot read ${file}: ${whyUnreadable(cause)}`;
     throw usageError(because, 'write it, or correct its name', cause);
   }
 }
@@ -33,7 +54,13 @@ export async function readSecretFile(what: string, file: string): Promise<string
       `chown root ${file}; chmod 600 ${file}`,
     );
   }
-  return decodeText(await opened.readFile());
+  return readSmallFile(opened).then(decodeText, (cause: unknown) => {
+    throw usageError(
+      `${what}: cannot read ${file}: ${whyUnreadable(cause)}`,
+      'name the file with the secret',
+      cause,
+    );
+  });
 }
 
 async function opening(what: string, file: string) {

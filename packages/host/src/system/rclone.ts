@@ -31,11 +31,14 @@ export async function rclone(
   const input = names.map((name) => `${name}\n`).join('');
   const accept = [1, 2, 3, 4, 5, 6, 7, 8, 9];
   const options = { input, accept, deadlineMs, environment: proxyEnvironment(proxy) };
-  const run = runCommand(['rclone', ...usual, ...argv], options);
-  const { exitCode, stdout, stderr } = await run.catch((error: unknown) => {
-    const isMissing = error instanceof UserError && errorCode(error.cause) === 'ENOENT';
-    throw isMissing ? new UserError('rclone is missing: run "apt-get install rclone"') : error;
-  });
+  const run = (...more: readonly string[]) =>
+    runCommand(['rclone', ...usual, ...more, ...argv], options).catch((error: unknown) => {
+      const isMissing = error instanceof UserError && errorCode(error.cause) === 'ENOENT';
+      throw isMissing ? new UserError('rclone is missing: run "apt-get install rclone"') : error;
+    });
+  // rclone makes an S3 bucket before it writes, and a key for one bucket may not do that.
+  const first = await run('--s3-no-check-bucket');
+  const { exitCode, stdout, stderr } = first.stderr.includes('NoSuchBucket') ? await run() : first;
   if (exitCode === 0) return stdout;
   throw new UserError(`rclone: ${lastWords(stderr)}`);
 }
