@@ -8,6 +8,7 @@ import { obtainCertificate } from './public-certificate.ts';
 
 interface KeeperPorts extends AcmePorts {
   readonly sharesTime: () => boolean;
+  readonly resolve: (name: string) => Promise<readonly string[]>;
 }
 
 const everyMs = 30_000;
@@ -15,6 +16,28 @@ const everyMs = 30_000;
 const firstMs = 5000;
 
 const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
+
+/** An authority limits failed orders, and some names have other addresses at each question. */
+const mostMoves = 4;
+
+/**
+ * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
+ * @returns whether a name has an address that it did not have at an earlier call
+ */
+export function namesWatch(resolve: KeeperPorts['resolve']) {
+  let known: ReadonlySet<string> | null = null;
+  let moves = 0;
+  return async (names: readonly string[]): Promise<boolean> => {
+    const answers = [...new Set(names)].map(async (name) =>
+      (await resolve(name).catch(() => [])).map((address) => `${name} ${address}`),
+    );
+    const found = new Set((await Promise.all(answers)).flat());
+    const isNew = known !== null && !found.isSubsetOf(known);
+    known = found.union(known ?? found);
+    moves += Number(isNew);
+    return isNew && moves <= mostMoves;
+  };
+}
 
 /** Renews the certificate of a public authority. Only the agent on the Swarm's leader does it. */
 export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) => void) {
@@ -26,13 +49,17 @@ export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) 
   };
   let notReadySinceMs: number | null = null;
 
-  const renew = async (): Promise<readonly Fault[]> => {
+  const hasMoved = namesWatch(ports.resolve);
+
+  const renew = async (names: readonly string[]): Promise<readonly Fault[]> => {
     // With a wrong clock, a certificate seems due or invalid.
     if (!ports.sharesTime()) return [];
     const nowMs = ports.clock.now();
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
-      const end = await obtainCertificate(ports, { say: () => undefined, waitedMs });
+      const hasFailed = (await readAcmeState(ports.files)).failure !== undefined;
+      const atOnce = hasFailed && (await hasMoved(names));
+      const end = await obtainCertificate(ports, { say: () => undefined, waitedMs, atOnce });
       if (end === 'issued') say('renewed: certificate of the public authority');
       notReadySinceMs = null;
     } catch (error) {
@@ -50,7 +77,10 @@ export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) 
       return;
     }
     const failed = (error: unknown) => [volumeFault(error) ?? notIssued(messageOf(error))];
-    found.faults = swarm?.leader === true ? await renew().catch(failed) : [];
+    found.faults =
+      swarm?.leader === true
+        ? await renew(Object.values(volume.settings.domains)).catch(failed)
+        : [];
     const state = await readAcmeState(ports.files).catch(() => null);
     found.renewAtMs = state?.failure?.againMs ?? state?.issued?.renewAtMs ?? null;
   };
