@@ -48,6 +48,7 @@ test.each<readonly [string, readonly Happening[]]>([
   ['two different snapshots', [served(2), served(2, { host: 'h2', hash: 'other' })]],
   ['a.mft went from 2 to 1', [manifest(2), manifest(1)]],
   ['does not become well', [{ kind: 'settled', problems: ['x'] }]],
+  ['"status" does not say so', [{ kind: 'disagreed', isNamed: false }]],
   ['FORT lacks [a]', [{ kind: 'validated', by: 'FORT', missing: ['a'], extra: [] }]],
 ])('it finds: %s', (words, history) => {
   expect(check(history)).toContain(words);

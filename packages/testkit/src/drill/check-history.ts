@@ -9,9 +9,9 @@ type Rule = (entries: readonly Entry[]) => Iterable<Violation>;
 
 /** The one checker of the drill. It reads nothing but the history. */
 export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
-  [nothingIsLost, oneKrill, nodesAnswer, nothingGoesBack, allBecomesWell].flatMap((rule: Rule) => [
-    ...rule(entries),
-  ]);
+  [nothingIsLost, oneKrill, nodesAnswer, nothingGoesBack, allBecomesWell, statusIsTrue].flatMap(
+    (rule: Rule) => [...rule(entries)],
+  );
 
 /** A change without an answer may have happened or not. The next listing decides. */
 function* nothingIsLost(entries: readonly Entry[]): Iterable<Violation> {
@@ -78,5 +78,12 @@ function* allBecomesWell(entries: readonly Entry[]): Iterable<Violation> {
         what: `${entry.by} lacks [${entry.missing}], and has [${entry.extra}] too many`,
       };
     }
+  }
+}
+
+function* statusIsTrue(entries: readonly Entry[]): Iterable<Violation> {
+  for (const entry of entries) {
+    if (entry.kind !== 'disagreed' || entry.isNamed) continue;
+    yield { atMs: entry.atMs, what: 'a validator lacks ROAs, and "status" does not say so' };
   }
 }

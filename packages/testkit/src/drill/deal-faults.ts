@@ -1,8 +1,9 @@
+import { disagreements } from './disagreements.ts';
 import { type Fault, faults } from './faults.ts';
 import type { Random } from './random.ts';
 import { tasks } from './tasks.ts';
 
-export const allFaults: readonly Fault[] = [...faults, ...tasks];
+export const allFaults: readonly Fault[] = [...faults, ...tasks, ...disagreements];
 
 export const faultsNamed = (...names: readonly string[]): readonly Fault[] =>
   names.map((wanted) => {
@@ -38,7 +39,11 @@ export function* dealFaults(
 }
 
 const mayMeet = (one: Fault, other: Fault): boolean =>
-  one !== other && !(one.isLast && other.isLast) && !(one.destroys && other.destroys);
+  one !== other &&
+  !one.isAlone &&
+  !other.isAlone &&
+  !(one.isLast && other.isLast) &&
+  !(one.destroys && other.destroys);
 
 /** A task begins before the fault that disturbs it. */
 const rank = (fault: Fault): number => (tasks.includes(fault) ? 0 : fault.isLast ? 2 : 1);

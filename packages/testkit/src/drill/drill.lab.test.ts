@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { counts } from '../counts.ts';
+import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { sessionAt } from '../proof/added-roas.ts';
 import { Cluster } from '../proof/cluster.ts';
@@ -33,7 +33,9 @@ test(
   async () => {
     const seed = 1;
     const drill = await Drill.open(cluster, hosts, seed, new History('test'));
-    const plan = { seed, minutes: counts.drillMinutes, among: allFaults, say };
+    // Each of the others takes longer than the short drill.
+    const among = allFaults.filter(({ isAlone }) => isFull || !isAlone);
+    const plan = { seed, minutes: counts.drillMinutes, among, say };
     const result = await runDrill(drill, plan).finally(() => drill.close());
     say(describeDrill(result));
     expect(result.violations).toEqual([]);

@@ -65,7 +65,8 @@ export class Drill {
   /** Lets the faults strike and end. Then the cluster has to become well, with all its ROAs. */
   async round(faults: readonly Fault[]): Promise<Round> {
     const witness = new KrillWitness((await this.#cluster.lab.status()).cgroup);
-    const stops = [this.#writer.start(), this.#validators.start()];
+    const writes = !faults.some(({ isAlone }) => isAlone);
+    const stops = [...(writes ? [this.#writer.start()] : []), this.#validators.start()];
     const cures: string[] = [];
     try {
       await this.#strike(faults, witness);
@@ -112,6 +113,7 @@ export class Drill {
       const mend = await strike({
         cluster: this.#cluster,
         random,
+        history: this.history,
         hosts: hosts as unknown as Scene['hosts'],
         krill,
         frozen: (host, is) => witness.frozen(host, is),

@@ -1,11 +1,13 @@
 import { paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import type { Cluster } from '../proof/cluster.ts';
+import type { History } from './history.ts';
 import type { Random } from './random.ts';
 
 export interface Scene {
   readonly cluster: Cluster;
   readonly random: Random;
+  readonly history: History;
   /** All hosts. A fault strikes the first ones. */
   readonly hosts: readonly [LabHost, ...LabHost[]];
   /** The host that ran Krill before the faults. */
@@ -30,6 +32,8 @@ export interface Fault {
   readonly isLast?: true;
   /** It destroys data of one copy. Two of these at once would leave no majority. */
   readonly destroys?: true;
+  /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
+  readonly isAlone?: true;
   /** How often it is in a deck of faults; once if absent. */
   readonly weight?: number;
   /** What is left of it, if `status` cannot see that. */

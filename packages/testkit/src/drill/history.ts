@@ -19,6 +19,8 @@ export type Happening = Readonly<
   | { kind: 'krills'; two: number; late: number }
   /** The end of the wait after the faults. `problems` is empty if the cluster became well. */
   | { kind: 'settled'; problems: readonly string[] }
+  /** A validator has lacked ROAs for minutes. `isNamed`: `status` has said so meanwhile. */
+  | { kind: 'disagreed'; isNamed: boolean }
   | { kind: 'validated'; by: string; missing: readonly string[]; extra: readonly string[] }
 >;
 
