@@ -196,6 +196,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
       zod:
         specifier: 4.6.7
         version: 4.6.7

@@ -1,3 +1,4 @@
+import { resolveName } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import { auditKeeper, auditState } from './audit/audit-keeper.ts';
 import { backupKeeper } from './backup/backup-keeper.ts';
@@ -67,7 +68,7 @@ export function openParts(
     preparation: storagePreparation(machine, log),
     certificates: certificateKeeper({ ...machine, sharesTime: () => link.sharesTime() }, say),
     publicCertificate: publicCertificateKeeper(
-      { ...machine, sharesTime: () => link.sharesTime() },
+      { ...machine, sharesTime: () => link.sharesTime(), resolve: resolveName },
       say,
     ),
     servedCertificate: servedCertificateWatch(machine.local, machine.clock),

@@ -33,6 +33,12 @@ export { clusterCopies } from './storage/copy-routes.ts';
 export { holdKrill } from './supervisor/hold-krill.ts';
 export { parseKrillSecrets, secretValues } from './supervisor/krill-secrets.ts';
 export { runKrillSupervisor } from './supervisor/supervise.ts';
+export {
+  type Rehearsal,
+  rehearsalPlaces,
+  rehearseKrill,
+  runKrillRehearsal,
+} from './trial/rehearse-krill.ts';
 export { askForTrial } from './trial/trial-route.ts';
 export { runKrillTrial } from './trial/try-krill.ts';
 export { tryServing } from './trial/try-serving.ts';

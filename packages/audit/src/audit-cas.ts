@@ -26,6 +26,8 @@ export interface Audited {
   readonly hasHsm: boolean;
   /** A manifest with less time left is late. */
   readonly lateMs: number;
+  /** When Krill last got other data. That is a change of every ROA. */
+  readonly restoredAtMs?: number;
   readonly now: () => number;
   readonly progress?: (done: number, of: number) => void;
 }
@@ -61,7 +63,7 @@ export async function auditCas({ data, own, shell, progress, ...given }: Audited
   };
 }
 
-interface Judge extends Pick<Audited, 'lateMs'> {
+interface Judge extends Pick<Audited, 'lateMs' | 'restoredAtMs'> {
   /** When the audit began. */
   readonly nowMs: number;
   readonly follow: (key: CertifiedKey) => Followed;
@@ -72,7 +74,7 @@ interface Judge extends Pick<Audited, 'lateMs'> {
 type Ca = CaConfiguration & { readonly handle: string; readonly keys: readonly CertifiedKey[] };
 
 function auditCa(ca: Ca, judge: Judge): CaAudit {
-  const { follow, nowMs, patienceFor } = judge;
+  const { follow, nowMs, patienceFor, restoredAtMs = 0 } = judge;
   const current = ca.keys
     .filter(({ isCurrent }) => isCurrent)
     .map((key) => ({
@@ -92,7 +94,8 @@ function auditCa(ca: Ca, judge: Judge): CaAudit {
   const isOnItsWay = (roa: string): boolean =>
     areKeysNew ||
     ca.keys.some(
-      ({ manifestUri }) => nowMs - (changedAtMs.get(roa) ?? 0) < patienceFor(manifestUri),
+      ({ manifestUri }) =>
+        nowMs - Math.max(changedAtMs.get(roa) ?? 0, restoredAtMs) < patienceFor(manifestUri),
     );
 
   const pending: string[] = [];
@@ -136,7 +139,9 @@ const isRevoked = (followed: Followed): boolean =>
   followed instanceof Rejected && followed.kind === 'revoked';
 
 function whyNoSigning({ keys, identityKey }: Ca, judge: Judge): string | null {
-  const lost = [...keys.map(({ id }) => id), identityKey].find((id) => !judge.canSign(id));
+  const lost = [...keys.map(({ id }) => id), identityKey].find(
+    (id) => id !== '' && !judge.canSign(id),
+  );
   if (lost !== undefined) return `Krill does not have its key ${lost}`;
   const endsMs = Math.min(
     ...keys.flatMap((key) => {

@@ -6,13 +6,13 @@ import { type CaAudit, hourMs, isSound, minuteMs } from '@krillmanager/core';
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import type { Audited } from './audit-cas.ts';
 import { configuredRoa } from './roa-text.ts';
-import { startTestBed } from './testing/test-bed.ts';
+import { repository, startTestBed } from './testing/test-bed.ts';
 
 jest.setTimeout(3 * minuteMs);
 
 let bed: Awaited<ReturnType<typeof startTestBed>>;
 const ca = 'benchmark-0';
-const own = (tree: string) => ({ own: { uri: 'rsync://rsync.lab/repo/', tree } });
+const own = (tree: string) => ({ own: { uri: repository, tree } });
 /** When no change counts as on its way any more. */
 const later = { now: () => Date.now() + 2 * hourMs };
 const ofCa = async (given: Partial<Audited> = {}) =>

@@ -10,7 +10,16 @@ type OfInit =
   | 'advertise'
   | 'wait'
   | 'waitSlaves';
-type Text = OfInit | 'config' | 'tail' | 'since' | 'until' | 'caFile' | 'rsync' | 'textfile';
+type Text =
+  | OfInit
+  | 'config'
+  | 'tail'
+  | 'since'
+  | 'until'
+  | 'caFile'
+  | 'rsync'
+  | 'textfile'
+  | 'krillConf';
 type Flag =
   | 'wizard'
   | 'private'

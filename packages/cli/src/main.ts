@@ -72,6 +72,11 @@ async function krillTrial(): Promise<number> {
   return (await import('@krillmanager/agent')).runKrillTrial();
 }
 
+/** `restore` starts this process in a container. */
+async function krillRehearsal(): Promise<number> {
+  return (await import('@krillmanager/agent')).runKrillRehearsal();
+}
+
 async function changeRelease(): Promise<number> {
   return (await import('@krillmanager/agent')).runReleaseChange();
 }
@@ -99,6 +104,7 @@ const ownPrograms = new Map([
   ['volume-child', volumeChild],
   ['krill-supervisor', krillSupervisor],
   ['krill-trial', krillTrial],
+  ['krill-rehearsal', krillRehearsal],
   ['change-release', changeRelease],
   ['upload-logs', uploadLogs],
   ['agent', agent],

@@ -180,7 +180,11 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'backup', [local, dryRun, yes, noInput, json], backupCommand)
     .description("save Krill's data, and what the cluster cannot make again, in one archive")
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
-  add(program, 'restore', [dryRun, yes, noInput, json], restoreCommand)
+  const krillConf = new Option(
+    '--krill-conf <file>',
+    'of a Krill that moves in, unless its archive has it',
+  );
+  add(program, 'restore', [krillConf, dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that moves in")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
   add(program, 'audit', [json], auditCommand).description(

@@ -43,7 +43,7 @@ export * from './plan/command-scope.ts';
 export * from './plan/layout.ts';
 export * from './plan/plan-recovery.ts';
 export { releaseOnly, type WantedRelease } from './plan/plan-release.ts';
-export { restoreOnly } from './plan/plan-restore.ts';
+export { formerDataOnly, restoreOnly } from './plan/plan-restore.ts';
 export { preflightHere } from './plan/preflight.ts';
 export type * from './plan/step.ts';
 export { issueCertificate, publishCertificate, renewAuthority } from './plan/steps/cluster.ts';

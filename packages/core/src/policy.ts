@@ -18,6 +18,8 @@ export const patienceMs = {
   // Krill needs up to 30 s to end, and a lost host keeps its locks for some seconds.
   krillEnded: 60_000,
   otherBackup: 1_800_000,
+  // Longer than the audit takes a change for one that is on its way.
+  roasValid: 150_000,
   servingHealthy: 120_000,
   // For Krill's next step, and then for all nodes. A new session of a large repository takes long.
   published: 300_000,

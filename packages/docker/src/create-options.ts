@@ -27,7 +27,7 @@ const environment = (env: Readonly<Record<string, string>>): string[] =>
 const hostConfig = (spec: ContainerSpec): HostConfig => ({
   // Our programs are no init process. Docker's init passes signals on and reaps zombies.
   Init: true,
-  NetworkMode: 'host',
+  NetworkMode: spec.isOffline ? 'none' : 'host',
   ReadonlyRootfs: true,
   CapDrop: ['ALL'],
   CapAdd: [...spec.capabilities],

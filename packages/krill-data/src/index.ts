@@ -10,6 +10,7 @@ export {
   writeExport,
 } from './archive/write-export.ts';
 export { describeObject, listCas } from './cas.ts';
+export { checkData } from './check-data.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';
 export {
@@ -21,9 +22,11 @@ export {
 } from './read-ca.ts';
 export { readRepository, readRepositoryUris } from './repository.ts';
 export { convertData } from './restore/convert-data.ts';
+export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
 export { describeMove, moveService } from './restore/move-service.ts';
 export { openKrillData } from './restore/open-krill-data.ts';
-export { bytesToRestore } from './restore/put-data.ts';
+export { findOtherParties, type OtherParties } from './restore/other-parties.ts';
+export { bytesToRestore, copyForTrial } from './restore/put-data.ts';
 export { checkManifests } from './restore/raise-manifests.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
 export { askForSerial, takeUpTasks } from './start/take-up-tasks.ts';

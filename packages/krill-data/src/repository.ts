@@ -43,6 +43,8 @@ const snapshotFile = z.object({
 export interface Repository extends RepositoryUris {
   /** The URIs of all published objects. */
   readonly objects: ReadonlySet<string>;
+  /** The same by publisher. */
+  readonly publishers: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 /**
@@ -80,6 +82,7 @@ export async function readRepository(data: string): Promise<Repository | null> {
   }
   return {
     objects: new Set([...publishers.values()].flatMap((objects) => [...objects])),
+    publishers,
     rrdp: rrdp.rrdp_base_uri,
     rsync: rsync.base_uri,
   };

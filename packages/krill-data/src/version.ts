@@ -16,11 +16,18 @@ export async function readKrillVersion(data: string): Promise<string | null> {
   ];
   const found = await Promise.all(files.map((file) => orWhenMissing('', readText(file))));
   const versions = found.flatMap((text) => text.match(recordedVersion) ?? []);
-  return versions.toSorted(byVersion).at(-1) ?? null;
+  return versions.map(inNumbers).toSorted(byVersion).at(-1) ?? null;
 }
 
 /** Versions such as 0.16.1 or 0.16.0-rc1. */
 export const byVersion = (one: string, other: string): number =>
   one.localeCompare(other, 'en', { numeric: true });
+
+/** Krill 0.9.0 and earlier wrote V0_9_0, or V0_8. */
+const inNumbers = (version: string): string =>
+  version.replace(
+    /^V(\d+)_(\d+)(?:_(\d+))?.*$/,
+    (_, major, minor, patch = '0') => `${major}.${minor}.${patch}`,
+  );
 
 const recordedVersion = /(?<=^"|"krill_version":\s*")[^"]+/g;

@@ -51,7 +51,13 @@ export async function awaitAnswer<T>(
   }
 }
 
-async function keepTrustAnchor({ places, answer, wanted }: Initialisation): Promise<void> {
+export async function keepTrustAnchor({
+  places,
+  answer,
+  wanted,
+}: Pick<Initialisation, 'answer' | 'wanted'> & {
+  readonly places: Pick<Places, 'trustAnchor'>;
+}): Promise<void> {
   const locator = await awaitAnswer(() => answer('/ta/ta.tal'), wanted);
   const certificate = await awaitAnswer(() => answer('/ta/ta.cer'), wanted);
   const published = { mode: 0o644, wanted };

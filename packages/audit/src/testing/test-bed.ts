@@ -7,6 +7,9 @@ import { type Audited, auditCas } from '../audit-cas.ts';
 
 export const repository = 'rsync://rsync.lab/repo/';
 
+const daemonWith = (configuration: string): string =>
+  `rsync --server --daemon --config=${configuration} .`;
+
 /** A real Krill with a trust anchor, and what it publishes as a directory. */
 export async function startTestBed(cas: number, roas: number) {
   useRealKrill();
@@ -28,7 +31,7 @@ export async function startTestBed(cas: number, roas: number) {
   const shellFor = (tree: string | null): Audited['shell'] => {
     const directory = newDirectory();
     writeFileSync(`${directory}.conf`, `use chroot = no\nuid = 0\n[repo]\npath = ${tree}\n`);
-    const daemon = `rsync --server --daemon --config=${directory}.conf .`;
+    const daemon = daemonWith(`${directory}.conf`);
     const env = { ...process.env, LC_ALL: 'C', RSYNC_CONNECT_PROG: tree ? daemon : 'false' };
     const run = async (script: string, input: string) =>
       execFileSync('sh', ['-c', script], { cwd: directory, input, env, encoding: 'utf8' });
@@ -66,13 +69,16 @@ export async function startTestBed(cas: number, roas: number) {
 }
 
 function validate(tree: string, anchor: { tal: Buffer; certificate: Buffer }, at: string) {
-  for (const each of ['cache/ta/test', 'out']) mkdirSync(join(at, each), { recursive: true });
-  cpSync(tree, join(at, 'cache/rsync.lab/repo'), { recursive: true });
-  writeFileSync(join(at, 'cache/ta/test/ta.cer'), anchor.certificate);
-  writeFileSync(join(at, 'test.tal'), anchor.tal);
+  for (const each of ['cache', 'out', 'ta']) mkdirSync(join(at, each), { recursive: true });
+  cpSync(tree, join(at, 'repo'), { recursive: true });
+  writeFileSync(join(at, 'ta/ta.cer'), anchor.certificate);
+  writeFileSync(join(at, 'test.tal'), anchor.tal.toString().replace(/^https:.*\n/m, ''));
+  const modules = ['repo', 'ta'].map((name) => `[${name}]\npath = ${at}/${name}\n`);
+  writeFileSync(join(at, 'rsyncd.conf'), `use chroot = no\n${modules.join('')}`);
   execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: at });
-  const argv = ['-n', '-c', '-t', `${at}/test.tal`, '-d', `${at}/cache`, `${at}/out`];
-  execFileSync('rpki-client', argv, { stdio: 'pipe' });
+  const argv = ['-R', '-c', '-t', `${at}/test.tal`, '-d', `${at}/cache`, `${at}/out`];
+  const env = { ...process.env, RSYNC_CONNECT_PROG: daemonWith(`${at}/rsyncd.conf`) };
+  execFileSync('rpki-client', argv, { env, stdio: 'pipe' });
   const [, ...rows] = readFileSync(join(at, 'out/csv'), 'utf8').trim().split('\n');
   return rows.map((row) => {
     const [as = '', prefix = '', longest] = row.split(',');

@@ -18,7 +18,7 @@ import {
 import { orWhenMissing, withWorkDirectory } from '@krillmanager/host';
 import { listCas } from '@krillmanager/krill-data';
 
-interface Asked extends Pick<Audited, 'progress'> {
+interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */
   readonly fromOwnCopy: boolean;
 }

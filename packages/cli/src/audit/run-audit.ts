@@ -8,6 +8,7 @@ import {
   messageOf,
   noAudit,
   onVolume,
+  type RestoreRecord,
   readableToAll,
   readJson,
   statusOfAll,
@@ -42,7 +43,9 @@ export async function runAudit({ machine, say }: Context) {
   };
   try {
     const tell = rarely(say);
+    const restore = await readJson<RestoreRecord>(files, onVolume.restore).catch(() => null);
     const { cas, keys } = await machine.auditCas(settings, {
+      restoredAtMs: restore?.stagedAtMs ?? 0,
       fromOwnCopy: await hasGoodCopy(settings, machine),
       progress: (done, of) => tell(`${done} of ${of} CAs are read`),
     });

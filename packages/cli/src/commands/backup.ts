@@ -41,6 +41,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     release: (await machine.release()).release,
     cluster: cluster.id,
     now,
+    check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
     progress: rarely((line) => say(`  ${line}`)),
   };
   const backup = await readKrill(context, settings, (source) =>

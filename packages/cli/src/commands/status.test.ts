@@ -3,7 +3,14 @@ import { type Agents, type NodeStatus, parseIp } from '@krillmanager/core';
 import { contextHere } from '../testing/this-machine.ts';
 import { forPeople, forPrograms, statusEvery, type Words } from './status.ts';
 
-const own = { nodes: [parseIp('10.0.0.1')], parts: [], serving: { hash: null }, problems: [], domains: null, cluster: null };
+const own = {
+  nodes: [parseIp('10.0.0.1')],
+  parts: [],
+  serving: { hash: null },
+  problems: [],
+  domains: null,
+  cluster: null,
+};
 
 /** The output of three looks. The agent does not answer the second one. */
 async function watched(words: Words): Promise<readonly string[]> {

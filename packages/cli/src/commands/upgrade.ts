@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import {
+  afterBackup,
   type ClusterSettings,
   everything,
   messageOf,
@@ -71,17 +72,26 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
 }
 
 /** The services of all nodes take the installed release, also after a package was installed. */
-const followRelease = (context: Context): Promise<number> =>
-  changeCluster(context, {
+async function followRelease(context: Context): Promise<number> {
+  const { machine, print } = context;
+  const { release, krillVersion } = await machine.release();
+  const own = await ownStatus(machine.agents).catch(() => null);
+  // "upgrade FILE" has asked, and has made a backup.
+  const isAsked = own?.installation?.change?.to === release;
+  const present = isAsked ? null : await machine.krillData.version().catch(() => null);
+  const isOther = present !== null && present !== krillVersion;
+  return changeCluster(context, {
     name: 'upgrade',
-    scope: everything,
-    desired: () => presentCluster(context.machine),
-    finish: ({ release }, steps) =>
-      context.print(
-        { event: 'finished', ok: true, steps, release: release.release },
-        `All services run with release ${release.release}.\n`,
+    scope: isOther ? afterBackup(everything) : everything,
+    desired: () => presentCluster(machine),
+    confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
+    finish: (_desired, steps) =>
+      print(
+        { event: 'finished', ok: true, steps, release },
+        `All services run with release ${release}.\n`,
       ),
   });
+}
 
 interface Upgrade {
   readonly settings: ClusterSettings;
@@ -104,12 +114,15 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
     await installEverywhere(context, release);
     await applyRelease(machine.installed, { json, stopped: settings.stopped === true });
   };
-  await confirmKrill(context, upgrade);
+  const present = (await machine.release()).krillVersion;
+  await confirmKrill(context, present, upgrade.krillVersion);
   try {
     await changeTo(wanted);
     return 0;
   } catch (error) {
     if (!(error instanceof UnfitRelease) || before === null || before === wanted.to) throw error;
+    const written = upgrade.krillVersion === present ? present : await machine.krillData.version();
+    if (written !== present) throw converted(error, wanted.to, settings);
     say(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
     await changeTo({ to: before, sha256: null });
     throw new UserError(`release ${wanted.to} does not work here: ${messageOf(error)}`, {
@@ -119,9 +132,17 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   }
 }
 
+const converted = (cause: Error, release: string, { backup }: ClusterSettings): UserError =>
+  new UserError(
+    `release ${release} does not work here: ${cause.message}. Its Krill has converted the data, so the former release does not come back by itself`,
+    {
+      hint: `remove the cause and run the command again. Or run "krillmanager upgrade --rollback", and restore the backup from before the upgrade, in ${backup.directory}`,
+      cause,
+    },
+  );
+
 /** Krill may change its data, so that an earlier version cannot read it. */
-async function confirmKrill({ machine, confirm }: Context, { krillVersion }: Upgrade) {
-  const present = (await machine.release()).krillVersion;
+async function confirmKrill({ confirm }: Context, present: string, krillVersion: string) {
   if (krillVersion === present) return;
   const lost = [
     `Krill ${present} becomes ${krillVersion}`,

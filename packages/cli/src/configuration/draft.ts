@@ -4,6 +4,7 @@ import {
   type NamedText,
   readableToAll,
   rootOnly,
+  type Secret,
 } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
@@ -16,6 +17,10 @@ export interface Draft extends NamedText {
   readonly applied?: Configuration;
   /** The cluster gets Krill's data next, so no service starts before. */
   readonly awaitsData?: boolean;
+  /** Another command goes on, and prints the result. */
+  readonly isSilent?: boolean;
+  /** They stand in for `krill.secretsFile`, which may not be written yet. */
+  readonly krillSecrets?: Secret;
   /**
    * Asks whether to go on, if it has to, and saves the file. Later calls do nothing.
    * @param isPlanned false: the cluster is as wanted, and only the file changes

@@ -49,7 +49,9 @@ export async function requestedSettings(
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
   const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken });
-  const { isNew, ...secrets } = await readKrillSecrets(services.krill, present?.krill, machine);
+  const brought = draft?.krillSecrets;
+  const reader = brought ? { ...machine, readSecretFile: async () => brought.reveal() } : machine;
+  const { isNew, ...secrets } = await readKrillSecrets(services.krill, present?.krill, reader);
   // Krill reads its token and its secrets only at its start.
   const restarts =
     present && (isNew || (await getsOtherToken(given.adminToken, machine)))

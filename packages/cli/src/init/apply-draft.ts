@@ -6,7 +6,7 @@ import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import { initMaster } from './init-master.ts';
 
-interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData'> {
+interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'krillSecrets'> {
   /** The configuration file to write, or null if only the cluster keeps the text. */
   readonly file: string | null;
 }

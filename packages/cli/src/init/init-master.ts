@@ -72,7 +72,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       if (text !== null) await keepAppliedText(text, machine.files);
       const before = draft?.applied ? serviceSettings(draft.applied) : null;
       await recordReplaced(machine.files, before, servicesOf(desired.settings));
-      if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
+      if (!draft?.awaitsData && !draft?.isSilent) await printWhenServed(context, desired, steps);
     },
   }).catch((error: unknown) => bringFormerBack(context, error));
 }

@@ -7,7 +7,11 @@ const child = '<child_request version="1" child_handle="main">\n';
 const publisher = '<publisher_request version="1" publisher_handle="main">\n';
 
 const summary = (mode: 'own' | 'third-party', lacks: CaProgress['lacks']) => {
-  const settings = { ...usualSettings, domains, krill: { mode, ca: 'main' } } as unknown as ClusterSettings;
+  const settings = {
+    ...usualSettings,
+    domains,
+    krill: { mode, ca: 'main' },
+  } as unknown as ClusterSettings;
   const requests = mode === 'own' ? { child } : { child, publisher };
   const ca = { handle: 'main', lacks };
   return summaryText({ desired: { nodes: [], settings }, done: 3, ca, requests });

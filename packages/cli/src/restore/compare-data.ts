@@ -90,7 +90,7 @@ function listObjects(sign: '+' | '-', uris: readonly string[]): string[] {
 }
 
 /** Certificates contain the names of their repository, so it cannot move to others. */
-function refuseOtherNames(
+export function refuseOtherNames(
   restored: { readonly rrdp: string; readonly rsync: string } | null,
   settings: ClusterSettings,
 ): void {

@@ -14,6 +14,8 @@ beforeEach(async () => {
 });
 afterEach(() => rm(work, { recursive: true }));
 
+const untried = async () => ({ others: { withParents: [], children: [], publishers: [] } });
+
 const dataOf = (version: string): string =>
   fileURLToPath(
     new URL(`../../../testkit/src/proof/fixtures/krill-${version}.tar.xz`, import.meta.url),
@@ -22,7 +24,7 @@ const dataOf = (version: string): string =>
 test.each(['0.9.6', '0.13.1'])(
   'data of Krill %s tells its version and its names',
   async (version) => {
-    const { configuration, cas, text } = await readOrigin(dataOf(version), work);
+    const { configuration, cas, text } = await readOrigin(dataOf(version), work, untried);
     const name = 'rpki.example.net';
     expect(configuration.domains).toEqual({ krill: name, rrdp: name, rsync: name });
     expect(configuration.krill).toEqual({ mode: 'own', ca: 'example' });
@@ -52,7 +54,7 @@ test("a backup brings its cluster's configuration, without its nodes and files",
   const list = { format: 1, release: '1', madeAt: '2026-12-01', files: await hashesOf(content) };
   await writeFile(join(content, backupList), JSON.stringify(list));
   execFileSync('tar', ['-czf', join(work, 'b.tgz'), '-C', content, '.']);
-  const { text, configuration } = await readOrigin(join(work, 'b.tgz'), work);
+  const { text, configuration } = await readOrigin(join(work, 'b.tgz'), work, untried);
   expect(text).toContain('# ours');
   expect(configuration.domains).toEqual(settings.domains);
   expect(configuration.krill).toEqual(settings.krill);

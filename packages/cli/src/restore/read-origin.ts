@@ -1,14 +1,26 @@
 import { join } from 'node:path';
 import {
+  type ClusterSettings,
   type Configuration,
+  onVolume,
   openSettings,
   parseConfiguration,
+  Secret,
+  serviceSettings,
   settingsOfUris,
   UserError,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import { listCas, openBackup, readRepositoryUris } from '@krillmanager/krill-data';
+import {
+  listCas,
+  type OpenedBackup,
+  type OtherParties,
+  openBackup,
+  readRepositoryUris,
+} from '@krillmanager/krill-data';
 import { appliedText } from '../configuration/applied-text.ts';
+import { isPublicName } from '../configuration/read-configuration.ts';
+import { openKrillConf, withKrillConf } from './bring-settings.ts';
 
 /** Where a backup comes from, so that a new cluster can take it. */
 export interface BackupOrigin {
@@ -18,34 +30,75 @@ export interface BackupOrigin {
   readonly text: string | null;
   /** All CAs of a plain Krill. */
   readonly cas: readonly string[];
+  readonly madeAtMs: number;
+  /** Its Krill talks to a parent or a repository elsewhere. */
+  readonly isLive: boolean;
+  readonly krillSecrets?: Secret;
 }
+
+type Rehearse = (
+  backup: OpenedBackup,
+  settings: ClusterSettings,
+) => Promise<{ readonly others: OtherParties }>;
 
 /**
  * Reads from a backup, or from a plain Krill's data, which cluster can take it.
  * @param work an empty directory
  * @throws UserError if it is damaged, or something else
  */
-export async function readOrigin(file: string, work: string): Promise<BackupOrigin> {
-  const { data } = await openBackup(file, work);
-  const config = join(data, '../../config');
-  const settings = await orWhenMissing(null, readText(join(config, 'settings.json')));
-  if (settings === null) return plainOrigin(file, data);
-  const kept = await orWhenMissing(null, readText(join(config, 'krillmanager.yaml')));
-  const text = appliedText(openSettings(JSON.parse(settings)), kept);
-  const { krill, ...others } = parseConfiguration({ file: { name: file, text } });
-  // The file with the token may be lost. The new cluster makes another token.
-  const { adminTokenFile: _, ...withoutFile } = krill;
-  return { file, configuration: { ...others, krill: withoutFile }, text, cas: [] };
+export async function readOrigin(
+  file: string,
+  work: string,
+  rehearse: Rehearse,
+): Promise<BackupOrigin> {
+  const backup = await openBackup(file, work);
+  const read = (path: string) => orWhenMissing(null, readText(join(backup.secrets, path)));
+  const settings = await read(onVolume.settings);
+  const found =
+    settings === null
+      ? await plainOrigin(backup)
+      : ownOrigin(
+          file,
+          appliedText(openSettings(JSON.parse(settings)), await read(onVolume.configuration)),
+        );
+  const { secrets = await read(onVolume.krillSecrets), ...origin } = found;
+  const { others } = await rehearse(backup, {
+    ...serviceSettings(origin.configuration),
+    release: '',
+    nodes: [],
+  });
+  return {
+    ...origin,
+    file,
+    madeAtMs: backup.madeAtMs,
+    isLive: others.withParents.length > 0 || origin.configuration.krill.mode === 'third-party',
+    ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
+  };
 }
 
-async function plainOrigin(file: string, data: string): Promise<BackupOrigin> {
-  const cas = await listCas(data);
+type Found = Pick<BackupOrigin, 'configuration' | 'text' | 'cas'> & {
+  readonly secrets?: string | null;
+};
+
+function ownOrigin(file: string, text: string): Found {
+  const { krill, ...others } = parseConfiguration({ file: { name: file, text } });
+  // The file with the token may be lost. The backup has the token itself.
+  const { adminTokenFile: _, ...withoutFile } = krill;
+  return { configuration: { ...others, krill: withoutFile }, text, cas: [] };
+}
+
+async function plainOrigin(backup: OpenedBackup): Promise<Found> {
+  const cas = await listCas(backup.data);
   const [ca = 'ca'] = cas;
-  const found = await repositorySettings(data);
+  const found = await repositorySettings(backup.data);
+  const conf = await openKrillConf(backup);
   const mode = found === null ? 'third-party' : 'own';
-  const domains = found === null ? 'example.net' : { ...found.domains, krill: found.domains.rrdp };
-  const defaults = { ...found, domains, krill: { mode, ca }, tls: { mode: 'private' } };
-  return { file, configuration: parseConfiguration({ file: null, defaults }), text: null, cas };
+  const name = conf?.name && isPublicName(conf.name) ? conf.name : found?.domains.rrdp;
+  const domains = found === null ? (name ?? 'example.net') : { ...found.domains, krill: name };
+  const krill = withKrillConf({ mode, ca }, conf);
+  const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
+  const configuration = parseConfiguration({ file: null, defaults });
+  return { configuration, text: null, cas, secrets: conf?.secrets ?? null };
 }
 
 /** What every certificate of a Krill contains; null if it has no repository. */

@@ -1,62 +1,164 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import {
+  type ClusterSettings,
+  describeAudit,
+  formerDataOnly,
+  isSound,
+  KrillDoesNotStart,
   listFormerData,
   onVolume,
   paths,
+  patienceMs,
   type RestoreRecord,
   readJson,
   restoreOnly,
+  UserError,
+  waitAWhile,
 } from '@krillmanager/core';
+import { filesBelow, orWhenMissing } from '@krillmanager/host';
 import {
   bytesToRestore,
-  checkManifests,
-  convertData,
   describeMove,
-  moveService,
+  type OpenedBackup,
   openBackup,
+  readRepositoryUris,
 } from '@krillmanager/krill-data';
+import { runAudit } from '../audit/run-audit.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 import { checkNames } from '../status/check-names.ts';
-import { compareData, type DataChange, describeChange } from './compare-data.ts';
+import {
+  bringSettings,
+  describeKrillConf,
+  openKrillConf,
+  withKrillConf,
+} from './bring-settings.ts';
+import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
+import { describeOthers, originalMustBeOff } from './describe-others.ts';
+
+const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
 export async function restoreData(context: Context, file: string): Promise<number> {
   const { machine, options, say } = context;
   // A wrong place is reported before the file is read.
-  const { settings, release } = await presentCluster(machine);
-  const { domains, nodes } = settings;
+  const { settings } = await presentCluster(machine);
   return machine.withWorkDirectory(async (work) => {
     say(`Checking ${file} …`);
     const backup = await openBackup(resolve(file), work);
-    await convertData(backup, work, { containers: machine.containers, release, settings });
-    await checkManifests(backup.data);
-    const change = await compareData(backup, settings, machine.krillData);
-    const formerAddress = await moveService(backup.data, domains, settings.uris.rsyncModule);
-    const lost = [...describeChange(change), ...describeMove(formerAddress, domains)];
-    for (const note of await checkNames(domains, nodes, machine.network.resolve)) say(`! ${note}`);
+    const { conf, change, others, lost, inherits } = await judgeData(
+      context,
+      backup,
+      work,
+      settings,
+    );
     if (options.dryRun && !options.json) machine.stdout.write(`${lost.join('\n')}\n`);
-    const { krillVersion: _, ...from } = backup;
+    let confirmed: Promise<void> | undefined;
+    const confirm = (): Promise<void> =>
+      (confirmed ??= context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }));
+    if (conf !== null && !options.dryRun) {
+      await confirm();
+      await bringSettings(context, settings, conf);
+    }
+    const { data, trustAnchor, madeAtMs, secrets } = backup;
+    const from = { data, trustAnchor, madeAtMs, ...(inherits && { secrets }) };
+    const id = randomUUID();
     return changeCluster(context, {
       name: 'restore',
-      scope: restoreOnly({ id: randomUUID(), from, bytes: await bytesToRestore(backup.data) }),
-      desired: () => presentCluster(machine, ({ stopped: _, ...started }) => started),
-      planFields: change,
-      confirm: () => context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }),
-      isConfirmed: ({ kind }) => kind === 'data.replace',
+      scope: restoreOnly({ id, from, bytes: await bytesToRestore(data), cas: others.withParents }),
+      desired: () => presentCluster(machine, started),
+      planFields: { ...change, others },
+      confirm,
+      isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
       finish: (_desired, steps) => printRestored(context, change, steps),
-    });
+    }).catch((error: unknown) => bringDataBack(context, id, error));
   });
 }
 
-async function printRestored({ machine, print }: Context, change: DataChange, steps: number) {
+/** Tries the data, and finds what its restore changes. @throws UserError if it cannot work here */
+async function judgeData(
+  { machine, options, say }: Context,
+  backup: OpenedBackup,
+  work: string,
+  settings: ClusterSettings,
+) {
+  const { domains, nodes } = settings;
+  // Other names are refused before the trial, which takes long.
+  const uris = await readRepositoryUris(backup.data);
+  if (uris !== null) refuseOtherNames(uris, settings);
+  const conf = await openKrillConf(backup, options.krillConf);
+  say('Trying it with a Krill that has no network …');
+  const wanted = { ...settings, krill: withKrillConf(settings.krill, conf) };
+  const { formerAddress, warnings, others } = await machine.rehearseData(backup, work, wanted);
+  const change = await compareData(backup, settings, machine.krillData);
+  const notes = [...warnings, ...(await checkNames(domains, nodes, machine.network.resolve))];
+  for (const note of notes) say(`! ${note}`);
+  const cluster = await readJson<{ id: string }>(machine.files, onVolume.cluster);
+  const isForeign = backup.cluster !== cluster?.id;
+  const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
+  const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
+  const lost = [
+    ...describeChange(change),
+    ...(isForeign && isLive ? [originalMustBeOff] : []),
+    ...describeOthers(others),
+    ...describeMove(formerAddress, domains),
+    ...(inherits && backup.cluster !== null ? [inherited] : []),
+    ...describeKrillConf(conf),
+  ];
+  return { conf, change, others, lost, inherits };
+}
+
+const inherited =
+  "the backup is from another cluster: its administrator's token, private authority, certificate and ACME account replace those of this one";
+
+/** @throws in any case: the error, or one that says what was done */
+async function bringDataBack(context: Context, id: string, error: unknown): Promise<never> {
+  const { machine, say } = context;
+  if (!(error instanceof KrillDoesNotStart)) throw error;
+  const record = await readJson<RestoreRecord>(machine.files, onVolume.restore);
+  if (record?.id !== id || record.before === null) throw error;
+  say(`✗ ${error.message}\nKrill's former data comes back …`);
+  await changeCluster(context, {
+    name: 'restore',
+    scope: formerDataOnly(id),
+    desired: () => presentCluster(machine, started),
+    finish: () => undefined,
+  });
+  throw new UserError(`${error.message}. It runs with its former data again`, {
+    hint: 'see why in "krillmanager logs krill", or take another backup',
+    cause: error,
+  });
+}
+
+/** "Restored." means that relying parties get the ROAs. @throws UserError if they do not */
+async function printRestored(context: Context, change: DataChange, steps: number) {
+  const { machine, say, print } = context;
+  say('Checking the ROAs …');
+  let audit = await runAudit(context).catch(() => null);
+  const isSettled = async (): Promise<boolean> => {
+    if (audit?.cas.every(isSound) && audit.summary.pending === 0) return true;
+    audit = await runAudit(context).catch(() => null);
+    return false;
+  };
+  await waitAWhile(isSettled, {
+    clock: machine.clock,
+    withinMs: patienceMs.roasValid,
+    everyMs: 3000,
+  });
+  if (!audit?.cas.every(isSound)) {
+    const found = audit === null ? 'the audit fails' : describeAudit(audit.summary, null);
+    throw new UserError(`the data is restored, but not all is well: ${found}`, {
+      hint: '"krillmanager audit" says what is wrong',
+    });
+  }
   const record = await readJson<RestoreRecord>(machine.files, onVolume.restore);
   const kept = (await listFormerData(machine)).map(
     (path) =>
       `Former data is in ${paths.volume}/${path}. It holds keys: remove it when all is well.\n`,
   );
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
-  print(result, `Restored.\n${kept.join('')}`);
+  const roas = describeAudit(audit.summary, null);
+  print({ ...result, audit: audit.summary }, `Restored.\n${roas}.\n${kept.join('')}`);
 }

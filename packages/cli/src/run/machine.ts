@@ -1,5 +1,4 @@
 import { mkdirSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import {
@@ -34,6 +33,7 @@ import {
   lockFile,
   planClusterPorts,
   readSecretFile,
+  readSmallFile,
   requireRoot,
   resolveName,
   runCommand,
@@ -41,9 +41,11 @@ import {
   timeInName,
   withWorkDirectory,
 } from '@krillmanager/host';
-import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
+import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
+import { rehearseHere } from '../restore/rehearse-here.ts';
+import { clustersKrill, rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
 
@@ -73,7 +75,7 @@ export function openCommandMachine() {
     localLock: (command: string) => lockFile(`${paths.run}/init.lock`, thisHolder(command)),
 
     /** Reads a file that the operator has written. */
-    readFile: (path: string): Promise<Uint8Array> => readFile(path),
+    readFile: (path: string) => readSmallFile(path),
     /** The same for a file that only root may read. */
     readSecretFile,
     withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>
@@ -99,6 +101,10 @@ export function openCommandMachine() {
     copies: clusterCopies(machine),
     auditCas: auditHere(machine.containers),
     krillData: openKrillData(paths.volume, machine.files),
+    checkData,
+    rehearseData: rehearseHere(machine.containers),
+    rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
+      rejoinParents(cas, clustersKrill(machine.files), say),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {
       const { check, release } = await holdKrill(withinMs);
       return { requireHeld: () => check().throwIfAborted(), release };

@@ -17,20 +17,34 @@ krill: { ca: ours }
 tls: { mode: private }
 log: { level: debug }
 `;
-  return { file, configuration: parseConfiguration({ file: { name: file, text } }), text, cas: [] };
+  return {
+    file,
+    configuration: parseConfiguration({ file: { name: file, text } }),
+    text,
+    cas: [],
+    madeAtMs: 0,
+    isLive: false,
+  };
 };
 const plain = (file: string): BackupOrigin => {
   const [krill, domains] = [{ mode: 'own', ca: 'one' }, 'rpki.example.net'];
   const defaults = { krill, domains, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
-  return { file, configuration, text: null, cas: ['one', 'two'] };
+  return {
+    file,
+    configuration,
+    text: null,
+    cas: ['one', 'two'],
+    madeAtMs: 0,
+    isLive: file === '/srv/live',
+  };
 };
 
 const pages = pagesFor({
   members: [],
   backups: ['/var/backups/krillmanager/backup-20261223-030405.tgz'],
   readBackup: async (file) => {
-    if (file === '/srv/krill') return plain(file);
+    if (file.startsWith('/srv/')) return plain(file);
     if (file.endsWith('.tgz')) return own(file);
     throw new UserError(`${file} contains no data of a Krill`);
   },

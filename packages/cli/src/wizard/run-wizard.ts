@@ -3,11 +3,13 @@ import { join, resolve } from 'node:path';
 import {
   type Configuration,
   decodeText,
+  durationText,
   type Ip,
   messageOf,
   parseConfiguration,
   paths,
   readKrillState,
+  timeText,
   usageError,
 } from '@krillmanager/core';
 import { orWhenMissing, readPair } from '@krillmanager/host';
@@ -68,15 +70,24 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     const text = fileOf(answers, present, before);
     say(`\n${await shown(file, text)}`);
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
-    const awaitsData = answers.backup !== null;
+    const { backup } = answers;
+    if (backup !== null) say(fitTerminal(restoreFollows(backup, machine.clock.now())));
+    const secrets = backup?.krillSecrets && { krillSecrets: backup.krillSecrets };
     const context = contextOf(machine, { ...others, slaveIps });
-    const code = await applyDraft(context, { name: file, text }, { file, awaitsData });
+    const code = await applyDraft(
+      context,
+      { name: file, text },
+      { file, awaitsData: backup !== null, ...secrets },
+    );
     if (code === null) continue;
-    if (answers.backup !== null) await bringData(context, answers.backup);
+    if (backup !== null) await bringData(context, backup);
     if (!options.dryRun) say(`\nThe same without questions:\n  ${repeating(file, answers)}`);
     return code;
   }
 }
+
+const restoreFollows = ({ file, madeAtMs }: BackupOrigin, nowMs: number): string =>
+  `After the steps of the plan, Krill gets the data of ${file}. It is from ${timeText(madeAtMs)}, ${durationText(nowMs - madeAtMs)} ago.\n`;
 
 /** The cluster is stopped until then, so that clients never see it without its data. */
 async function bringData(
@@ -95,12 +106,13 @@ async function shown(file: string, text: string): Promise<string> {
   return present === text ? `${file} stays as it is.` : differenceFrom(file, text);
 }
 
-const repeating = (file: string, { isAlone, others }: Answers): string =>
+const repeating = (file: string, { isAlone, others, backup }: Answers): string =>
   [
     'krillmanager',
     ...(isAlone ? [] : [`--slave-ips=${others.join()}`]),
     ...(file === paths.configuration ? [] : [`--config=${file}`]),
     'init',
+    ...(backup === null ? [] : [`&& krillmanager restore ${backup.file}`]),
   ].join(' ');
 
 const textIn = (file: string): Promise<string | null> =>
@@ -130,7 +142,12 @@ async function look(machine: CommandMachine, members: readonly Ip[]): Promise<Su
     hostName: isPublicName(name) ? name : null,
     isInitialised: (await readKrillState(machine).catch(() => 'absent')) !== 'absent',
     backups: await newestBackups(),
-    readBackup: (file) => machine.withWorkDirectory((work) => readOrigin(resolve(file), work)),
+    readBackup: (file) =>
+      machine.withWorkDirectory((work) =>
+        readOrigin(resolve(file), work, (backup, settings) =>
+          machine.rehearseData(backup, work, settings),
+        ),
+      ),
     resolve: network.resolve,
     isReady: async (ip: Ip) => (await agents.recruit(ip)) !== null,
     addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses, network),

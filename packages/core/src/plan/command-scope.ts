@@ -27,6 +27,19 @@ export const everything: CommandScope = {
   asks: ['docker', 'gluster'],
 };
 
+/** A backup comes first, if the plan starts another Krill. */
+export const afterBackup = (scope: CommandScope): CommandScope => ({
+  ...scope,
+  plan: (observed, desired) => {
+    const { version, steps } = scope.plan(observed, desired);
+    const backup = { kind: 'backup.make', directory: desired.settings.backup.directory } as const;
+    return {
+      version,
+      steps: steps.some(({ kind }) => kind === 'service.apply') ? [backup, ...steps] : steps,
+    };
+  },
+});
+
 export const servicesOnly = (touched: Touched): CommandScope => ({
   plan: (observed, desired) => planRunning(observed, desired, touched),
   check: (observed, desired) => checkRunning(observed, desired, touched),

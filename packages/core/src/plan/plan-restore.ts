@@ -12,6 +12,8 @@ export interface WantedRestore {
   readonly from: UnpackedData;
   /** What its files take on a disk. */
   readonly bytes: number;
+  /** Its CAs with a parent elsewhere. */
+  readonly cas: readonly string[];
 }
 
 /** `restore`: other data for Krill, and all services run. */
@@ -24,19 +26,34 @@ export const restoreOnly = (wanted: WantedRestore): CommandScope => ({
   asks: ['docker'],
 });
 
-function planRestore(observed: Observed, desired: Desired, { id, from }: WantedRestore): Plan {
+function planRestore(observed: Observed, desired: Desired, { id, from, cas }: WantedRestore): Plan {
   const record = observed.contents?.restore;
   const done = record?.id === id ? record.done : null;
-  const isReplaced = done === 'data.replace' || done === 'session.await';
-  const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
+  const isReplaced = done !== null && done !== 'data.stage';
+  const isServed =
+    (isReplaced && done !== 'data.replace') || desired.settings.krill.mode === 'third-party';
   const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
   const steps: Step[] = [];
   if (done === null) steps.push({ kind: 'data.stage', id, from });
   if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
   steps.push(...start.steps);
   if (!isServed) steps.push({ kind: 'session.await', id });
+  if (cas.length > 0 && done !== 'parents.rejoin')
+    steps.push({ kind: 'parents.rejoin', id, cas, destructive: true });
   return { version: 1, steps };
 }
+
+/** After a restore whose Krill does not start: the data that it has replaced. */
+export const formerDataOnly = (id: string): CommandScope => ({
+  plan: (observed, desired) => {
+    if (observed.contents?.restore?.done === 'data.return')
+      return planRunning(observed, desired, { krill: true });
+    const { steps } = planRunning(replaced(observed), desired, { krill: true });
+    return { version: 1, steps: [{ kind: 'data.return', id }, ...steps] };
+  },
+  check: () => [],
+  asks: ['docker'],
+});
 
 /** The cluster as `data.replace` leaves it. */
 const replaced = ({ services, contents, ...others }: Observed): Observed => ({

@@ -6,6 +6,8 @@ export interface UnpackedData {
   readonly trustAnchor: string;
   /** When it was current, milliseconds since the epoch. */
   readonly madeAtMs: number;
+  /** A directory with the secrets that it brings along, at their paths on the volume. */
+  readonly secrets?: string;
 }
 
 /** What steps need to know of Krill's files on the volume. The package krill-data has their format. */
@@ -25,6 +27,10 @@ export interface KrillData {
   ): Promise<void>;
   /** Marks the staged manifests that Krill has replaced since then. Call it when Krill has stopped. */
   outdateChanged(sinceMs: number): Promise<void>;
+  /** A file of `from.secrets`; null if there is none. */
+  readSecret(from: UnpackedData, path: string): Promise<string | null>;
+  /** The version of the Krill that has written the data on the volume; null if it is unknown. */
+  version(): Promise<string | null>;
   putTrustAnchor(from: UnpackedData): Promise<void>;
 }
 

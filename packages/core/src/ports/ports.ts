@@ -66,6 +66,8 @@ export interface Ports {
   readonly krillData: KrillData;
   /** Takes the locks of a Krill that has stopped, or that stops within this time. */
   readonly holdKrill: (withinMs: number) => Promise<KrillLocks>;
+  /** Lets each of these CAs join anew those parents that have no certificate for its key. */
+  readonly rejoinParents: (cas: readonly string[], say: (line: string) => void) => Promise<void>;
   /** Makes a backup in a directory of this server, unless another one is being made. */
   readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
   /** Copies a large file of this server to the volume, for root only. */

@@ -58,6 +58,8 @@ export interface ContainerSpec {
   readonly stopSignal: string;
   readonly stopGraceSeconds: number;
   readonly health: HealthCheck | null;
+  /** It has no network but its own loopback. Others use that of the host. */
+  readonly isOffline?: true;
   /** The container shares its ports with its successor, which takes over first (docs/adr/0016). */
   readonly handsOver?: true;
   /** Increases with each restart by the operator, because a changed specification restarts it. */

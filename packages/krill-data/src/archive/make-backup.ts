@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { kilobytes, onVolume, UserError } from '@krillmanager/core';
+import { kilobytes, messageOf, onVolume, UserError } from '@krillmanager/core';
 import {
   type Archive,
   filesBelow,
@@ -38,6 +38,8 @@ export interface BackupSource {
   readonly cluster: string;
   readonly now: Date;
   readonly progress: (line: string) => void;
+  /** Reads the copy of Krill's data again. If it throws, no backup is made. */
+  readonly check?: (data: string) => Promise<unknown>;
 }
 
 /** What a backup contains of the volume beside Krill's data: settings, certificates and accounts. */
@@ -51,6 +53,12 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     await unpackExport(Readable.from(withProgress(source)), data);
     await copySmall(source, work);
     await refuseLostData(join(content, volumePart));
+    await source.check?.(data).catch((cause: unknown) => {
+      throw new UserError(`no backup was made: ${messageOf(cause)}`, {
+        hint: 'the earlier backups stay; see "krillmanager audit"',
+        cause,
+      });
+    });
     const objects = (await readRepository(data))?.objects.size ?? 0;
     source.progress(`packing ${objects} objects`);
     await writeList(content, { ...source, objects });

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { put, root } from '../testing/test-directory.ts';
@@ -87,4 +87,30 @@ test('data with an empty file is refused, with its name', async () => {
   await put('plain');
   await writeFile(join(root, 'plain/cas/ca/command-1.json'), '');
   await expect(open('plain')).rejects.toThrow('is damaged: cas/ca/command-1.json is empty');
+});
+
+test('a Docker volume is found by its full path, with its krill.conf and without its log', async () => {
+  const data = 'plain/var/lib/docker/volumes/krill/_data';
+  await put(data);
+  for (const name of ['krill.conf', 'krill.log', 'krill.log.1'])
+    await writeFile(join(root, data, name), 'x');
+  pack('plain');
+  for (const file of ['b.tgz', 'plain']) {
+    const opened = await open(file);
+    expect(opened.krillConf).toBe(join(opened.data, 'krill.conf'));
+    expect((await readdir(opened.data)).filter((name) => name.includes('.log'))).toEqual([]);
+    await rm(join(root, 'work/content'), { recursive: true });
+  }
+});
+
+test('two data directories are refused, with both names', async () => {
+  for (const name of ['backup', 'data']) await put(`plain/${name}`);
+  pack('plain');
+  await expect(open('b.tgz')).rejects.toThrow('several data directories: backup, data');
+});
+
+test('the version V0_9_0 is 0.9.0', async () => {
+  await mkdir(join(root, 'plain/cas'), { recursive: true });
+  await writeFile(join(root, 'plain/cas/version'), '"V0_9_0"');
+  expect(await open('plain')).toMatchObject({ krillVersion: '0.9.0' });
 });

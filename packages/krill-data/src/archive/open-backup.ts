@@ -1,15 +1,21 @@
 import { cp, lstat, mkdir, readdir, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { onVolume, parseStored, type UnpackedData, UserError } from '@krillmanager/core';
-import { hashFile, orWhenMissing, readText, runTar } from '@krillmanager/host';
+import { hourMs, onVolume, parseStored, type UnpackedData, UserError } from '@krillmanager/core';
+import { hashFile, orWhenMissing, readText, runCommand, runTar } from '@krillmanager/host';
 import { findDamage } from '../empty-files.ts';
 import { isState, layout } from '../layout.ts';
 import { readKrillVersion } from '../version.ts';
 import { type BackupList, backupList, volumePart } from './backup-list.ts';
+import { findData } from './find-data.ts';
 
 export interface OpenedBackup extends UnpackedData {
   /** The version of the Krill that wrote the data; null if it is not recorded. */
   readonly krillVersion: string | null;
+  /** The id of the cluster that made it; null for a plain Krill. */
+  readonly cluster: string | null;
+  /** The path of a plain Krill's krill.conf; null if there is none. */
+  readonly krillConf: string | null;
+  readonly secrets: string;
 }
 
 /**
@@ -32,13 +38,10 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
     'take another backup',
   );
   if (list !== null) await verify(file, content, list);
-  const data =
-    list === null ? await findData(content) : join(content, volumePart, onVolume.krillData);
-  if (data === null) {
-    throw new UserError(`${file} contains no data of a Krill`, {
-      hint: 'name an archive of "krillmanager backup", or the data directory of a Krill or a tar archive of it',
-    });
-  }
+  const { data, configuration } =
+    list === null
+      ? await findData(content, file)
+      : { data: join(content, volumePart, onVolume.krillData), configuration: null };
   await refuseLinks(file, data);
   const damage = await findDamage(data);
   if (damage !== null) {
@@ -50,22 +53,33 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   const original = found.isDirectory() ? join(file, relative(copy, data)) : data;
   return {
     data,
-    trustAnchor: join(data, '..', 'ta'),
+    trustAnchor: list === null ? join(work, 'ta') : join(data, '..', 'ta'),
+    secrets: list === null ? join(work, 'secrets') : join(content, volumePart),
+    cluster: list?.cluster ?? null,
+    krillConf: configuration,
     madeAtMs: list === null ? await lastChange(original) : Date.parse(list.madeAt),
     krillVersion: await readKrillVersion(data),
   };
 }
 
+/** Krill's log may be far larger than its data. */
+const logs = { patterns: ['*.log', '*.log[.-]*'], name: /\.log(?:[.-][^/]*)?$/ };
+
 /** Sockets are no part of Krill's state. */
-const copyFiles = (from: string, to: string): Promise<void> =>
-  cp(from, to, {
+async function copyFiles(from: string, to: string): Promise<void> {
+  await cp(from, to, {
     recursive: true,
     preserveTimestamps: true,
     filter: async (path) => {
       const entry = await lstat(path);
-      return entry.isFile() || entry.isDirectory() || entry.isSymbolicLink();
+      return (
+        (entry.isFile() && !logs.name.test(path)) || entry.isDirectory() || entry.isSymbolicLink()
+      );
     },
   });
+  // A copy keeps its owner, and a Krill in a container has no right to the files of others.
+  await runCommand(['chown', '-hR', String(process.getuid?.()), to], { deadlineMs: hourMs });
+}
 
 /**
  * Files behind a link would not reach the volume, and the restore would change the originals. Other
@@ -84,7 +98,13 @@ async function refuseLinks(file: string, data: string, below = ''): Promise<void
 }
 
 async function unpack(file: string, content: string): Promise<void> {
-  const options = ['--no-same-owner', '--no-same-permissions', '--delay-directory-restore'];
+  const options = [
+    '--no-same-owner',
+    '--no-same-permissions',
+    '--delay-directory-restore',
+    '--no-wildcards-match-slash',
+    ...logs.patterns.map((pattern) => `--exclude=${pattern}`),
+  ];
   await runTar(['--extract', `--file=${file}`, `--directory=${content}`, ...options]).catch(
     (cause: unknown) => {
       throw new UserError(`${file} is damaged, or no tar archive`, {
@@ -109,21 +129,6 @@ async function verify(file: string, content: string, list: BackupList): Promise<
       hint: 'nothing was changed; take another backup',
     });
   }
-}
-
-const deepest = 4;
-
-/** The directory in which a Krill keeps its CAs or its repository. */
-async function findData(directory: string, depth = 0): Promise<string | null> {
-  const entries = await readdir(directory, { withFileTypes: true });
-  const directories = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  if (directories.some((name) => ['cas', 'pubd'].includes(name))) return directory;
-  if (depth === deepest) return null;
-  for (const name of directories) {
-    const found = await findData(join(directory, name), depth + 1);
-    if (found !== null) return found;
-  }
-  return null;
 }
 
 /** Krill writes a task or a state of a CA at every change. */

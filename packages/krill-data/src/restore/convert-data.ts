@@ -30,7 +30,7 @@ interface Upgrading {
  * @throws UserError with Krill's own words if it cannot read the data
  */
 export async function convertData(
-  { data, krillVersion }: OpenedBackup,
+  { data, krillVersion }: Pick<OpenedBackup, 'data' | 'krillVersion'>,
   work: string,
   { release, settings, containers }: Upgrading,
 ): Promise<void> {
@@ -105,6 +105,7 @@ const upgradeSpec = (
   nofile: limits.nofile,
   stopSignal: 'SIGTERM',
   stopGraceSeconds: 2,
+  isOffline: true,
   health: null,
 });
 

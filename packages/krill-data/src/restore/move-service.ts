@@ -61,7 +61,7 @@ async function directoriesOf(data: string): Promise<readonly string[]> {
   const found = recorders.map(async (name) => {
     const entries = await orWhenMissing([], readdir(join(data, name), { withFileTypes: true }));
     return entries
-      .filter((entry) => entry.isDirectory())
+      .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))
       .map((entry) => join(data, name, entry.name));
   });
   return (await Promise.all(found)).flat();

@@ -9,6 +9,7 @@ import {
 import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
 import { readRepository } from '../repository.ts';
 import { listPublishingTasks } from '../tasks.ts';
+import { readKrillVersion } from '../version.ts';
 import { beginSession } from './begin-session.ts';
 import { type Owner, putData } from './put-data.ts';
 import { outdateChanged, raiseManifests } from './raise-manifests.ts';
@@ -30,6 +31,9 @@ export function openKrillData(
       await putData(data, restored, owner, progress);
     },
     outdateChanged: (sinceMs) => outdateChanged(restored, present, sinceMs),
+    readSecret: async ({ secrets }, path) =>
+      secrets === undefined ? null : orWhenMissing(null, readText(join(secrets, path))),
+    version: () => readKrillVersion(present),
     putTrustAnchor: async ({ trustAnchor }) => {
       for (const name of await orWhenMissing([], filesBelow(trustAnchor))) {
         const text = await readText(join(trustAnchor, name));

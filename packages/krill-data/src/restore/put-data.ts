@@ -1,8 +1,8 @@
-import { chmod, chown, mkdir, stat } from 'node:fs/promises';
+import { chmod, chown, copyFile, mkdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { allEnded } from '@krillmanager/core';
 import { confinedFiles, copyDurably, filesBelow } from '@krillmanager/host';
-import { isRestored } from '../layout.ts';
+import { isRestored, layout } from '../layout.ts';
 
 /** Many files at a time, because the volume needs some milliseconds for each. */
 const atATime = 16;
@@ -42,6 +42,15 @@ export async function bytesToRestore(data: string): Promise<number> {
     bytes += Math.max(blockBytes, (await stat(join(data, file))).size);
   }
   return bytes;
+}
+
+/** What Krill would get, on this server's disk. The supervisor would take up its running tasks. */
+export async function copyForTrial(data: string, to: string): Promise<void> {
+  for (const file of await filesToRestore(data)) {
+    if (file.startsWith(layout.runningTasks)) continue;
+    await mkdir(dirname(join(to, file)), { recursive: true });
+    await copyFile(join(data, file), join(to, file));
+  }
 }
 
 const filesToRestore = async (data: string) => (await filesBelow(data)).filter(isRestored);

@@ -4,7 +4,7 @@ import { orWhenMissing, writeDurably } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 
 /** The path in krill.conf. Krill writes its repository below it. */
-const repository = '/var/krill/data/repo';
+const usualRepository = '/var/krill/data/repo';
 /** Paths in Krill 0.16's record of its publications: two near its beginning, one near its end. */
 const paths = /("(?:rrdp_base_dir|rrdp_archive_dir|rsync_dir)": )"([^"]*)\/(\w+)"/g;
 const nearBytes = 4096;
@@ -15,7 +15,11 @@ const nearBytes = 4096;
  * @param wanted if aborted, the record stays unchanged
  * @returns the former path of the repository; null if it is correct, or if there is no repository
  */
-export async function adoptRepository(data: string, wanted: AbortSignal): Promise<string | null> {
+export async function adoptRepository(
+  data: string,
+  wanted: AbortSignal,
+  repository = usualRepository,
+): Promise<string | null> {
   const file = join(data, layout.repository, 'snapshot.json');
   const found = [...(await beginOf(file)).matchAll(paths)][0]?.[2];
   if (found === undefined || found.replaceAll(/\/+/g, '/') === repository) return null;

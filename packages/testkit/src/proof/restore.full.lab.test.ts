@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
@@ -133,4 +134,24 @@ test('a backup that is killed leaves no archive, and can be run again', async ()
   await cluster.wellAgain();
   expect(await backUp('h2', file)).toBeGreaterThan(0);
   expect(await workDirectories('h2')).toBe('');
+});
+
+test('on new servers, clients go on with the token, authority and anchor that they know', async () => {
+  const [token, before] = [await cluster.adminToken(), await published('h1')];
+  await backUp('h1', '/root/last.tgz');
+  const archive = await lab.sh('h1', 'base64 /root/last.tgz');
+  const [authority, tal] = ['ca.pem', 'testbed.tal'].map(
+    (name) => `${place.dir}/shared/${name}`,
+  ) as [string, string];
+  const known = [authority, tal].map((file) => [file, readFileSync(file)] as const);
+  await cluster.prepare(hosts, smallTestbed.configuration);
+  await cluster.init();
+  await lab.sh('h1', 'base64 -d >/root/last.tgz', { stdin: archive });
+  const said = await lab.exec('h1', restoreArgv('/root/last.tgz'), { deadlineMs: 10 * minuteMs });
+  expect(said).toContain(`${before.length} of ${before.length} ROAs valid`);
+  await cluster.trust('h1');
+  for (const [file, content] of known) expect(readFileSync(file)).toEqual(content);
+  expect(await cluster.adminToken()).toBe(token);
+  await cluster.wellAgain();
+  for (const host of hosts) expect(await published(host)).toEqual(before);
 });

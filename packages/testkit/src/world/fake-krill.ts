@@ -59,7 +59,11 @@ export class FakeKrill {
     if (settings && settings.krill.mode !== 'third-party') {
       const { rrdp, rsync } = repositoryUris(openSettings(settings));
       const made = repository({ 'ca.mft': '' });
-      put(content, { ...made, rrdp: { ...made.rrdp, rrdp_base_uri: rrdp }, rsync: { base_uri: rsync } });
+      put(content, {
+        ...made,
+        rrdp: { ...made.rrdp, rrdp_base_uri: rrdp },
+        rsync: { base_uri: rsync },
+      });
     }
     if (settings?.krill.mode === 'testbed') {
       tree.put(`${onVolume.trustAnchor}/ta.cer.b64`, Buffer.from('ta').toString('base64'), access);

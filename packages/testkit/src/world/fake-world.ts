@@ -83,7 +83,13 @@ export class FakeWorld {
     ip: Ip,
   ): Omit<
     Ports,
-    'krillData' | 'holdKrill' | 'backUp' | 'copyToVolume' | 'tryKrill' | 'tryServing'
+    | 'krillData'
+    | 'holdKrill'
+    | 'rejoinParents'
+    | 'backUp'
+    | 'copyToVolume'
+    | 'tryKrill'
+    | 'tryServing'
   > {
     const node = this.at(ip);
     const { swarm, pool } = node.machine;

@@ -46,6 +46,7 @@ export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): 
   return {
     ...openKrillData('/nowhere', files),
     publishedObjects: () => onDisk((real) => real.publishedObjects()),
+    version: () => onDisk((real) => real.version()),
     stage: (...given) => staging((real) => real.stage(...given)),
     outdateChanged: (sinceMs) => staging((real) => real.outdateChanged(sinceMs)),
   };

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -142,4 +143,108 @@ test('a Krill with other URIs needs a cluster with these, and the refusal names 
     ),
   });
   expect((await krillmanager(other, h1, `restore --yes ${made}`)).code).toBe(0);
+});
+
+test('the former data comes back if Krill does not start with the restored one', async () => {
+  const world = await changedWorld();
+  const isRestored = () => !treeOf(world)?.files.get(content)?.content.includes('later.roa');
+  const restore = krillmanager(world, h1, `restore --yes ${file}`, {
+    replace: ({ agents }) => ({
+      agents: {
+        ...agents,
+        status: async (ip) => {
+          const status = await agents.status(ip);
+          // Each look finds another container.
+          const parts = [{ name: 'krill', id: randomUUID(), running: true, healthy: false }];
+          return status && isRestored() ? { ...status, parts } : status;
+        },
+      },
+    }),
+  });
+  await expect(restore).rejects.toThrow(
+    'Krill has ended 8 times. It runs with its former data again',
+  );
+  expect(isRestored()).toBe(false);
+  expect((await krillmanager(world, h2, 'status')).code).toBe(0);
+});
+
+test('it is not called restored while ROAs are missing', async () => {
+  const roas = ['192.0.2.0/24 => 64496'];
+  const ca = { handle: 'ca', configured: 1, valid: 0, missing: roas, extra: [], pending: [] };
+  const found = {
+    ...ca,
+    reasons: [{ why: 'gone', roas }],
+    lostCertificate: true,
+    cannotSign: null,
+    unchecked: null,
+  };
+  const replace = () => ({ auditCas: async () => ({ cas: [found], keys: [] }) });
+  const world = await changedWorld();
+  await expect(krillmanager(world, h1, `restore --yes ${file}`, { replace })).rejects.toThrow(
+    'the data is restored, but not all is well: 0 of 1 ROAs valid',
+  );
+  expect(await krillmanager(world, h1, 'audit --json', { replace })).toMatchObject({
+    code: 1,
+    json: { ok: false, cas: [{ handle: 'ca', missing: roas, extra: [] }] },
+  });
+});
+
+test('it names those outside, and lets its CAs join their parents again', async () => {
+  const world = await changedWorld();
+  const others = { withParents: ['ca'], children: ['branch'], publishers: ['customer'] };
+  const asked: (readonly string[])[] = [];
+  const replace = () => ({
+    rehearseData: async () => ({ formerAddress: null, warnings: [], others }),
+    rejoinParents: async (cas: readonly string[]) => void asked.push(cas),
+  });
+  await expect(krillmanager(world, h1, `restore ${file}`, { replace })).rejects.toThrow(
+    /must be off for good.*newer key of CA ca.*publishers customer.*bulk sync.*child CAs branch/s,
+  );
+  await krillmanager(world, h1, `restore --yes ${file}`, { replace });
+  expect(asked).toEqual([['ca']]);
+});
+
+test("a new cluster gets the backup's token, authority and certificate", async () => {
+  const world = await formedWorld(1);
+  const unpacked = await mkdtemp(join(directory, 'secrets-'));
+  await runTar(['--extract', `--file=${file}`, `--directory=${unpacked}`]);
+  const secrets = [
+    onVolume.krillToken,
+    onVolume.authority,
+    onVolume.authorityKey,
+    onVolume.certificate,
+  ];
+  treeOf(world)?.put(onVolume.krillToken, 'another', rootOnly);
+  const { stdout, stderr } = await krillmanager(world, h1, `restore --yes --json ${file}`);
+  for (const path of secrets) {
+    const saved = await readFile(join(unpacked, 'volume', path), 'utf8');
+    expect(treeOf(world)?.files.get(path)?.content).toBe(saved);
+    expect(stdout + stderr).not.toContain(saved);
+  }
+  expect(await initWith(world, [h1])).toBe(0);
+});
+
+test('the token, timing and users of a krill.conf come along', async () => {
+  const world = await formedWorld(1);
+  const unpacked = await mkdtemp(join(directory, 'conf-'));
+  await runTar(['--extract', `--file=${file}`, `--directory=${unpacked}`]);
+  const data = join(unpacked, 'volume', onVolume.krillData);
+  const conf = `admin_token = "a-token-of-the-old-krill"
+    port = 3001
+    timing_publish_next_hours = 72
+    [auth_users]
+    jo = { role = "admin", password_hash = "hidden", salt = "salty" }`;
+  await writeFile(join(data, 'krill.conf'), `\ufeff${conf.replaceAll('\n', '\r\n')}`);
+  const { stdout } = await krillmanager(world, h1, `restore --dry-run ${data}`);
+  expect(stdout).toContain('come along: admin_token, timing_publish_next_hours, auth_users');
+  expect(stdout).toContain('port does not come along');
+  await krillmanager(world, h1, `restore --yes ${data}`);
+  const read = (path: string) => treeOf(world)?.files.get(path)?.content;
+  expect(read(onVolume.krillToken)).toBe('a-token-of-the-old-krill');
+  expect(read(onVolume.krillSecrets)).toContain('password_hash = "hidden"');
+  expect(JSON.parse(read(onVolume.krillSettings) ?? '').krill.settings).toEqual({
+    timing_publish_next_hours: 72,
+    auth_users: { jo: { role: 'admin' } },
+  });
+  expect((await krillmanager(world, h1, 'init --dry-run --json')).json.steps).toEqual([]);
 });

@@ -12,6 +12,7 @@ import {
   until,
   usageError,
 } from '@krillmanager/core';
+import { checkManifests } from '@krillmanager/krill-data';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
@@ -130,6 +131,16 @@ export function simulatedMachine(
     },
 
     auditCas: async () => ({ cas: [], keys: [] }),
+    rejoinParents: async () => undefined,
+    checkData: async () => [],
+    rehearseData: async ({ data }) => {
+      await checkManifests(data);
+      return {
+        formerAddress: null,
+        warnings: [],
+        others: { withParents: [], children: [], publishers: [] },
+      };
+    },
     tryServing: async () => null,
     tryKrill: async () => null,
 

@@ -25,8 +25,11 @@ export const settingsWith = (krill: Partial<ClusterSettings['krill']>): ClusterS
   nodes: [],
 });
 
-/** Starts a real Krill with the supervisor's configuration. It answers on its socket only. */
-export async function startLocalKrill(settings: ClusterSettings, dir: string) {
+/**
+ * Starts a real Krill with the supervisor's configuration. It answers on its socket only.
+ * @param more keys of krill.conf
+ */
+export async function startLocalKrill(settings: ClusterSettings, dir: string, more: object = {}) {
   const places = { data: join(dir, 'data'), socket: join(dir, 'sock'), pid: join(dir, 'pid') };
   const keys = krillKeys(settings, {
     places,
@@ -35,7 +38,10 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string) {
     secondsBetweenSerials: 0,
   });
   await mkdir(places.data, { recursive: true });
-  await writeFile(join(dir, 'krill.conf'), stringify({ ...keys, ip: '127.0.0.1', port: 0 }));
+  await writeFile(
+    join(dir, 'krill.conf'),
+    stringify({ ...keys, ip: '127.0.0.1', port: 0, ...more }),
+  );
   const log: string[] = [];
   const environment = krillEnvironment(settings);
   const krill = startKrill(join(dir, 'krill.conf'), {

@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import { messageOf } from '@krillmanager/core';
 import { AskAgain, askChoice, askText, say } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
+import { originalMustBeOff } from '../../restore/describe-others.ts';
 import type { BackupOrigin } from '../../restore/read-origin.ts';
 import { describeName } from '../../status/check-names.ts';
 import { type Answers, firstAnswers } from '../answers.ts';
@@ -27,9 +28,20 @@ const start: Ask = (around) => ({
     const chosen = await askChoice('Krill:', choices, usual);
     if (chosen === anew) return { ...answers, backup: null };
     const origin = chosen === other ? await askOrigin(answers, around) : await read(chosen, around);
+    if (origin.isLive) await requireOriginalOff();
     return takeOver(origin, answers, around);
   },
 });
+
+async function requireOriginalOff(): Promise<void> {
+  const choices = [
+    { name: 'no', value: false },
+    { name: 'yes, for good', value: true },
+  ];
+  if (await askChoice('Is the Krill that made this data off?', choices)) return;
+  say(fitTerminal(originalMustBeOff, 2));
+  throw new AskAgain();
+}
 
 async function askOrigin({ backup }: Answers, { readBackup }: Surroundings): Promise<BackupOrigin> {
   let origin: BackupOrigin | null = null;

@@ -8,6 +8,7 @@ import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
+import { inheritSecrets } from './inherit-secrets.ts';
 import { moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
@@ -15,6 +16,8 @@ export type DataStep = Readonly<
   | { kind: 'data.stage'; id: string; from: UnpackedData }
   | { kind: 'data.replace'; id: string; from: UnpackedData; destructive: true }
   | { kind: 'session.await'; id: string }
+  | { kind: 'parents.rejoin'; id: string; cas: readonly string[]; destructive: true }
+  | { kind: 'data.return'; id: string }
 >;
 
 export const dataHandlers: Handlers<DataStep> = {
@@ -61,10 +64,27 @@ export const dataHandlers: Handlers<DataStep> = {
       await record(files, { ...(await recorded(files, id)), done: 'session.await' });
     },
   },
+  'parents.rejoin': {
+    describe: () =>
+      'if a parent has a newer key, leave it and join it again; it revokes its certificates',
+    ask: () => ({ title: 'Joining parents again', word: 'restore' }),
+    apply: async ({ id, cas }, { ports: { rejoinParents, files }, progress }) => {
+      await rejoinParents(cas, progress);
+      await record(files, { ...(await recorded(files, id)), done: 'parents.rejoin' });
+    },
+  },
+  'data.return': {
+    describe: () => 'stop Krill and give it its former data',
+    apply: ({ id }, context) => returnData(id, context),
+  },
 };
 
 /** One step, because Krill's locks are held throughout. `init` and `start` start Krill again. */
-async function replaceData(id: string, from: UnpackedData, { ports }: StepContext): Promise<void> {
+async function replaceData(
+  id: string,
+  from: UnpackedData,
+  { ports, desired }: StepContext,
+): Promise<void> {
   const { swarm, files, krillData } = ports;
   const staged = await recorded(files, id);
   await swarm.removeService('krill');
@@ -75,9 +95,27 @@ async function replaceData(id: string, from: UnpackedData, { ports }: StepContex
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
     await krillData.putTrustAnchor(from);
+    await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
     await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krills);
     await record(files, { ...staged, done: 'data.replace', before });
+  } finally {
+    await locks.release();
+  }
+}
+
+async function returnData(id: string, { ports }: StepContext): Promise<void> {
+  const { swarm, files } = ports;
+  const replaced = await recorded(files, id);
+  if (replaced.before === null) throw new Error('Krill had no data before');
+  await swarm.removeService('krill');
+  const locks = await ports.holdKrill(patienceMs.krillEnded);
+  try {
+    // The restored data stays, too, because it shows why Krill has failed.
+    await moveDataAside(ports);
+    locks.requireHeld();
+    await files.rename(replaced.before, 'data');
+    await record(files, { ...replaced, done: 'data.return', before: null });
   } finally {
     await locks.release();
   }

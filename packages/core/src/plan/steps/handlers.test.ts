@@ -200,6 +200,11 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'session.await', id: 'r' },
     'wait until all nodes serve the restored repository',
   ],
+  'parents.rejoin': [
+    { kind: 'parents.rejoin', id: 'r', cas: ['ca'], destructive: true },
+    'if a parent has a newer key, leave it and join it again; it revokes its certificates',
+  ],
+  'data.return': [{ kind: 'data.return', id: 'r' }, 'stop Krill and give it its former data'],
   'release.stage': [{ kind: 'release.stage', file: '/r', name: 'x' }, 'copy /r to the volume'],
   'release.clear': [{ kind: 'release.clear' }, 'remove the archive from the volume'],
   'release.change': [

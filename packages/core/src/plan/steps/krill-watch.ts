@@ -1,5 +1,5 @@
 import type { Ip } from '../../model/ip.ts';
-import { hasPart, type KrillRefusal } from '../../model/node-status.ts';
+import { hasPart, type KrillRefusal, type NodeStatus } from '../../model/node-status.ts';
 import { UserError } from '../../model/user-error.ts';
 import type { Ports } from '../../ports/ports.ts';
 
@@ -10,6 +10,9 @@ const patienceMs = 250;
 /** A refusal counts only if the supervisor repeats it. A supervisor that has ended does not. */
 const timesToBelieve = 3;
 
+/** A Krill that ends again and again makes progress at each start, so no wait for it would end. */
+const mostStarts = 8;
+
 /** Its supervisor refuses it, or the wait for it has ended. */
 export class KrillDoesNotStart extends UserError {}
 
@@ -19,6 +22,8 @@ export function watchKrill(
   nodes: readonly Ip[],
 ) {
   const heard = new Map<Ip, Set<number>>();
+  const containers = new Map<Ip, Set<string>>();
+  let starts = 0;
   let askedAtMs = Number.NEGATIVE_INFINITY;
   let asking: Promise<void> | null = null;
   let answers = false;
@@ -32,11 +37,22 @@ export function watchKrill(
     if (times.size < timesToBelieve) return;
     refused = new KrillDoesNotStart(`Krill is not started on ${ip}: ${because}`, { hint: todo });
   };
+  const countStarts = (ip: Ip, { parts }: NodeStatus): void => {
+    const ids = new Set(parts.filter(({ name }) => name === 'krill').map(({ id }) => id));
+    const known = containers.get(ip) ?? ids;
+    starts += [...ids].filter((id) => !known.has(id)).length;
+    containers.set(ip, new Set([...known, ...ids]));
+    if (starts <= mostStarts) return;
+    refused ??= new KrillDoesNotStart(`Krill has ended ${mostStarts} times`, {
+      hint: 'see "krillmanager logs krill"',
+    });
+  };
   const ask = async (): Promise<void> => {
     const found = await Promise.all(nodes.map((ip) => agents.status(ip)));
     for (const [at, ip] of nodes.entries()) {
-      const refusal = found[at]?.krillRefusal;
-      if (refusal) believe(ip, refusal);
+      const status = found[at];
+      if (status?.krillRefusal) believe(ip, status.krillRefusal);
+      if (status) countStarts(ip, status);
     }
     start = found.find((status) => status?.krillStart)?.krillStart;
     answers = found.some((status) => hasPart(status, 'krill'));

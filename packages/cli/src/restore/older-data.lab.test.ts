@@ -1,0 +1,153 @@
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { rehearseKrill } from '@krillmanager/agent';
+import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
+import { minuteMs } from '@krillmanager/core';
+import { checkData, copyForTrial, findOtherParties } from '@krillmanager/krill-data';
+import { eventually } from '../../../testkit/src/proof/until.ts';
+import { krillApi, rejoinParents } from './rejoin-parents.ts';
+
+jest.setTimeout(5 * minuteMs);
+
+type Krill = Awaited<ReturnType<typeof startLocalKrill>>;
+const root = mkdtempSync('/tmp/older-');
+const ofRegistry = settingsWith({ cas: 1, roas: 1 });
+const ofChild = settingsWith({ mode: 'third-party', ca: 'child' });
+let [registry, child] = [] as unknown as [Krill, Krill];
+let address: string;
+
+const run = (krill: Krill, line: string) => krill.krillc(...line.split(' '));
+const saved = (name: string, text: string): string => {
+  writeFileSync(join(root, name), text);
+  return join(root, name);
+};
+const keysOfChild = async () =>
+  JSON.parse(run(child, '--format json show --ca child')).resource_classes as Record<
+    string,
+    { keys: Record<string, { active_key: { key_id: string } }> }
+  >;
+const phase = (name: string) =>
+  eventually(async () => Object.values(await keysOfChild())[0]?.keys[name], Boolean, minuteMs);
+const issued = async () => run(registry, '--format json show --ca testbed');
+
+/** A registry on loopback, and a CA in another Krill that has it as its parent and repository. */
+beforeAll(async () => {
+  useRealKrill();
+  const free = createServer().listen(0, '127.0.0.1');
+  await once(free, 'listening');
+  const { port } = free.address() as AddressInfo;
+  free.close();
+  address = `https://localhost:${port}/`;
+  registry = await startLocalKrill(ofRegistry, join(root, 'registry'), {
+    port,
+    service_uri: address,
+  });
+  child = await startLocalKrill(ofChild, join(root, 'child'));
+  await eventually(issued, (text) => text.includes('"benchmark-0"'), minuteMs);
+  run(child, 'add --ca child');
+  const publisher = saved('publisher.xml', run(child, 'repo request --ca child'));
+  const repository = saved(
+    'repository.xml',
+    run(registry, `pubserver publishers add --request ${publisher}`),
+  );
+  run(child, `repo configure --ca child --response ${repository}`);
+  const request = saved('child.xml', run(child, 'parents request --ca child'));
+  const added = `children add --ca testbed --child child --ipv4 192.0.2.0/24 --request ${request}`;
+  run(
+    child,
+    `parents add --ca child --parent registry --response ${saved('parent.xml', run(registry, added))}`,
+  );
+  await phase('active');
+}, 10 * minuteMs);
+
+afterAll(async () => {
+  await Promise.all([registry?.stop(), child?.stop()]);
+  rmSync(root, { recursive: true });
+});
+
+async function copyOf({ data, process }: Krill): Promise<string> {
+  const copy = join(mkdtempSync(join(root, 'copy-')), 'data');
+  process.freeze();
+  await copyForTrial(data, copy).finally(process.thaw);
+  return copy;
+}
+
+test('a restore knows who is outside', async () => {
+  const nobody = { withParents: [], children: [], publishers: [] };
+  expect(await findOtherParties(await copyOf(registry), address)).toEqual({
+    ...nobody,
+    children: ['child'],
+    publishers: ['child'],
+  });
+  expect(await findOtherParties(await copyOf(child), 'https://krill.lab/')).toEqual({
+    ...nobody,
+    withParents: ['child'],
+  });
+});
+
+test('data without its keys, or with half a file, is refused by name', async () => {
+  const data = await copyOf(child);
+  expect(await checkData(data, false)).toEqual([]);
+  rmSync(join(data, 'keys'), { recursive: true });
+  await expect(checkData(data, false)).rejects.toThrow(
+    /^the keys of CA child are missing, such as keys\//,
+  );
+  expect(await checkData(data, true)).toEqual(['child']);
+  writeFileSync(join(data, 'cas/child/command-1.json'), '{"acto');
+  await expect(checkData(data, true)).rejects.toThrow('cas/child/command-1.json');
+});
+
+test('a rehearsal gives the trust anchor, and refuses what Krill cannot load', async () => {
+  const rehearse = async (change: (data: string) => void) => {
+    const data = await copyOf(registry);
+    change(data);
+    const places = { data, trustAnchor: join(data, '../ta'), work: join(data, '..') };
+    mkdirSync(places.trustAnchor);
+    const domains = { ...ofRegistry.domains, krill: new URL(address).host };
+    const found = await rehearseKrill({ ...ofRegistry, domains }, places);
+    return { ...found, anchor: readdirSync(places.trustAnchor) };
+  };
+  expect(await rehearse(() => undefined)).toEqual({
+    refusal: null,
+    warnings: [],
+    anchor: ['ta.cer.b64', 'ta.tal'],
+  });
+  const damaged = await rehearse((data) => {
+    for (const name of readdirSync(join(data, 'cas/testbed')))
+      writeFileSync(join(data, 'cas/testbed', name), '{}');
+  });
+  expect(damaged.refusal).toContain('testbed');
+});
+
+test('a CA from before a key roll gets a certificate again; a current one keeps its key', async () => {
+  const said: string[] = [];
+  const rejoin = () =>
+    rejoinParents(
+      ['child'],
+      krillApi('http://localhost', async () => ({ socketPath: child.socket })),
+      (line) => said.push(line),
+    );
+  await rejoin();
+  expect(said).toEqual([]);
+
+  const older = await copyOf(child);
+  run(child, 'keyroll init --ca child');
+  await phase('roll_new');
+  run(child, 'keyroll activate --ca child');
+  await phase('active');
+  await child.stop();
+  rmSync(child.data, { recursive: true });
+  cpSync(older, child.data, { recursive: true });
+  child = await startLocalKrill(ofChild, join(root, 'child'));
+
+  await rejoin();
+  expect(said).toEqual(['CA child leaves its parent registry, and joins it again']);
+  const key = (await phase('active'))?.active_key.key_id;
+  const published = async () => readdirSync(join(registry.data, 'repo/rsync/current/testbed/0'));
+  expect(await eventually(published, (names) => names.includes(`${key}.cer`), minuteMs)).toContain(
+    `${key}.cer`,
+  );
+});

@@ -1,0 +1,103 @@
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { installedRelease, type Rehearsal, rehearsalPlaces } from '@krillmanager/agent';
+import {
+  type ClusterSettings,
+  type Containers,
+  executable,
+  hardwareSigners,
+  krillSpec,
+  printable,
+  type Release,
+  readable,
+  releaseDir,
+  tmpfs,
+  UserError,
+  writable,
+} from '@krillmanager/core';
+import {
+  checkData,
+  checkManifests,
+  convertData,
+  copyForTrial,
+  findOtherParties,
+  moveService,
+  type OpenedBackup,
+} from '@krillmanager/krill-data';
+
+/**
+ * Makes unpacked data fit for this cluster, and tries it with a real Krill that has no network.
+ * @param work gets a copy for a while
+ * @throws UserError that names the file, the key or the CA
+ */
+export const rehearseHere =
+  (containers: Containers) =>
+  async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
+    const release = await installedRelease();
+    // Before `init`, no agent has loaded it.
+    if ((await containers.missingImages([release.images.krill])).length > 0) {
+      await containers.loadImages(await release.imageArchive());
+    }
+    const { data } = backup;
+    const { domains, uris } = settings;
+    await convertData(backup, work, { containers, release, settings });
+    await checkManifests(data);
+    const untried = await checkData(data, hardwareSigners(settings).length > 0);
+    const formerAddress = await moveService(data, domains, uris.rsyncModule);
+    const copy = join(work, 'rehearsal');
+    await copyForTrial(data, copy);
+    const { refusal, warnings } = await runKrill(
+      { ...backup, data: copy },
+      settings,
+      release,
+      containers,
+    );
+    await rm(copy, { recursive: true });
+    if (refusal !== null) {
+      throw new UserError(`Krill does not work with this data: ${printable(refusal)}`, {
+        hint: 'nothing was changed; take another backup',
+      });
+    }
+    const inHsm = untried.map(
+      (ca) => `the keys of CA ${ca} are not tried: they are in an HSM, or lost`,
+    );
+    return {
+      formerAddress,
+      warnings: [...inHsm, ...warnings.map(printable)],
+      others: await findOtherParties(data, `https://${domains.krill}/`),
+    };
+  };
+
+async function runKrill(
+  { data, trustAnchor }: OpenedBackup,
+  settings: ClusterSettings,
+  release: Release,
+  containers: Containers,
+): Promise<Rehearsal> {
+  await mkdir(trustAnchor, { recursive: true });
+  const spec = {
+    ...krillSpec(release, '', settings),
+    name: `krill-rehearsal-${process.pid}`,
+    argv: [executable(release), 'krill-rehearsal'],
+    // The unpacked files belong to root.
+    user: '0:0',
+    mounts: [
+      writable(data, rehearsalPlaces.data),
+      writable(trustAnchor, rehearsalPlaces.trustAnchor),
+      readable(releaseDir(release)),
+      tmpfs(rehearsalPlaces.work),
+    ],
+    isOffline: true,
+    health: null,
+  } as const;
+  const [output, errors] = [[], []] as [Uint8Array[], Uint8Array[]];
+  const code = await containers.runOnce(spec, {
+    stdin: Readable.from([Buffer.from(JSON.stringify(settings))]),
+    stdout: (chunk) => void output.push(chunk),
+    stderr: (chunk) => void errors.push(chunk),
+  });
+  if (code === 0) return JSON.parse(Buffer.concat(output).toString());
+  const said = Buffer.concat(errors).toString().trim().slice(-500);
+  return { refusal: said || `exit code ${code}; limits.krillMiB may be too low`, warnings: [] };
+}

@@ -1,0 +1,71 @@
+import type { AcmeAccount, ClusterSettings } from '../../model/cluster.ts';
+import { Secret } from '../../model/secret.ts';
+import { dayMs } from '../../model/units.ts';
+import { krillUid, onVolume } from '../../paths.ts';
+import { covers } from '../../policy.ts';
+import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
+import type { Ports } from '../../ports/ports.ts';
+import { issueCertificate, publishCertificate } from './cluster.ts';
+
+type Read = (path: string) => Promise<string | null>;
+
+/**
+ * Gives a new cluster what clients know of the one before it: token, authority, certificate and ACME
+ * account. The agents then ask the new authority for certificates of their own.
+ * @param read gets a path on the former cluster's volume
+ */
+export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: Ports) {
+  const { files } = ports;
+  const token = await read(onVolume.krillToken);
+  const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
+  if (token !== null) await files.write(onVolume.krillToken, token, krills);
+  const [authority, key] = [await read(onVolume.authority), await read(onVolume.authorityKey)];
+  if (authority === null || key === null) return;
+  await files.write(onVolume.authorityKey, key, rootOnly);
+  await files.write(onVolume.authority, authority, readableToAll);
+  const { mode } = settings.tls;
+  const acme = await readJson<{ issued?: object }>(files, onVolume.acmeState);
+  // Clients trust the present certificate already.
+  if (mode === 'own' || (mode === 'acme' && acme?.issued !== undefined)) return;
+  if (mode === 'acme') await inheritAccount(read, ports);
+  await inheritCertificate(read, authority, settings, ports);
+}
+
+async function inheritAccount(read: Read, { files }: Ports): Promise<void> {
+  const [account, thumbprint] = [
+    await read(onVolume.acmeAccount),
+    await read(onVolume.acmeThumbprint),
+  ];
+  if (account === null || thumbprint === null) return;
+  const present = await readJson<AcmeAccount>(files, onVolume.acmeAccount);
+  const { key }: AcmeAccount = JSON.parse(account);
+  await files.write(onVolume.acmeThumbprint, thumbprint, readableToAll);
+  await files.write(onVolume.acmeAccount, JSON.stringify({ ...present, key }), rootOnly);
+}
+
+async function inheritCertificate(
+  read: Read,
+  authority: string,
+  { domains, tls }: ClusterSettings,
+  ports: Ports,
+): Promise<void> {
+  const { certificates, clock, files } = ports;
+  const names = [...new Set(Object.values(domains))].sort();
+  const [certificate, key] = [
+    await read(onVolume.certificate),
+    await read(onVolume.certificateKey),
+  ];
+  if (certificate === null || key === null) return issueCertificate(names, ports);
+  const found = await certificates.inspect(certificate);
+  const fits =
+    found.notAfterMs > clock.now() + dayMs &&
+    names.every((name) => covers(found.names, name)) &&
+    (tls.mode === 'acme' || (await certificates.isSignedBy(authority, certificate)));
+  if (!fits) return issueCertificate(names, ports);
+  await publishCertificate({ certificate, key: new Secret(key) }, ports);
+  // With it, the certificate is renewed at its time, and not at once.
+  const state = tls.mode === 'acme' ? await read(onVolume.acmeState) : null;
+  if (state === null) return;
+  const { issued } = JSON.parse(state);
+  await files.write(onVolume.acmeState, JSON.stringify({ issued }), readableToAll);
+}

@@ -1,0 +1,48 @@
+import { readdir } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { UserError } from '@krillmanager/core';
+
+/** What a plain Krill has in an archive or a directory. */
+interface Found {
+  readonly data: string;
+  /** Its krill.conf; null if there is none. */
+  readonly configuration: string | null;
+}
+
+/** Deep enough for a Docker volume by its full path. */
+const deepest = 8;
+
+/** @throws UserError unless exactly one directory has CAs or a repository */
+export async function findData(content: string, file: string): Promise<Found> {
+  const [directories, configurations] = [[], []] as [string[], string[]];
+  const search = async (directory: string, depth: number): Promise<void> => {
+    const entries = await readdir(directory, { withFileTypes: true });
+    const below = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    if (entries.some((entry) => entry.isFile() && entry.name === 'krill.conf')) {
+      configurations.push(join(directory, 'krill.conf'));
+    }
+    // Krill keeps former and half-converted data inside its own directory.
+    if (below.some((name) => ['cas', 'pubd'].includes(name))) directories.push(directory);
+    else if (depth < deepest)
+      for (const name of below) await search(join(directory, name), depth + 1);
+  };
+  await search(content, 0);
+  const requireOne = (found: readonly string[], what: string, hint: string): void => {
+    const names = found.map((path) => relative(content, path)).toSorted();
+    if (names.length < 2) return;
+    throw new UserError(`${file} contains several ${what}: ${names.join(', ')}`, { hint });
+  };
+  requireOne(
+    directories,
+    'data directories',
+    'pack only the one that krill.conf names as data_dir',
+  );
+  const [data] = directories;
+  if (data === undefined) {
+    throw new UserError(`${file} contains no data of a Krill`, {
+      hint: 'name an archive of "krillmanager backup", or the data directory of a Krill or a tar archive of it',
+    });
+  }
+  requireOne(configurations, 'files krill.conf', 'pack only the one that Krill has used');
+  return { data, configuration: configurations[0] ?? null };
+}

@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { UserError } from '@krillmanager/core';
+import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
+import { z } from 'zod';
+import { listCas } from './cas.ts';
+import { isState, layout } from './layout.ts';
+import { readCaConfiguration, readCertifiedKeys } from './read-ca.ts';
+import { parseStored } from './stored-json.ts';
+
+/**
+ * Reads data of this release's Krill: every file parses, and each CA has its keys.
+ * @param hasHsm keys may be in an HSM, where nothing sees them
+ * @returns the CAs whose keys are not among the files, if they may be in an HSM
+ * @throws UserError that names the file or the key
+ */
+export async function checkData(data: string, hasHsm: boolean): Promise<readonly string[]> {
+  for (const file of await filesBelow(data)) {
+    // `readRepository` parses the repository, which may be too large for one string.
+    const isRead = isState(file) && file.endsWith('.json') && !file.startsWith(layout.repository);
+    if (isRead) parseStored(await readText(join(data, file)), z.unknown(), file);
+  }
+  const untried: string[] = [];
+  for (const ca of await listCas(data)) {
+    const lost = await lostKey(data, ca);
+    if (lost === undefined) continue;
+    if (!hasHsm) throw noKeys(ca, lost);
+    untried.push(ca);
+  }
+  return untried;
+}
+
+async function lostKey(data: string, ca: string): Promise<string | undefined> {
+  const { identityKey } = await readCaConfiguration(data, ca);
+  for (const id of [...(await readCertifiedKeys(data, ca)).map(({ id }) => id), identityKey]) {
+    if (id === '') continue;
+    const file = join(layout.keys, id);
+    const text = await orWhenMissing('', readText(join(data, file)));
+    if (text === '') return file;
+    parseStored(text, z.unknown(), file);
+  }
+  return undefined;
+}
+
+const noKeys = (ca: string, file: string): UserError =>
+  new UserError(`the keys of CA ${ca} are missing, such as ${file}`, {
+    hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that moves in',
+  });

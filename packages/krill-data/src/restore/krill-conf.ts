@@ -1,0 +1,82 @@
+import { isKrillSecret, usageError, whyClusterOwns } from '@krillmanager/core';
+import { parse, stringify, TomlError } from 'smol-toml';
+
+type Table = Record<string, unknown>;
+
+/** The krill.conf of a plain Krill, as a cluster takes it. */
+export interface KrillConf {
+  /** For `krill.settings`. */
+  readonly settings: Readonly<Table>;
+  /** The text of `krill.secretsFile`; null without secrets. */
+  readonly secrets: string | null;
+  /** For `krill.files`: what its signers name. */
+  readonly files: readonly string[];
+  readonly token: string | null;
+  /** The host of `service_uri`. */
+  readonly name: string | null;
+  /** The keys that do not come along, each with the reason. */
+  readonly left: readonly (readonly [key: string, why: string])[];
+}
+
+const tokenKeys = ['admin_token', 'auth_token'];
+
+/** No message quotes the text. @throws UserError (usage) */
+export function readKrillConf(text: string, file: string): KrillConf {
+  const keys = parseToml(text, file);
+  const given = tokenKeys.map((key) => keys[key]).find((each) => typeof each === 'string');
+  const token = given !== undefined && /^[!#-[\]-~]{16,}$/.test(given) ? given : null;
+  const left = Object.keys(keys).flatMap((key) => {
+    const why = tokenKeys.includes(key) ? (token === null ? weakToken : null) : whyClusterOwns(key);
+    return why === null ? [] : [[key, why] as const];
+  });
+  const taken = Object.entries(keys).filter(([key]) => whyClusterOwns(key) === null);
+  const [open, secret] = split(Object.fromEntries(taken), []) as [Table, Table | undefined];
+  const signers: readonly Table[] = Array.isArray(open['signers']) ? open['signers'] : [];
+  const elsewhere = signers.filter((signer) => 'keys_storage_uri' in signer);
+  for (const signer of elsewhere) Reflect.deleteProperty(signer, 'keys_storage_uri');
+  return {
+    settings: open,
+    secrets: secret === undefined ? null : stringify(secret),
+    files: signers
+      .flatMap((signer) => Object.entries(signer))
+      .flatMap(([key, path]) => (key.endsWith('_path') ? [String(path)] : [])),
+    token,
+    name: URL.parse(String(keys['service_uri']))?.hostname ?? null,
+    left: [...left, ...elsewhere.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
+  };
+}
+
+const weakToken = 'a token needs 16 printable characters, without space, " and \\';
+const ownKeys = "Krill's keys lie in its data; copy them to the directory keys there";
+
+function parseToml(text: string, file: string): Table {
+  try {
+    return parse(text);
+  } catch (error) {
+    const where = error instanceof TomlError ? `:${error.line}:${error.column}` : '';
+    throw usageError(`${file}${where} is not valid TOML`, 'name the file that Krill has used');
+  }
+}
+
+/** The open part of a value, and its secret part. A part is undefined if it has nothing. */
+function split(value: unknown, path: readonly (string | number)[]): readonly [unknown, unknown] {
+  if (isKrillSecret(path)) return [undefined, value];
+  if (Array.isArray(value)) {
+    const parts = value.map((each, at) => split(each, [...path, at]));
+    // The two parts of a signer find each other by its name.
+    const secrets = parts.flatMap(([open, secret]) =>
+      secret === undefined ? [] : [{ name: Object(open).name, ...Object(secret) }],
+    );
+    return [parts.map(([open]) => open), secrets.length > 0 ? secrets : undefined];
+  }
+  if (typeof value !== 'object' || value === null || value instanceof Date)
+    return [value, undefined];
+  const parts = Object.entries(value).map(
+    ([key, each]) => [key, split(each, [...path, key])] as const,
+  );
+  const tableOf = (at: 0 | 1) =>
+    Object.fromEntries(
+      parts.map(([key, both]) => [key, both[at]]).filter(([, each]) => each !== undefined),
+    );
+  return [tableOf(0), Object.keys(tableOf(1)).length > 0 ? tableOf(1) : undefined];
+}

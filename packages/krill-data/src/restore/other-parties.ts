@@ -1,0 +1,40 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { listCas } from '../cas.ts';
+import { layout } from '../layout.ts';
+import { readCaConfiguration, readCertifiedKeys } from '../read-ca.ts';
+import { readRepository } from '../repository.ts';
+
+/** Those outside this Krill who notice if it gets older data. */
+export interface OtherParties {
+  /** Its CAs that have, or once had, a parent elsewhere. */
+  readonly withParents: readonly string[];
+  readonly children: readonly string[];
+  readonly publishers: readonly string[];
+}
+
+const parentAddress = /"service_uri":\s*"([^"]+)",\s*"parent_handle"/g;
+
+/** @param address of the Krill that has this data, such as https://krill.example.net/ */
+export async function findOtherParties(data: string, address: string): Promise<OtherParties> {
+  const cas = await listCas(data);
+  const [withParents, children, manifests] = [[], [], []] as [string[], string[], string[]];
+  for (const ca of cas) {
+    if (await hasParentElsewhere(join(data, layout.cas, ca), address)) withParents.push(ca);
+    children.push(...(await readCaConfiguration(data, ca)).children);
+    manifests.push(...(await readCertifiedKeys(data, ca)).map(({ manifestUri }) => manifestUri));
+  }
+  const own = new Set([...cas, 'ta']);
+  const publishers = [...((await readRepository(data))?.publishers ?? [])]
+    .filter(([name, objects]) => !own.has(name) && !manifests.some((uri) => objects.has(uri)))
+    .map(([name]) => name);
+  return { withParents, children: children.filter((name) => !own.has(name)), publishers };
+}
+
+async function hasParentElsewhere(directory: string, address: string): Promise<boolean> {
+  for (const name of await readdir(directory)) {
+    const text = await readFile(join(directory, name), 'latin1');
+    if ([...text.matchAll(parentAddress)].some(([, uri]) => !uri?.startsWith(address))) return true;
+  }
+  return false;
+}
