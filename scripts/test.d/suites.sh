@@ -77,14 +77,24 @@ start_beside() {
     renice -n 15 "$BASHPID" >/dev/null
     jest "$results/unit.json"
     renice -n 5 "$BASHPID" >/dev/null
-    for name in "${beside[@]:1}"; do run_lab "$name" "$results/$name.json"; done
+    run_unclaimed "${beside[@]:1}"
   ) >"$results/beside.log" 2>&1 &
   beside_pid=$!
 }
 
+# run_unclaimed NAME…: runs the suites that no other process has begun.
+run_unclaimed() {
+  local name
+  for name in "$@"; do
+    ! mkdir "$results/$name.claimed" 2>/dev/null || run_lab "$name" "$results/$name.json"
+  done
+}
+
 end_beside() {
   local name
-  say 'what ran beside the suites with hosts'
+  say 'the suites that are left, and what ran beside the others'
+  # shellcheck disable=SC2046
+  run_unclaimed $(printf '%s\n' "${beside[@]:1}" | tac)
   wait "$beside_pid"
   cat "$results/beside.log"
   count_or_repeat unit "$results/unit.json" run_files

@@ -6,6 +6,9 @@ export const counts = {
   mixedRounds: isFull ? 10_000 : 300,
   /** The same, while one of the nodes has a fault. */
   mixedRoundsInTrouble: isFull ? 2_000 : 100,
+  /** The pause of a client that asks all the time, and that between two ROAs by krillc. */
+  requestPauseMs: isFull ? 50 : 200,
+  roaPauseMs: isFull ? 1000 : 4000,
   /** No fault of the drill begins after this time. */
   drillMinutes: isFull ? 60 : 3,
   /** How long the volume hangs while the agent is watched. */

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { type AuditRecord, auditFindings, minuteMs, noAudit } from '@krillmanager/core';
+import { type AuditRecord, auditFindings, dayMs, minuteMs, noAudit } from '@krillmanager/core';
 import type { View } from '../node/view.ts';
 import { auditKeeper } from './audit-keeper.ts';
 
 const view = { volume: {}, memory: { serving: {}, settings: {} } } as View;
 
 function keeperOf(change: Partial<AuditRecord> = {}) {
-  const scene = { nowMs: 0, state: 'serial 1', seconds: [] as number[] };
+  const scene = { nowMs: dayMs, state: 'serial 1', seconds: [] as number[] };
   let record: string | null = null;
   const keeper = auditKeeper({
     files: { read: async () => record } as never,
@@ -14,7 +14,7 @@ function keeperOf(change: Partial<AuditRecord> = {}) {
     state: async () => scene.state,
     audit: async () => {
       const { nowMs, state } = scene;
-      scene.seconds.push(nowMs / 1000);
+      scene.seconds.push((nowMs - dayMs) / 1000);
       const found = auditFindings([], '', noAudit, nowMs);
       record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
     },
@@ -44,7 +44,7 @@ test('audits take a hundredth of a core at most', async () => {
 });
 
 test('an audit that fails is a note at first, and a problem after half an hour', async () => {
-  const { keeper, pass } = keeperOf({ failure: { sinceMs: 0, why: 'no data' } });
+  const { keeper, pass } = keeperOf({ failure: { sinceMs: dayMs, why: 'no data' } });
   await pass(29);
   expect([keeper.note, keeper.faults]).toEqual([expect.stringContaining('not checked since'), []]);
   await pass(2);

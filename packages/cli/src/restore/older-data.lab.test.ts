@@ -60,7 +60,8 @@ beforeAll(async () => {
     child,
     `parents add --ca child --parent registry --response ${saved('parent.xml', run(registry, added))}`,
   );
-  await phase('active');
+  const published = async () => run(registry, 'pubserver publishers show --publisher child');
+  await eventually(published, (text) => text.includes('.mft'), minuteMs);
 }, 10 * minuteMs);
 
 afterAll(async () => {

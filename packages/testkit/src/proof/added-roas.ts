@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
+import { counts } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { fetchNotification } from './client.ts';
 import type { Cluster } from './cluster.ts';
@@ -13,7 +14,7 @@ export async function sessionAt(cluster: Cluster, host: LabHost): Promise<string
 }
 
 /**
- * Adds a new ROA each second until it is stopped. Krill may be away for a moment; what it took counts.
+ * Adds new ROAs until it is stopped. Krill may be away for a moment; what it took counts.
  * @param origin another one for each call, because Krill refuses a ROA that it has
  */
 export function addRoas({ lab }: Cluster, hosts: readonly LabHost[], origin = 64990) {
@@ -26,7 +27,7 @@ export function addRoas({ lab }: Cluster, hosts: readonly LabHost[], origin = 64
       const argv = ['krillc', 'roas', 'update', '--ca', 'benchmark-0', '--add', roa];
       const { code } = await lab.tryExec(hosts[at % hosts.length] ?? 'h1', argv);
       if (code === 0) taken.push(`${prefix} => AS${origin}`);
-      await new Promise((resolve) => setTimeout(resolve, 1000));
+      await new Promise((resolve) => setTimeout(resolve, counts.roaPauseMs));
     }
   })();
   return {

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { connect } from 'node:net';
+import { counts } from '../counts.ts';
 
 /** Sends requests to one host until it is stopped. */
 export interface ContinuousClient {
   stop(): Promise<{ readonly requests: number; readonly failures: readonly string[] }>;
 }
 
-const everyMs = 50;
 const deadlineMs = 3000;
 
 /** Fetches the notification over HTTPS, each time on a new connection. */
@@ -30,7 +30,7 @@ function askContinuously(what: string, ask: () => Promise<string>): ContinuousCl
       await ask().catch((error: unknown) =>
         failures.push(`${new Date().toISOString()} ${what}: ${String(error)}`),
       );
-      await new Promise((resolve) => setTimeout(resolve, everyMs));
+      await new Promise((resolve) => setTimeout(resolve, counts.requestPauseMs));
     }
   })();
   return {

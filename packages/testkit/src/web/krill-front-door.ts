@@ -50,7 +50,7 @@ export function krillFrontDoor(scene: () => Scene): void {
       '/metrics',
       './metrics',
       '%6detrics',
-      'stats/info',
+      'stats/cas',
     ]) {
       expect([path, (await ask(`https://krill.lab/${path}`)).status]).toEqual([path, 404]);
     }

@@ -8,7 +8,6 @@ import {
   configurationJsonSchema,
   type Ip,
   onVolume,
-  paths,
   readableToAll,
   rootOnly,
 } from '@krillmanager/core';
