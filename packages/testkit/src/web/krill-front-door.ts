@@ -44,14 +44,7 @@ export function krillFrontDoor(scene: () => Scene): void {
   });
 
   withKrill('its metrics and statistics stay inside', async ({ ask, h2 }) => {
-    for (const path of [
-      'metrics',
-      'metrics/',
-      '/metrics',
-      './metrics',
-      '%6detrics',
-      'stats/cas',
-    ]) {
+    for (const path of ['metrics', 'metrics/', '/metrics', './metrics', '%6detrics', 'stats/cas']) {
       expect([path, (await ask(`https://krill.lab/${path}`)).status]).toEqual([path, 404]);
     }
     const inside = await h2.sh(`curl -sk https://${h2.ip}:3000/metrics`);

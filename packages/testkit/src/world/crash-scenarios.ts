@@ -1,4 +1,3 @@
-import { counts } from '../counts.ts';
 import {
   type Ip,
   type KrillSettings,
@@ -7,6 +6,7 @@ import {
   type Release,
   serviceNames,
 } from '@krillmanager/core';
+import { counts } from '../counts.ts';
 import { across, type Crossing, changes } from './crossing.ts';
 import { FakeWorld } from './fake-world.ts';
 import { initWith } from './run-command.ts';
