@@ -56,7 +56,8 @@ export async function auditCas({ data, own, shell, progress, ...given }: Audited
   const published = await openPublished(keys.flatMap(filesOf), own, shell);
   const follow = keyFollower(keys, published, given.now());
   const canSign = (id: string): boolean => given.hasHsm || stored.has(id);
-  const patienceFor = (uri: string): number => onItsWayMs[published.isOwn(uri) ? 'own' : 'other'];
+  const patienceFor = (uri: string): number =>
+    published.isOwn(uri) ? onItsWayMs.own + (own?.serialMs ?? 0) : onItsWayMs.other;
   return {
     cas: cas.map((ca) => auditCa(ca, { ...given, nowMs, follow, canSign, patienceFor })),
     keys: cas.flatMap((ca) => [ca.identityKey, ...ca.keys.map(({ id }) => id)]),

@@ -18,6 +18,8 @@ export interface OwnRepository {
   readonly uri: string;
   /** Null if this node serves nothing. */
   readonly tree: string | null;
+  /** The least time between two serials. */
+  readonly serialMs?: number;
 }
 
 /** Runs a shell script that has rsync, in a directory, and gives its output. */

@@ -25,7 +25,7 @@ export { convertData } from './restore/convert-data.ts';
 export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
 export { describeMove, moveService } from './restore/move-service.ts';
 export { openKrillData } from './restore/open-krill-data.ts';
-export { findOtherParties, type OtherParties } from './restore/other-parties.ts';
+export { findDependents, findOtherParties, type OtherParties } from './restore/other-parties.ts';
 export { bytesToRestore, copyForTrial } from './restore/put-data.ts';
 export { checkManifests } from './restore/raise-manifests.ts';
 export { adoptRepository } from './start/adopt-repository.ts';

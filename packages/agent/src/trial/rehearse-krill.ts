@@ -112,7 +112,7 @@ async function tryCas(cas: readonly string[], ask: Api, address: string): Promis
     const why = await whyNotPublished(ca, ask);
     if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
   }
-  const isHopeless = warnings.length > 0 && warnings.length === publishing.length;
+  const isHopeless = warnings.length > 0 && warnings.length === cas.length;
   return isHopeless ? { refusal: warnings[0] ?? null, warnings: [] } : { refusal: null, warnings };
 }
 

@@ -6,6 +6,7 @@ import {
   type ClusterSettings,
   type Containers,
   hardwareSigners,
+  krillNumber,
   limits,
   manifestWarningMs,
   mebibyte,
@@ -37,10 +38,11 @@ export const auditHere =
       // The tree of one serial stays for some minutes, whatever is published meanwhile.
       const tree = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
       const publishes = settings.krill.mode !== 'third-party';
+      const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
       return auditCas({
         ...asked,
         data,
-        own: publishes ? { uri: repositoryUris(settings).rsync, tree } : null,
+        own: publishes ? { uri: repositoryUris(settings).rsync, tree, serialMs } : null,
         shell: rsyncContainer(containers, join(work, 'fetched')),
         hasHsm: hardwareSigners(settings).length > 0,
         lateMs: manifestWarningMs(settings),

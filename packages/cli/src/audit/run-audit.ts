@@ -5,6 +5,7 @@ import {
   auditFindings,
   type ClusterSettings,
   copyState,
+  isSound,
   messageOf,
   noAudit,
   onVolume,
@@ -44,11 +45,16 @@ export async function runAudit({ machine, say }: Context) {
   try {
     const tell = rarely(say);
     const restore = await readJson<RestoreRecord>(files, onVolume.restore).catch(() => null);
-    const { cas, keys } = await machine.auditCas(settings, {
+    const asked = {
       restoredAtMs: restore?.stagedAtMs ?? 0,
       fromOwnCopy: await hasGoodCopy(settings, machine),
-      progress: (done, of) => tell(`${done} of ${of} CAs are read`),
-    });
+      progress: (done: number, of: number) => tell(`${done} of ${of} CAs are read`),
+    };
+    // Krill and other repositories may replace files while they are read. So news is checked twice.
+    const first = await machine.auditCas(settings, asked).catch(() => null);
+    const isKnown = first !== null && (before.faults.length > 0 || first.cas.every(isSound));
+    if (!isKnown) await clock.sleep(2000);
+    const { cas, keys } = isKnown ? first : await machine.auditCas(settings, asked);
     const hash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, hash, before, triedAtMs);
     await record(findings);

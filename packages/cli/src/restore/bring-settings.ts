@@ -9,6 +9,8 @@ import {
   paths,
   rootOnly,
   Secret,
+  UserError,
+  type VolumeFiles,
 } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { type KrillConf, type OpenedBackup, readKrillConf } from '@krillmanager/krill-data';
@@ -60,6 +62,22 @@ export function describeKrillConf(conf: KrillConf | null): readonly string[] {
     ...(conf.secrets === null ? [] : [`its secrets go to ${secretsFile}, as krill.secretsFile`]),
     ...conf.left.map(([key, why]) => `${key} does not come along: ${why}`),
   ];
+}
+
+/** The cluster has one file of secrets. A signer or a login would lose its own. */
+export async function refuseOtherSecrets(
+  conf: KrillConf | null,
+  { krill }: ClusterSettings,
+  files: VolumeFiles,
+) {
+  if (conf === null || conf.secrets === null || krill.secretsFile === undefined) return;
+  if ((await files.read(onVolume.krillSecrets)) === conf.secrets) return;
+  throw new UserError(
+    `krill.conf has secrets, and the cluster has others in ${krill.secretsFile}`,
+    {
+      hint: 'nothing was changed; move the hashes, PINs and secrets of krill.conf to that file, run "krillmanager init", and name the shorter krill.conf with --krill-conf',
+    },
+  );
 }
 
 /** Applies them as `edit` does, so that the next `init` keeps them. */

@@ -10,21 +10,27 @@ const named = (names: readonly string[]): string =>
 export const originalMustBeOff =
   'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run"';
 
-/** What a restore means for those outside the cluster. */
-export const describeOthers = ({ withParents, children, publishers }: OtherParties): string[] => [
-  ...(withParents.length === 0
-    ? []
-    : [
-        `if a parent has a newer key of CA ${named(withParents)}, its certificates are revoked and issued anew`,
-      ]),
-  ...(publishers.length === 0
-    ? []
-    : [
-        `the publishers ${named(publishers)} are set back, too: tell them to run "krillc bulk sync"`,
-      ]),
-  ...(children.length === 0
-    ? []
-    : [
-        `the child CAs ${named(children)} are set back, too: tell them to run "krillc bulk refresh"`,
-      ]),
-];
+/**
+ * What a restore means for those outside the cluster.
+ * @param gone the publishers and children that only the present data has
+ */
+export function describeOthers(
+  { withParents, children, publishers }: OtherParties,
+  gone: readonly string[],
+): string[] {
+  const lines = [
+    [
+      withParents,
+      'if a parent has a newer key of CA %, its certificates are revoked and issued anew',
+    ],
+    [publishers, 'the publishers % are set back, too: tell them to run "krillc bulk sync"'],
+    [
+      children,
+      'the child CAs % are set back, too: tell them to remove this parent and to add it again, if they have rolled a key since',
+    ],
+    [gone, 'the publishers and child CAs % are removed, because they came later: add them again'],
+  ] as const;
+  return lines.flatMap(([names, text]) =>
+    names.length === 0 ? [] : text.replace('%', () => named(names)),
+  );
+}

@@ -8,6 +8,8 @@ import {
   executable,
   hardwareSigners,
   krillSpec,
+  onVolume,
+  paths,
   printable,
   type Release,
   readable,
@@ -21,9 +23,11 @@ import {
   checkManifests,
   convertData,
   copyForTrial,
+  findDependents,
   findOtherParties,
   moveService,
   type OpenedBackup,
+  type OtherParties,
 } from '@krillmanager/krill-data';
 
 /**
@@ -59,15 +63,27 @@ export const rehearseHere =
         hint: 'nothing was changed; take another backup',
       });
     }
+    const others = await findOtherParties(data, `https://${domains.krill}/`);
     const inHsm = untried.map(
       (ca) => `the keys of CA ${ca} are not tried: they are in an HSM, or lost`,
     );
     return {
       formerAddress,
       warnings: [...inHsm, ...warnings.map(printable)],
-      others: await findOtherParties(data, `https://${domains.krill}/`),
+      others,
+      gone: await findGone(others),
     };
   };
+
+/** Damaged present data must not stop a restore, so it names nobody. */
+async function findGone({ children, publishers }: OtherParties): Promise<readonly string[]> {
+  const now = await findDependents(join(paths.volume, onVolume.krillData)).catch(() => null);
+  const without = (present: readonly string[] = [], kept: readonly string[]) =>
+    present.filter((name) => !kept.includes(name));
+  return [
+    ...new Set([...without(now?.children, children), ...without(now?.publishers, publishers)]),
+  ];
+}
 
 async function runKrill(
   { data, trustAnchor }: OpenedBackup,

@@ -54,15 +54,20 @@ const exchanges = 3;
 
 /** Null if the parent does not answer. */
 async function isKeyLost(ca: string, parent: string, ask: AskKrill): Promise<boolean | null> {
+  let isListed = false;
   for (let exchange = 0; exchange < exchanges; exchange += 1) {
     const issued = await issuedBy(parent, ca, ask);
     if (issued === null) return null;
-    if (!lacksKey(await ask<Ca>(ca), parent, issued)) return false;
+    if (issued !== undefined && !lacksKey(await ask<Ca>(ca), parent, issued)) return false;
+    isListed = issued !== undefined;
   }
-  return true;
+  return isListed || null;
 }
 
-/** The certificates that the parent has for the CA, after a new exchange; null if that fails. */
+/**
+ * The certificates that the parent has for the CA, after a new exchange. Null if that fails, and
+ * undefined if the parent has not listed any resources yet.
+ */
 async function issuedBy(parent: string, ca: string, ask: AskKrill) {
   const look = async () => (await ask<Record<string, ParentStatus>>(`${ca}/parents`))[parent];
   const before = (await look())?.last_exchange?.timestamp ?? 0;
@@ -73,6 +78,7 @@ async function issuedBy(parent: string, ca: string, ask: AskKrill) {
     const { last_exchange: last, classes = [] } = (await look()) ?? {};
     if (!last || last.timestamp === before) continue;
     if (last.result !== 'Success') return null;
+    if (classes.length === 0) return undefined;
     return classes
       .flatMap((each) => each.issued_certs)
       .map(({ cert }) => Buffer.from(cert, 'base64'));

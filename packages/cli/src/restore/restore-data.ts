@@ -33,6 +33,7 @@ import {
   bringSettings,
   describeKrillConf,
   openKrillConf,
+  refuseOtherSecrets,
   withKrillConf,
 } from './bring-settings.ts';
 import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
@@ -89,9 +90,14 @@ async function judgeData(
   const uris = await readRepositoryUris(backup.data);
   if (uris !== null) refuseOtherNames(uris, settings);
   const conf = await openKrillConf(backup, options.krillConf);
+  await refuseOtherSecrets(conf, settings, machine.files);
   say('Trying it with a Krill that has no network …');
   const wanted = { ...settings, krill: withKrillConf(settings.krill, conf) };
-  const { formerAddress, warnings, others } = await machine.rehearseData(backup, work, wanted);
+  const { formerAddress, warnings, others, gone } = await machine.rehearseData(
+    backup,
+    work,
+    wanted,
+  );
   const change = await compareData(backup, settings, machine.krillData);
   const notes = [...warnings, ...(await checkNames(domains, nodes, machine.network.resolve))];
   for (const note of notes) say(`! ${note}`);
@@ -102,7 +108,7 @@ async function judgeData(
   const lost = [
     ...describeChange(change),
     ...(isForeign && isLive ? [originalMustBeOff] : []),
-    ...describeOthers(others),
+    ...describeOthers(others, gone),
     ...describeMove(formerAddress, domains),
     ...(inherits && backup.cluster !== null ? [inherited] : []),
     ...describeKrillConf(conf),
@@ -160,5 +166,9 @@ async function printRestored(context: Context, change: DataChange, steps: number
   );
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
-  print({ ...result, audit: audit.summary }, `Restored.\n${roas}.\n${kept.join('')}`);
+  const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;
+  print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
 }
+
+const stillOnTheirWay =
+  'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

@@ -30,16 +30,17 @@ function planRestore(observed: Observed, desired: Desired, { id, from, cas }: Wa
   const record = observed.contents?.restore;
   const done = record?.id === id ? record.done : null;
   const isReplaced = done !== null && done !== 'data.stage';
-  const isServed =
-    (isReplaced && done !== 'data.replace') || desired.settings.krill.mode === 'third-party';
+  const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
   const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
   const steps: Step[] = [];
   if (done === null) steps.push({ kind: 'data.stage', id, from });
   if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
   steps.push(...start.steps);
-  if (!isServed) steps.push({ kind: 'session.await', id });
-  if (cas.length > 0 && done !== 'parents.rejoin')
+  // Soon after its start, Krill revokes a key that it does not know. So this comes first.
+  if (cas.length > 0 && done !== 'parents.rejoin' && done !== 'session.await') {
     steps.push({ kind: 'parents.rejoin', id, cas, destructive: true });
+  }
+  if (!isServed) steps.push({ kind: 'session.await', id });
   return { version: 1, steps };
 }
 

@@ -17,10 +17,18 @@ const parentAddress = /"service_uri":\s*"([^"]+)",\s*"parent_handle"/g;
 
 /** @param address of the Krill that has this data, such as https://krill.example.net/ */
 export async function findOtherParties(data: string, address: string): Promise<OtherParties> {
-  const cas = await listCas(data);
-  const [withParents, children, manifests] = [[], [], []] as [string[], string[], string[]];
-  for (const ca of cas) {
+  const withParents: string[] = [];
+  for (const ca of await listCas(data)) {
     if (await hasParentElsewhere(join(data, layout.cas, ca), address)) withParents.push(ca);
+  }
+  return { withParents, ...(await findDependents(data)) };
+}
+
+/** It reads few files, so it suits the volume, too. */
+export async function findDependents(data: string): Promise<Omit<OtherParties, 'withParents'>> {
+  const cas = await listCas(data);
+  const [children, manifests] = [[], []] as [string[], string[]];
+  for (const ca of cas) {
     children.push(...(await readCaConfiguration(data, ca)).children);
     manifests.push(...(await readCertifiedKeys(data, ca)).map(({ manifestUri }) => manifestUri));
   }
@@ -28,7 +36,7 @@ export async function findOtherParties(data: string, address: string): Promise<O
   const publishers = [...((await readRepository(data))?.publishers ?? [])]
     .filter(([name, objects]) => !own.has(name) && !manifests.some((uri) => objects.has(uri)))
     .map(([name]) => name);
-  return { withParents, children: children.filter((name) => !own.has(name)), publishers };
+  return { children: children.filter((name) => !own.has(name)), publishers };
 }
 
 async function hasParentElsewhere(directory: string, address: string): Promise<boolean> {

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { faultsNamed } from '../drill/deal-faults.ts';
 import type { Fault } from '../drill/faults.ts';
+import { History } from '../drill/history.ts';
 import { seeded } from '../drill/random.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
@@ -86,6 +87,7 @@ async function strike(fault: Fault) {
     krill,
     hosts: [krill, ...hosts.filter((host) => host !== krill)],
     random: seeded(fault.name),
+    history: new History('monitoring'),
     frozen: () => undefined,
     command: async () => false,
   });

@@ -13,9 +13,10 @@ export async function openKrill(node: string, provider: string) {
     if (answer.status() === 404 && answer.url().includes('krill.lab')) missing.push(answer.url());
   });
   let authorization = '';
-  page.on('request', (request) => {
-    const given = request.headers()['authorization'];
-    if (given?.startsWith('Bearer')) authorization = given;
+  // While Krill is away, the interface may drop its token.
+  page.on('response', (answer) => {
+    const given = answer.request().headers()['authorization'];
+    if (answer.ok() && given?.startsWith('Bearer')) authorization = given;
   });
   return {
     page,

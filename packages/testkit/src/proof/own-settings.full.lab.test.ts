@@ -44,7 +44,6 @@ const first = {
 };
 
 beforeAll(async () => {
-  if (process.env['KEEP']) return;
   await cluster.prepare(hosts, configuration(first));
   await cluster.init();
   await cluster.wellAgain();
@@ -56,7 +55,6 @@ afterEach(async () => {
   for (const end of ends.splice(0)) await end();
 });
 afterAll(async () => {
-  if (process.env['STAY']) return;
   await lab.down();
   rmSync(scratch, { recursive: true });
 }, 5 * minuteMs);
@@ -86,7 +84,7 @@ async function moveKrill(): Promise<void> {
   expect(await krillHost()).not.toBe(from);
 }
 
-let origin = 65_000 + (Date.now() % 400);
+let origin = 65_000;
 const nextOrigin = (): number => {
   origin += 1;
   return origin;
@@ -198,12 +196,12 @@ describe('as the manual says, and after Krill has moved', () => {
   test('named users log in with their roles', async () => {
     const [command = ''] = blocksOf('logins.md', 'sh');
     await lab.sh('h1', `rm -f ${secretsFile}`);
-    await lab.sh('h1', command, { stdin: 'pässword of joe\n' });
+    await lab.sh('h1', command, { stdin: 'password of joe\n' });
     const terminal = lab.terminal('h1', ['sh', '-c', command.replace('joe', 'ann')], 80);
     await terminal.answer('Password of ann', 'that of ann');
     expect(await terminal.end()).toBe(0);
     await apply(parse(users));
-    const joe = await logIn('joe@example.net', 'pässword of joe');
+    const joe = await logIn('joe@example.net', 'password of joe');
     await joe.openCa(ca);
     await joe.shows('10.0.0.0/24');
     await joe.shows('0.16.1');

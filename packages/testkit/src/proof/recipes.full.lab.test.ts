@@ -31,10 +31,8 @@ exec ${join(import.meta.dirname, '../../../../scripts/lab')} exec "h\${address##
 `;
 
 beforeAll(async () => {
-  if (!process.env['KEEP']) {
-    await lab.down();
-    await lab.up(hosts.length);
-  }
+  await lab.down();
+  await lab.up(hosts.length);
   const [inventory = ''] = blocksOf('ansible.md', 'ini');
   writeFileSync(join(dir, 'inventory'), inventory.replaceAll('10.0.0', place.net));
   writeFileSync(join(dir, 'cluster.yml'), blocksOf('ansible.md', 'yaml')[0] ?? '');
@@ -44,7 +42,6 @@ beforeAll(async () => {
   copyFileSync(ownPackage(), join(dir, 'krillmanager.deb'));
 });
 afterAll(async () => {
-  if (process.env['STAY']) return;
   await lab.down();
   rmSync(dir, { recursive: true });
 }, 5 * minuteMs);

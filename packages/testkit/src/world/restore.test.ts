@@ -147,6 +147,7 @@ test('a Krill with other URIs needs a cluster with these, and the refusal names 
 
 test('the former data comes back if Krill does not start with the restored one', async () => {
   const world = await changedWorld();
+  treeOf(world)?.put(onVolume.krillToken, 'the former token', rootOnly);
   const isRestored = () => !treeOf(world)?.files.get(content)?.content.includes('later.roa');
   const restore = krillmanager(world, h1, `restore --yes ${file}`, {
     replace: ({ agents }) => ({
@@ -165,6 +166,7 @@ test('the former data comes back if Krill does not start with the restored one',
     'Krill has ended 8 times. It runs with its former data again',
   );
   expect(isRestored()).toBe(false);
+  expect(treeOf(world)?.files.get(onVolume.krillToken)?.content).toBe('the former token');
   expect((await krillmanager(world, h2, 'status')).code).toBe(0);
 });
 
@@ -192,13 +194,14 @@ test('it is not called restored while ROAs are missing', async () => {
 test('it names those outside, and lets its CAs join their parents again', async () => {
   const world = await changedWorld();
   const others = { withParents: ['ca'], children: ['branch'], publishers: ['customer'] };
+  const gone = ['newcomer'];
   const asked: (readonly string[])[] = [];
   const replace = () => ({
-    rehearseData: async () => ({ formerAddress: null, warnings: [], others }),
+    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone }),
     rejoinParents: async (cas: readonly string[]) => void asked.push(cas),
   });
   await expect(krillmanager(world, h1, `restore ${file}`, { replace })).rejects.toThrow(
-    /must be off for good.*newer key of CA ca.*publishers customer.*bulk sync.*child CAs branch/s,
+    /must be off for good.*newer key of CA ca.*publishers customer.*bulk sync.*child CAs branch.*newcomer/s,
   );
   await krillmanager(world, h1, `restore --yes ${file}`, { replace });
   expect(asked).toEqual([['ca']]);

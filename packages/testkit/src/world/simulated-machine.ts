@@ -138,6 +138,7 @@ export function simulatedMachine(
       return {
         formerAddress: null,
         warnings: [],
+        gone: [],
         others: { withParents: [], children: [], publishers: [] },
       };
     },

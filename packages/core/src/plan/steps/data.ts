@@ -8,7 +8,7 @@ import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
-import { inheritSecrets } from './inherit-secrets.ts';
+import { inheritSecrets, keepSecrets, returnSecrets } from './inherit-secrets.ts';
 import { moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
@@ -94,6 +94,7 @@ async function replaceData(
     const before = await moveDataAside(ports);
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
+    if (before !== null) await keepSecrets(before, files);
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
@@ -114,6 +115,7 @@ async function returnData(id: string, { ports }: StepContext): Promise<void> {
     // The restored data stays, too, because it shows why Krill has failed.
     await moveDataAside(ports);
     locks.requireHeld();
+    await returnSecrets(replaced.before, files);
     await files.rename(replaced.before, 'data');
     await record(files, { ...replaced, done: 'data.return', before: null });
   } finally {

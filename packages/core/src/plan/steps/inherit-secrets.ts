@@ -9,6 +9,41 @@ import { issueCertificate, publishCertificate } from './cluster.ts';
 
 type Read = (path: string) => Promise<string | null>;
 
+const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
+
+/** What a restore may replace beside Krill's data. A key comes before its certificate. */
+const replaced = {
+  [onVolume.krillToken]: krills,
+  [onVolume.authorityKey]: rootOnly,
+  [onVolume.authority]: readableToAll,
+  [onVolume.certificateKey]: rootOnly,
+  [onVolume.certificate]: readableToAll,
+  [onVolume.acmeThumbprint]: readableToAll,
+  [onVolume.acmeAccount]: rootOnly,
+  [onVolume.acmeState]: readableToAll,
+  [`${onVolume.trustAnchor}/ta.cer.b64`]: readableToAll,
+  [`${onVolume.trustAnchor}/ta.tal`]: readableToAll,
+};
+
+const keptIn = (formerData: string): string => `${formerData}/former-secrets.json`;
+
+/** They stay with the former data, so that the operator removes both together. */
+export async function keepSecrets(formerData: string, files: Ports['files']): Promise<void> {
+  const kept: Record<string, string | null> = {};
+  for (const path of Object.keys(replaced)) kept[path] = await files.read(path);
+  await files.write(keptIn(formerData), JSON.stringify(kept), rootOnly);
+}
+
+export async function returnSecrets(formerData: string, files: Ports['files']): Promise<void> {
+  const kept = await readJson<Record<string, string | null>>(files, keptIn(formerData));
+  if (kept === null) return;
+  for (const [path, access] of Object.entries(replaced)) {
+    const text = kept[path] ?? null;
+    await (text === null ? files.remove(path) : files.write(path, text, access));
+  }
+  await files.remove(keptIn(formerData));
+}
+
 /**
  * Gives a new cluster what clients know of the one before it: token, authority, certificate and ACME
  * account. The agents then ask the new authority for certificates of their own.
@@ -17,7 +52,6 @@ type Read = (path: string) => Promise<string | null>;
 export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: Ports) {
   const { files } = ports;
   const token = await read(onVolume.krillToken);
-  const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
   if (token !== null) await files.write(onVolume.krillToken, token, krills);
   const [authority, key] = [await read(onVolume.authority), await read(onVolume.authorityKey)];
   if (authority === null || key === null) return;
