@@ -56,7 +56,7 @@ test.each<readonly [string, string | null, object, string?]>([
   ['with AS numbers only', null, certified(yearLater), '[]'],
   ['with CAs below it', null, { ...certified(yearLater, prefixes), children: ['a'] }, '[]'],
 ])('a CA %s lacks: %s', async (...[, lacks, info, routes]) => {
-  expect(await judge(info, routes)).toEqual({ handle: 'main', lacks, faults: [], notes: [] });
+  expect(await judge(info, routes)).toEqual({ handle: 'main', lacks, notes: [] });
 });
 
 test('nothing is said about a CA if Krill does not answer', async () => {

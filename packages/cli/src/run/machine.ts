@@ -75,7 +75,7 @@ export function openCommandMachine() {
     localLock: (command: string) => lockFile(`${paths.run}/init.lock`, thisHolder(command)),
 
     /** Reads a file that the operator has written. */
-    readFile: (path: string) => readSmallFile(path),
+    readFile: readSmallFile,
     /** The same for a file that only root may read. */
     readSecretFile,
     withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>

@@ -149,7 +149,7 @@ publication: { mode: caching, origin: "https://ps.example/" }
     [
       'more nodes than there can be',
       `${smallest}nodes: [${Array.from({ length: 65 }, (_, at) => `10.0.0.${at + 1}`)}]\n`,
-      /^km\.yaml:9:8 nodes: expected a list of 1 to 64 addresses, found 65$/,
+      /^km\.yaml:9:8 nodes: expected a list of 1 to 64 addresses, found 65, and the limit is 64$/,
     ],
     [
       'an address for a name',

@@ -1,20 +1,24 @@
-import { constants, createReadStream } from 'node:fs';
+import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { decodeText, mebibyte, Secret, usageError } from '@krillmanager/core';
 import { errorCode } from './read-text.ts';
 
 const largestBytes = mebibyte;
 
 /** A file of settings or keys. @throws as readFile does, and EFBIG if it is too large for one */
-export async function readSmallFile(file: string | FileHandle): Promise<Uint8Array> {
-  const range = { end: largestBytes };
-  const stream =
-    typeof file === 'string'
-      ? createReadStream(file, range)
-      : file.createReadStream({ ...range, autoClose: false });
-  const bytes = await buffer(stream);
-  if (bytes.length <= largestBytes) return bytes;
+export async function readSmallFile(file: string): Promise<Uint8Array> {
+  await using opened = await open(file);
+  return await readToLimit(opened);
+}
+
+/** A pipe or a device has no size, so it is read to find that out. */
+async function readToLimit(opened: FileHandle): Promise<Uint8Array> {
+  const bytes = Buffer.alloc(largestBytes + 1);
+  for (let length = 0; length < bytes.length; ) {
+    const { bytesRead } = await opened.read(bytes, length, bytes.length - length, null);
+    if (bytesRead === 0) return bytes.subarray(0, length);
+    length += bytesRead;
+  }
   throw Object.assign(new Error(tooLarge), { code: 'EFBIG' });
 }
 
@@ -54,7 +58,7 @@ export async function readSecretFile(what: string, file: string): Promise<string
       `chown root ${file}; chmod 600 ${file}`,
     );
   }
-  return readSmallFile(opened).then(decodeText, (cause: unknown) => {
+  return await readToLimit(opened).then(decodeText, (cause: unknown) => {
     throw usageError(
       `${what}: cannot read ${file}: ${whyUnreadable(cause)}`,
       'name the file with the secret',

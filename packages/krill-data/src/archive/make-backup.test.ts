@@ -116,6 +116,7 @@ test('published objects are those of the last state and of the changes since', a
   });
   expect(await readRepository(join(root, 'data'))).toEqual({
     objects: new Set(['d', 'c']),
+    publishers: new Map([['one', new Set(['d', 'c'])]]),
     rrdp: 'https://r.test/rrdp/',
     rsync: 'rsync://s.test/repo/',
   });
