@@ -9,8 +9,8 @@ export const counts = {
   /** The pause of a client that asks all the time, and that between two ROAs by krillc. */
   requestPauseMs: isFull ? 50 : 200,
   roaPauseMs: isFull ? 1000 : 4000,
-  /** No fault of the drill begins after this time. */
-  drillMinutes: isFull ? 60 : 3,
+  /** No fault of the drill begins after this time. The last one takes its time, too. */
+  drillMinutes: isFull ? 60 : 2.5,
   /** How long the volume hangs while the agent is watched. */
   hangMs: isFull ? 60_000 : 15_000,
   /** rsync clients that are in mid-transfer when the tree switches. */

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
+import { isFull } from '@krillmanager/testkit';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { unpacked } from '../../../testkit/src/unpacked.ts';
 import { tryKrill } from '../trial/try-krill.ts';
@@ -159,7 +160,11 @@ describe('the comparison with BGP', () => {
 });
 
 test('deltas stay for four hours, and within the size of the snapshot', async () => {
-  const settings = settingsWith({ cas: 1, roas: 40, settings: { rrdp_delta_files_min_nr: 0 } });
+  const settings = settingsWith({
+    cas: 1,
+    roas: isFull ? 40 : 20,
+    settings: { rrdp_delta_files_min_nr: 0 },
+  });
   let krill = await start(settings);
   const rrdp = join(krill.data, 'repo/rrdp');
   const notification = () => readFileSync(join(rrdp, 'notification.xml'), 'utf8');
@@ -196,6 +201,8 @@ test('deltas stay for four hours, and within the size of the snapshot', async ()
   expect(await change()).toBeGreaterThanOrEqual(3);
   await age(20 * minuteMs);
   expect(await change()).toBe(2);
+  // Krill's own rule. It takes many keys to see it.
+  if (!isFull) return;
   for (let more = 0; more < 20; more += 1) await change();
   const [snapshot = 0] = sizes('snapshot');
   expect(sizes('delta').length).toBeLessThan(22);

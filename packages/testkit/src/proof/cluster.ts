@@ -158,7 +158,7 @@ export class Cluster {
 
   /** What the Krill on this host has read at its start. */
   krillConf(host: LabHost): Promise<string> {
-    const container = '$(docker ps -q --filter name=krillmanager-krill\\. | head -1)';
+    const container = `$(docker ps -q --filter 'name=krillmanager-krill[.]')`;
     return this.lab.sh(host, `docker exec ${container} cat /tmp/krill.conf`);
   }
 

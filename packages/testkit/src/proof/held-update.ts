@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { HeldUpdate } from '@krillmanager/core';
+import type { CaAudit, HeldUpdate } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import type { Cluster } from './cluster.ts';
 import { runningFort } from './relying-party.ts';
@@ -91,6 +91,18 @@ export function describeHeldUpdate(cluster: Cluster): void {
       const left = await vrpsOn('h1');
       const found = async () => (await fort?.vrps())?.join();
       await eventually(found, (vrps) => vrps === left.join(), 1.5 * patienceMs);
+    });
+
+    test('leaves a CA whose ROAs the audit and status name, until it is deleted', async () => {
+      const audit = () => lab.tryExec('h2', ['krillmanager', 'audit', '--json']);
+      const { code, stdout } = await audit();
+      const { cas }: { cas: readonly CaAudit[] } = JSON.parse(stdout);
+      const lacking = cas.filter(({ missing }) => missing.length > 0);
+      expect([code, lacking]).toMatchObject([1, [{ handle: victim.ca, valid: 0, configured: 10 }]]);
+      const faults = async () => (await cluster.status('h1')).faults?.map((each) => each.code);
+      await eventually(faults, (codes) => codes?.includes('roas-invalid') === true, patienceMs);
+      await cluster.krillc('h1', 'delete', '--ca', victim.ca);
+      await eventually(audit, (ended) => ended.code === 0, patienceMs);
     });
   });
 }
