@@ -5,9 +5,11 @@ import { layout } from './layout.ts';
 
 /** The handles of all CAs. */
 export async function listCas(data: string): Promise<readonly string[]> {
-  const names = await orWhenMissing([], readdir(join(data, layout.cas)));
-  // Earlier Krills keep `version` and `.locks` beside them.
-  return names.filter((name) => name !== 'version' && !name.startsWith('.'));
+  const entries = await orWhenMissing([], readdir(join(data, layout.cas), { withFileTypes: true }));
+  // Beside them are commands that are not saved yet, and `version` and `.locks` of earlier Krills.
+  return entries
+    .filter((each) => each.isDirectory() && each.name[0] !== '.')
+    .map(({ name }) => name);
 }
 
 /** Krill names the file of a single ROA by its prefix and AS, in hexadecimal. */

@@ -91,6 +91,7 @@ test('a restore knows who is outside', async () => {
 
 test('data without its keys, or with half a file, is refused by name', async () => {
   const data = await copyOf(child);
+  writeFileSync(join(data, 'cas/pending-child'), '{}');
   expect(await checkData(data, false)).toEqual([]);
   rmSync(join(data, 'keys'), { recursive: true });
   await expect(checkData(data, false)).rejects.toThrow(

@@ -55,6 +55,9 @@ test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async (
   shown.press('down');
   await shown.answer('from another backup');
   await shown.answer('data directory:', '/root/krill-0.9.6.tar.xz');
+  await shown.shows('Is the Krill that made this data off?');
+  shown.press('down');
+  await shown.answer('yes, for good');
   await shown.answer("Krill's interface");
   await shown.shows('Certificates');
   shown.press('down');

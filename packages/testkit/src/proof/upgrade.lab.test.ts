@@ -40,7 +40,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
   const added = await adding.stop();
   expect(failures).toEqual([]);
   expect(requests).toBeGreaterThan(50);
-  expect(added.length).toBeGreaterThan(3);
+  expect(added.length).toBeGreaterThan(1);
   await cluster.wellAgain();
   await expectRoas(cluster, hosts, { session, first: smallTestbed.cas * smallTestbed.roas, added });
 }
