@@ -154,11 +154,12 @@ export function describeAudit(summary: AuditSummary | null, nowMs: number | null
   if (summary === null) return 'ROAs are not checked yet';
   const { at, configured, valid, missing, extra, pending, uncheckedSince } = summary;
   const unknown = uncheckedSince === null ? 0 : Math.max(0, configured - valid - missing - pending);
+  const isBlind = unknown > 0 && unknown === configured;
   return [
-    `${valid} of ${configured} ROAs valid`,
+    isBlind ? `${count(unknown, 'ROA')} not checked` : `${valid} of ${configured} ROAs valid`,
     ...(extra > 0 ? [`${extra} extra`] : []),
     ...(pending > 0 ? [`${count(pending, 'change')} on the way`] : []),
-    ...(unknown > 0 ? [`${unknown} not checked`] : []),
+    ...(unknown > 0 && !isBlind ? [`${unknown} not checked`] : []),
     ...(nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`]),
   ].join(', ');
 }

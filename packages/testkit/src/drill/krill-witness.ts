@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LabHost } from '../lab.ts';
-import { hostOf, isAble, ProcessFinder } from './processes.ts';
+import { hostOf, isAble, isOnTrial, ProcessFinder } from './processes.ts';
 import { type TracedWrite, TracedWrites } from './traced-writes.ts';
 
 /** A Krill of the cluster, from its first sighting until it could no longer act. */
@@ -91,7 +91,7 @@ export class KrillWitness {
 
   #meet(pid: number, fromMs: number): void {
     const host = hostOf(pid, this.#cgroup);
-    if (host === undefined || this.#seen.has(pid)) return;
+    if (host === undefined || this.#seen.has(pid) || isOnTrial(pid)) return;
     this.#seen.set(pid, { pid, host, fromMs, untilMs: null });
     this.#traces.push(new TracedWrites(pid, join(this.#directory, String(pid))));
   }

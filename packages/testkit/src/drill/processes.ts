@@ -34,6 +34,12 @@ export class ProcessFinder {
 export const hostOf = (pid: number, cgroup: string): LabHost | undefined =>
   new RegExp(`/${cgroup}/(h\\d+)\\b`).exec(read(`/proc/${pid}/cgroup`))?.[1] as LabHost | undefined;
 
+/** Such a Krill has a copy of the data, or none, and is not the cluster's. */
+export function isOnTrial(pid: number): boolean {
+  const [, parent] = /^PPid:\s+(\d+)/m.exec(read(`/proc/${pid}/status`)) ?? [];
+  return /\0krill-(?:rehearsal|trial)\0/.test(read(`/proc/${parent}/cmdline`));
+}
+
 const sigkill = 1n << 8n;
 
 /** Whether a process can still act: it exists, and no SIGKILL is pending. */

@@ -13,10 +13,10 @@ export async function openKrill(node: string, provider: string) {
     if (answer.status() === 404 && answer.url().includes('krill.lab')) missing.push(answer.url());
   });
   let authorization = '';
-  // While Krill is away, the interface may drop its token.
+  // The interface sends "Bearer null" with calls that need no login.
   page.on('response', (answer) => {
     const given = answer.request().headers()['authorization'];
-    if (answer.ok() && given?.startsWith('Bearer')) authorization = given;
+    if (answer.ok() && answer.url().includes('/api/v1/') && given) authorization = given;
   });
   return {
     page,

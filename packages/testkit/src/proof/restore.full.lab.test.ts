@@ -112,11 +112,9 @@ const workDirectories = (host: LabHost): Promise<string> =>
   lab.sh(host, 'find /var/lib/krillmanager /root -maxdepth 1 -name ".krillmanager-*"');
 
 test.each([
-  ['Checking', 1],
-  ['Replacing the data', 0],
-  ['Replacing the data', 1],
-  ['Replacing the data', 3],
-  ['Waiting until', 0],
+  ['Trying it', 1],
+  ['2/6] stop Krill', 1],
+  ['6/6] wait until', 0],
 ])('a restore that is killed after "%s" and %d s can be run again', async (said, seconds) => {
   const file = '/root/killed.tgz';
   await backUp('h1', file);
