@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
-import { isFull } from '@krillmanager/testkit';
+import { isFull } from '../../../testkit/src/counts.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { unpacked } from '../../../testkit/src/unpacked.ts';
 import { tryKrill } from '../trial/try-krill.ts';

@@ -52,7 +52,7 @@ export function reportKilled({ killed }: Places, because: string): void {
 }
 
 /** An agent of an earlier release reads only the texts. */
-export const withTexts = (faults: readonly Fault[]) => ({
+const withTexts = (faults: readonly Fault[]) => ({
   faults,
   problems: faults.map(describeFault),
 });
