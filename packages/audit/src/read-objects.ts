@@ -4,18 +4,16 @@ import {
   childAt,
   children,
   type Element,
-  readElement,
   readExtensions,
   readTime,
   signedContent,
   tags,
 } from '@krillmanager/krillsync/objects';
-import { type Resources, readResources } from './resources.ts';
+import { type Resources, readResources, whole } from './resources.ts';
 
 /** Times are in milliseconds since the epoch. */
 export interface Certificate {
   readonly serial: string;
-  readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly key: Buffer;
   readonly resources: Resources;
@@ -32,7 +30,6 @@ const oids = {
   access: '2b0601050507010b',
 };
 
-const whole = (der: Buffer) => readElement(der, 0, der.length);
 const hexOf = (der: Buffer, element: Element | undefined): string =>
   element ? der.toString('hex', element.start, element.end) : '';
 
@@ -48,7 +45,6 @@ export function readCertificate(der: Buffer): Certificate | undefined {
     urisIn(extensions.get(oid)).find((uri) => uri.startsWith('rsync://') && uri.endsWith(ending));
   return {
     serial: hexOf(der, serial),
-    notBeforeMs: notBefore * 1000,
     notAfterMs: notAfter * 1000,
     key: der.subarray(key.start, key.end),
     resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),

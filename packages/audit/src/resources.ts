@@ -30,7 +30,7 @@ export function readResources(
   return found;
 }
 
-const whole = (der: Buffer) => readElement(der, 0, der.length);
+export const whole = (der: Buffer) => readElement(der, 0, der.length);
 const listOf = (der: Buffer, list: Element | undefined): readonly Element[] =>
   (list?.tag === tags.sequence && allChildren(der, list, mostRanges)) || [];
 

@@ -16,8 +16,7 @@ export interface CertifiedKey {
   readonly certificate: Buffer;
   readonly certificateUri: string;
   readonly manifestUri: string;
-  /** SHA-256 in hex, and the end, of the manifest that Krill has made last. */
-  readonly manifestHash: string;
+  /** The end of the manifest that Krill has made last. */
   readonly manifestEndsMs: number;
 }
 
@@ -90,13 +89,12 @@ export async function readCertifiedKeys(
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
     [keys.current_set, keys.staging_set, keys.old_set]
       .filter((set) => set !== undefined)
-      .map(({ signing_cert: received, revision, manifest }, at) => ({
+      .map(({ signing_cert: received, revision }, at) => ({
         id: keyId(received.key),
         isCurrent: at === 0,
         certificate: Buffer.from(received.base64, 'base64'),
         certificateUri: received.uri,
         manifestUri: received.rpki_manifest,
-        manifestHash: manifest.hash,
         manifestEndsMs: Date.parse(revision.next_update),
       })),
   );

@@ -1,5 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { installedRelease } from '@krillmanager/agent';
 import { type Audited, auditCas, type RsyncShell } from '@krillmanager/audit';
 import {
@@ -17,7 +18,6 @@ import {
   writable,
 } from '@krillmanager/core';
 import { orWhenMissing, withWorkDirectory } from '@krillmanager/host';
-import { listCas } from '@krillmanager/krill-data';
 
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */
@@ -30,7 +30,7 @@ export const auditHere =
   (settings: ClusterSettings, { fromOwnCopy, ...asked }: Asked) =>
     withWorkDirectory(paths.state, async (work) => {
       const data = join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
-      if ((await listCas(data)).length === 0 && !(await orWhenMissing(null, realpath(data)))) {
+      if ((await orWhenMissing(null, realpath(data))) === null) {
         throw new UserError("Krill's data cannot be read here", {
           hint: 'see "krillmanager status"',
         });
@@ -80,9 +80,7 @@ const rsyncContainer = (
       stopGraceSeconds: 2,
       health: null,
     };
-    const stdin = (async function* () {
-      yield Buffer.from(input);
-    })();
+    const stdin = Readable.from([Buffer.from(input)]);
     await containers.runOnce(spec, { stdin, stdout: take, stderr: take });
     return output;
   },

@@ -2,14 +2,14 @@ import { awaitPublished, awaitServed } from '../../execute/await-clients.ts';
 import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
-import { krillUid, onVolume } from '../../paths.ts';
+import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
 import { inheritSecrets, keepSecrets, returnSecrets } from './inherit-secrets.ts';
-import { moveDataAside } from './krill.ts';
+import { krillsSecret, moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }
@@ -97,8 +97,7 @@ async function replaceData(
     if (before !== null) await keepSecrets(before, files);
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
-    const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
-    await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krills);
+    await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillsSecret);
     await record(files, { ...staged, done: 'data.replace', before });
   } finally {
     await locks.release();

@@ -1,19 +1,18 @@
 import type { AcmeAccount, ClusterSettings } from '../../model/cluster.ts';
 import { Secret } from '../../model/secret.ts';
 import { dayMs } from '../../model/units.ts';
-import { krillUid, onVolume } from '../../paths.ts';
+import { onVolume } from '../../paths.ts';
 import { covers } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { issueCertificate, publishCertificate } from './cluster.ts';
+import { krillsSecret } from './krill.ts';
 
 type Read = (path: string) => Promise<string | null>;
 
-const krills = { ...rootOnly, uid: krillUid, gid: krillUid };
-
 /** What a restore may replace beside Krill's data. A key comes before its certificate. */
 const replaced = {
-  [onVolume.krillToken]: krills,
+  [onVolume.krillToken]: krillsSecret,
   [onVolume.authorityKey]: rootOnly,
   [onVolume.authority]: readableToAll,
   [onVolume.certificateKey]: rootOnly,
@@ -52,7 +51,7 @@ export async function returnSecrets(formerData: string, files: Ports['files']): 
 export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: Ports) {
   const { files } = ports;
   const token = await read(onVolume.krillToken);
-  if (token !== null) await files.write(onVolume.krillToken, token, krills);
+  if (token !== null) await files.write(onVolume.krillToken, token, krillsSecret);
   const [authority, key] = [await read(onVolume.authority), await read(onVolume.authorityKey)];
   if (authority === null || key === null) return;
   await files.write(onVolume.authorityKey, key, rootOnly);

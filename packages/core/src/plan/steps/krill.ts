@@ -23,7 +23,7 @@ export type KrillStep = Readonly<
 >;
 
 const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
-const krillsSecret = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
+export const krillsSecret = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
 const listable = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
 const published = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
 
