@@ -195,8 +195,8 @@ test('deltas stay for four hours, and within the size of the snapshot', async ()
     }
     krill = await start(settings);
   };
-  await change();
-  await change();
+  // The first delta may bring all ROAs of the test bed, and then it is too large to stay.
+  for (let first = 0; first < 3; first += 1) await change();
   await age(4 * hourMs - 10 * minuteMs);
   expect(await change()).toBeGreaterThanOrEqual(3);
   await age(20 * minuteMs);

@@ -74,7 +74,9 @@ test('drain moves Krill away, and undrain takes the server back', async () => {
 
 const payloads = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
 
-test('data that an earlier release has damaged is named, and its cure lasts', async () => {
+const testIfFull = isFull ? test : test.skip;
+
+testIfFull('data that an earlier release has damaged is named, and its cure lasts', async () => {
   const saved = await payloads();
   await lab.exec('h1', ['krillmanager', 'backup']);
   const file = await lab.sh(

@@ -5,6 +5,8 @@ const usual: Readonly<Record<RelyingPartyName, readonly RegExp[]>> = {
   'rpki-client': [
     /^rpki-client: \S+: (pulling from \S+|loaded from network)$/,
     /^rpki-client: \S+: (downloading snapshot|downloading \d+ deltas|notification file not modified)$/,
+    // Another node has sent the notification of the serial that it has already.
+    /^rpki-client: \S+: repository not modified$/,
     /^rpki-client: all files parsed: generating output$/,
     // Only if nothing failed: "(0 failed parse, 0 invalid)".
     /^[A-Z][A-Za-z ]+: \d+( \(0 [a-z ]+(, 0 [a-z]+)?\))?$/,

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { isFull } from '../counts.ts';
 import { endState } from './killed/end-state.ts';
 import { guardProofs } from './killed/guard-proofs.ts';
 import { keepDisks, restoreDisks } from './killed/kept-disks.ts';
@@ -127,30 +126,28 @@ async function expectSameEnd(): Promise<void> {
 
 beforeAll(async () => {
   await cluster.prepare();
-  if (isFull) await keepDisks(cluster);
+  await keepDisks(cluster);
 }, 10 * minuteMs);
 afterAll(() => cluster.lab.down(), minuteMs);
 
-if (isFull) {
-  describe('an init that is killed and run again comes to the same end, killed', () => {
-    const everywhere = [...inTheMiddle, ...between];
-    const one = (moment: Moment) => [inWords(moment), [moment]] as const;
-    const rounds: readonly (readonly [string, readonly Moment[]])[] = [
-      ['never', []],
-      ['wherever one comes to', everywhere],
-      ...everywhere.map(one),
-    ];
+describe('an init that is killed and run again comes to the same end, killed', () => {
+  const everywhere = [...inTheMiddle, ...between];
+  const one = (moment: Moment) => [inWords(moment), [moment]] as const;
+  const rounds: readonly (readonly [string, readonly Moment[]])[] = [
+    ['never', []],
+    ['wherever one comes to', everywhere],
+    ...everywhere.map(one),
+  ];
 
-    test.each(rounds)('%s', async (_when, moments) => {
-      await restoreDisks(cluster);
-      const { met } = await formWithKills(moments);
-      console.log(`killed ${met.map(inWords).join(', ')}`);
-      // If a run was killed in the middle of a step, the next run may not need that step.
-      expect(met.length).toBeGreaterThanOrEqual(moments.length / 2);
-      await expectSameEnd();
-    });
+  test.each(rounds)('%s', async (_when, moments) => {
+    await restoreDisks(cluster);
+    const { met } = await formWithKills(moments);
+    console.log(`killed ${met.map(inWords).join(', ')}`);
+    // If a run was killed in the middle of a step, the next run may not need that step.
+    expect(met.length).toBeGreaterThanOrEqual(moments.length / 2);
+    await expectSameEnd();
   });
-}
+});
 
 const some: readonly Moment[] = [
   { step: 'volume.create', event: 'started', afterMs: 500 },
@@ -162,7 +159,7 @@ describe(`a cluster whose init was killed ${some.map(inWords).join(', ')}`, () =
   const formation = { said: '', material: null as JoinMaterialSeen | null };
 
   beforeAll(async () => {
-    if (isFull) await restoreDisks(cluster);
+    await restoreDisks(cluster);
     await watchProcesses(cluster);
     const { met, said } = await formWithKills(some, async () => {
       formation.material ??= await seeJoinMaterial(cluster);
