@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { orWhenMissing } from '@krillmanager/host';
@@ -18,3 +19,7 @@ export function describeObject(uri: string): string {
   const roa = Buffer.from(name, 'hex').toString('latin1');
   return /^[\da-f.:/-]+ => \d+$/.test(roa) ? `ROA ${roa} in ${directory}` : uri;
 }
+
+/** A test bed has a CA of that name, and the key of its own trust anchor. */
+export const isTestBed = async (data: string): Promise<boolean> =>
+  (await listCas(data)).includes('testbed') && existsSync(join(data, layout.anchorSigner));

@@ -9,7 +9,7 @@ export {
   type StandStill,
   writeExport,
 } from './archive/write-export.ts';
-export { describeObject, listCas } from './cas.ts';
+export { describeObject, isTestBed, listCas } from './cas.ts';
 export { checkData } from './check-data.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';

@@ -12,6 +12,7 @@ import {
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import {
+  isTestBed,
   listCas,
   type OpenedBackup,
   type OtherParties,
@@ -95,7 +96,12 @@ async function plainOrigin(backup: OpenedBackup): Promise<Found> {
   const mode = found === null ? 'third-party' : 'own';
   const name = conf?.name && isPublicName(conf.name) ? conf.name : found?.domains.rrdp;
   const domains = found === null ? (name ?? 'example.net') : { ...found.domains, krill: name };
-  const krill = withKrillConf({ mode, ca }, conf);
+  // Only a test bed serves its trust anchor. Krill makes no CAs if it has some.
+  const testBed = { mode: 'testbed', cas: 1, roas: 1 } as const;
+  const krill = withKrillConf(
+    (await isTestBed(backup.data)) ? testBed : ({ mode, ca } as const),
+    conf,
+  );
   const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
   return { configuration, text: null, cas, secrets: conf?.secrets ?? null };

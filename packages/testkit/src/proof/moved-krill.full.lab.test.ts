@@ -1,14 +1,17 @@
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { hourMs, minuteMs, paths } from '@krillmanager/core';
 import { Cluster, wizardWithoutBgp } from './cluster.ts';
+import { openKrill } from './krill-login.ts';
+import { blocksOf } from './manual.ts';
+import { runPlainKrill } from './plain-krill.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-moved', net: '10.74.0', net6: 'fd74::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
 
-jest.setTimeout(10 * minuteMs);
+jest.setTimeout(20 * minuteMs);
 
 /** Each had a CA with three ROAs, the address https://localhost:3700/, and its own repository. */
 const dataOf = (version: string): string =>
@@ -48,26 +51,33 @@ async function isPublished(): Promise<void> {
   await eventually(found, (text) => text.match(/\.roa /g)?.length === 4, 2 * minuteMs);
 }
 
-test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
+async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean }) {
   const shown = lab.terminal('h1', wizardWithoutBgp, 80);
   await shown.answer('Servers:');
   await shown.shows('Krill:');
   shown.press('down');
   await shown.answer('from another backup');
-  await shown.answer('data directory:', '/root/krill-0.9.6.tar.xz');
-  await shown.shows('Is the Krill that made this data off?');
-  shown.press('down');
-  await shown.answer('yes, for good');
+  await shown.answer('data directory:', archive);
+  if (data.isLive) {
+    await shown.shows('Is the Krill that made this data off?', 3 * minuteMs);
+    shown.press('down');
+    await shown.answer('yes, for good');
+  }
+  await shown.shows("Krill's interface", 3 * minuteMs);
   await shown.answer("Krill's interface");
   await shown.shows('Certificates');
-  shown.press('down');
-  shown.press('down');
+  // A present file has chosen it already.
+  if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
   await shown.answer("from the cluster's own authority");
   await shown.answer('Who may');
   await shown.shows('Go on with this plan?');
   shown.press('enter');
-  await shown.shows('Restored.', 5 * minuteMs);
+  await shown.shows('Restored.', 8 * minuteMs);
   expect(await shown.end()).toBe(0);
+}
+
+test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
+  await moveIn('/root/krill-0.9.6.tar.xz', { isLive: true, hasFile: false });
   await isPublished();
 });
 
@@ -90,4 +100,43 @@ test('an older Krill is refused, and nothing changes', async () => {
     stderr: expect.stringContaining('cannot take over the data of Krill 0.8.2'),
   });
   await cluster.wellAgain('h1');
+});
+
+test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and loses nothing', async () => {
+  await lab.down();
+  await lab.up(1);
+  await cluster.install('h1');
+  const { token, user, password, payloads } = await runPlainKrill(lab, 'h1');
+  await lab.sh(
+    'h1',
+    `cd /root; tar --dereference -C /var/lib/krill -czf krill.tgz data -C /etc krill.conf
+    rm -r /var/lib/krill /etc/krill.conf; chown -R 1012:1012 /opt/hsm/tokens
+    mkdir -p /etc/krillmanager; cat >${paths.configuration}`,
+    { stdin: blocksOf('moving-in.md', 'yaml')[0] ?? '' },
+  );
+  await moveIn('/root/krill.tgz', { isLive: false, hasFile: true });
+
+  const { uris } = await cluster.wellAgain();
+  expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');
+  expect(await cluster.adminToken()).toBe(token);
+  await cluster.trust('h1');
+  const valid = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+  expect(await valid()).toEqual(payloads);
+
+  const browser = await openKrill(cluster.ip('h1'), cluster.outside);
+  try {
+    await browser.logIn(user, password);
+    await browser.openCa('benchmark-0');
+    await browser.shows('10.0.0.0/24');
+    expect(await browser.addRoa('benchmark-0', '10.0.0.0/24', 64_999)).toBe(200);
+  } finally {
+    await browser.close();
+  }
+  // The HSM has signed it, because Krill has no key on its disk.
+  await eventually(valid, (found) => found.includes('10.0.0.0/24 => AS64999'), 2 * minuteMs);
+  expect(await lab.sh('h1', `find ${paths.volume}/krill/data -path '*/keys/*' -type f`)).toBe('');
+  await cluster.rsyncFollows('h1');
+  const crl = `${paths.publish}/rsync/current/benchmark-0/0/*.crl`;
+  const end = await lab.sh('h1', `openssl crl -inform der -noout -nextupdate -in ${crl}`);
+  expect(Date.parse(end.split('=')[1] ?? '') - Date.now()).toBeGreaterThan(71 * hourMs);
 });

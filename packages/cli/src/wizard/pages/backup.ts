@@ -87,7 +87,17 @@ async function takeOver(
     }
   }
   const taken = { ...answers, backup, krill, domains };
-  return backup.text === null ? taken : { ...taken, tls, clients };
+  if (backup.text !== null) return { ...taken, tls, clients };
+  return { ...taken, krill: withVendorFiles(krill, answers.krill) };
+}
+
+/** krill.conf names the library of an HSM, but not what that library needs. */
+function withVendorFiles(krill: Answers['krill'], { files, environment }: Answers['krill']) {
+  return {
+    ...krill,
+    ...(files && { files: [...new Set([...files, ...(krill.files ?? [])])] }),
+    ...(environment && { environment }),
+  };
 }
 
 export const backup: readonly Ask[] = [start];
