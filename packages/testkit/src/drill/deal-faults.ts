@@ -43,6 +43,7 @@ const mayMeet = (one: Fault, other: Fault): boolean =>
   !one.isAlone &&
   !other.isAlone &&
   !(one.isLast && other.isLast) &&
+  !(one.does && other.does && one.does !== other.does) &&
   !(one.destroys && other.destroys);
 
 /** A task begins before the fault that disturbs it. */

@@ -30,6 +30,8 @@ export interface Fault {
   readonly endsServing?: true;
   /** It leaves its hosts without a shell, so it strikes after another fault. */
   readonly isLast?: true;
+  /** These two never meet: after a boot on a full disk, the overlay of a lab's host is read-only. */
+  readonly does?: 'fill' | 'boot';
   /** It destroys data of one copy. Two of these at once would leave no majority. */
   readonly destroys?: true;
   /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
@@ -51,6 +53,7 @@ const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fau
   strikes,
   endsServing: true,
   isLast: true,
+  does: 'boot',
   ...more,
   strike: async ({ cluster: { lab }, hosts }) => {
     await lab.kill(...(strikes === 'all' ? hosts : hosts.slice(0, strikes)));
@@ -98,6 +101,7 @@ const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
   name,
   strikes,
   needs,
+  does: 'fill',
   strike: async (scene) => {
     const hosts = strikes === 'all' ? scene.hosts : [scene.hosts[0]];
     await Promise.all(hosts.map((host) => run(scene, host, fill)));
