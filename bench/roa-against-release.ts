@@ -2,7 +2,9 @@
  * Measures the time of a ROA in this release and in 85a6ef85, whose Krill never syncs. It forms two
  * clusters of three, and calls them in turn. So both have the same machine.
  *
- * Usage, after scripts/build: node bench/roa-against-release.ts [CALLS [CAS [ROAS]]]   (default: 30 2 5)
+ * COPIES of one ROA make the repository large, because each real ROA costs a key.
+ *
+ * Usage, after scripts/build: node bench/roa-against-release.ts [CALLS [COPIES]]   (default: 30 0)
  */
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -12,16 +14,30 @@ import { Cluster } from '../packages/testkit/src/proof/cluster.ts';
 import { earlierRelease } from '../packages/testkit/src/proof/earlier-releases.ts';
 import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
 import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
+import { eventually } from '../packages/testkit/src/proof/until.ts';
 import { percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 
-const [calls = 30, cas = 2, roas = 5] = process.argv.slice(2).map(Number);
+const [calls = 30, copies = 0] = process.argv.slice(2).map(Number);
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const configuration = JSON.stringify({
   domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
-  krill: { mode: 'testbed', cas, roas },
+  krill: { mode: 'testbed', cas: 2, roas: 5 },
   tls: { mode: 'private' },
 });
+
+/** Puts the copies into Krill's record of its repository, ten in a directory. */
+const addCopies = `set -e; cd /var/lib/krillmanager
+  roa=$(base64 -w0 "$(find publish/rsync/current/ -name '*.roa' | head -1)")
+  file=volume/krill/data/pubd_objects/0/snapshot.json
+  krillmanager stop --yes
+  jq --arg roa "$roa" '.rrdp.snapshot.publishers_current_objects.copies = ([range(${copies})
+    | { key: "rsync://rsync.lab/repo/copies/\\(. / 10 | floor)/\\(.).roa", value: $roa }] | from_entries)' $file >/root/large
+  cat /root/large >$file
+  krillmanager start
+  krillc pubserver server session-reset`;
+/** Krill leaves a second between two serials for each 2 MB of the snapshot. */
+const pauseMs = 2000 + 1.5 * copies;
 
 async function form(name: string, net: number, release: string | null) {
   const place = { dir: `/var/tmp/krillmanager-lab-${net}`, net: `10.${net}.0`, net6: `fd${net}::` };
@@ -31,6 +47,13 @@ async function form(name: string, net: number, release: string | null) {
   await cluster.init();
   await cluster.wellAgain();
   await cluster.trust('h1');
+  if (copies > 0) {
+    await cluster.rsyncFollows('h1');
+    await cluster.lab.sh('h1', addCopies, { deadlineMs: 600_000 });
+    const count = () =>
+      cluster.lab.sh('h3', 'find /var/lib/krillmanager/publish/rsync/current/ -type f | wc -l');
+    await eventually(count, (files) => Number(files) > copies, 600_000);
+  }
   const [ips, ca] = [hosts.map((host) => cluster.ip(host)), readFileSync(cluster.authority)];
   const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
   const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 60_000 };
@@ -43,11 +66,11 @@ const both = await Promise.all([
 ]);
 for (let call = 0; call < calls; call += 1) {
   for (const { asked, times } of both) {
-    await sleep(1000);
+    await sleep(pauseMs / 2);
     times.push(await timeOfRoa(asked, call % 2 === 0));
   }
 }
-console.log(`${cas} CAs with ${roas} ROAs each, ${calls} calls, load ${loadavg()[0]?.toFixed(1)}`);
+console.log(`10 ROAs and ${copies} copies, ${calls} calls, load ${loadavg()[0]?.toFixed(1)}`);
 for (const { name, cluster, asked, times } of both) {
   const median = (of: 'answeredMs' | 'servedMs'): string =>
     percentile(
