@@ -27,6 +27,7 @@ export {
   unpackRelease,
 } from './release/change-release.ts';
 export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
+export { imagesToLoad, loadImages } from './release/load-images.ts';
 export { runAgent } from './run-agent.ts';
 export { recordComparison } from './storage/comparison-keeper.ts';
 export { clusterCopies } from './storage/copy-routes.ts';

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer, request } from 'node:http';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -62,6 +64,24 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
       `store:bucket/krill/${hostname()}/${name(6)}`,
     );
     expect(there()).toHaveLength(4);
+  });
+
+  test('a key that may not make buckets is enough', async () => {
+    if (kind !== 's3') return;
+    // As S3 answers a key for one bucket. The signature covers the headers, so they stay.
+    const guard = createServer((asked, answer) => {
+      const { method, url: path, headers } = asked;
+      if (method === 'PUT' && path === '/bucket') return void answer.writeHead(403).end();
+      const passed = request({ host: '127.0.18.11', port: 9000, method, path, headers }, (said) =>
+        said.pipe(answer.writeHead(said.statusCode ?? 502, said.headers)),
+      );
+      asked.pipe(passed);
+    });
+    await once(guard.listen(9002, '127.0.18.11'), 'listening');
+    const remote = 'store,endpoint="http://127.0.18.11:9002":bucket/krill';
+    const uploaded = uploadBackup({ remote, keepRemote: 0 }, join(directory, 'krill.tgz'), name(7));
+    await uploaded.finally(() => guard.close());
+    expect(there()).toContain(name(7));
   });
 
   test('a remote that rclone does not know is named', async () => {

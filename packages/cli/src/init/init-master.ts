@@ -8,8 +8,10 @@ import {
   onChange,
   patienceMs,
   preflightHere,
+  type Release,
   serviceSettings,
   servicesOf,
+  UserError,
   waitAWhile,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
@@ -144,6 +146,8 @@ async function requestedCluster(context: Context, draft?: Draft) {
   requireOneFamily(nodes);
   requireQuorum(nodes, services.storage);
   const release = await machine.release();
+  if (present !== null && present.release !== release.release)
+    await refuseOtherKrill(context, release);
   const secretFile = options.joinSecretFile;
   const joinSecret = secretFile === undefined ? undefined : await readJoinSecret(secretFile);
   const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);
@@ -160,4 +164,16 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const more = { ...given, ...(joinSecret && { joinSecret }) };
   const desired = desiredCluster(settings, release, { self, slaveDeadlineSeconds, ...more });
   return { desired, text };
+}
+
+/** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */
+async function refuseOtherKrill({ machine }: Context, { krillVersion }: Release): Promise<void> {
+  const present = await machine.krillData.version().catch(() => null);
+  if (present === null || present === krillVersion) return;
+  throw new UserError(
+    `the installed release has Krill ${krillVersion}, and the data is from ${present}`,
+    {
+      hint: 'run "krillmanager upgrade" first: it makes a backup',
+    },
+  );
 }

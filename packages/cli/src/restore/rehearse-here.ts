@@ -1,11 +1,18 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { installedRelease, type Rehearsal, rehearsalPlaces } from '@krillmanager/agent';
+import {
+  imagesToLoad,
+  installedRelease,
+  loadImages,
+  type Rehearsal,
+  rehearsalPlaces,
+} from '@krillmanager/agent';
 import {
   type ClusterSettings,
   type Containers,
   executable,
+  type HostFiles,
   hardwareSigners,
   krillSpec,
   onVolume,
@@ -36,13 +43,14 @@ import {
  * @throws UserError that names the file, the key or the CA
  */
 export const rehearseHere =
-  (containers: Containers) =>
+  (ports: { readonly containers: Containers; readonly local: HostFiles }) =>
   async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
     const release = await installedRelease();
     // Before `init`, no agent has loaded it.
-    if ((await containers.missingImages([release.images.krill])).length > 0) {
-      await containers.loadImages(await release.imageArchive());
-    }
+    const missing = await imagesToLoad([release.images.krill], ports);
+    const all = Object.values(release.images);
+    if (missing.length > 0) await loadImages(await release.imageArchive(), all, ports);
+    const { containers } = ports;
     const { data } = backup;
     const { domains, uris } = settings;
     await convertData(backup, work, { containers, release, settings });

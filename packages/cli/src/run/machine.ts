@@ -102,7 +102,7 @@ export function openCommandMachine() {
     auditCas: auditHere(machine.containers),
     krillData: openKrillData(paths.volume, machine.files),
     checkData,
-    rehearseData: rehearseHere(machine.containers),
+    rehearseData: rehearseHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
       rejoinParents(cas, clustersKrill(machine.files), say),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {

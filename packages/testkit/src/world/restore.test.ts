@@ -3,9 +3,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { type Ip, listFormerData, onVolume, rootOnly } from '@krillmanager/core';
+import { type Ip, listFormerData, onVolume, rootOnly, usualSettings } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
+import { inheritSecrets } from '../../../core/src/plan/steps/inherit-secrets.ts';
 import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { domains, initWith, krillmanager } from './run-command.ts';
@@ -250,4 +251,31 @@ test('the token, timing and users of a krill.conf come along', async () => {
     auth_users: { jo: { role: 'admin' } },
   });
   expect((await krillmanager(world, h1, 'init --dry-run --json')).json.steps).toEqual([]);
+});
+
+test('new servers take over the ACME account, and the certificate with its time of renewal', async () => {
+  const [former, world] = [await formedWorld(1), await formedWorld(1)];
+  const ports = former.portsAt(h1);
+  const { certificate, key } = await ports.certificates.server(
+    await ports.certificates.authority('A public one', 365),
+    Object.values(domains),
+    90,
+  );
+  const brought = {
+    [onVolume.certificate]: certificate,
+    [onVolume.certificateKey]: key.reveal(),
+    [onVolume.acmeThumbprint]: 'former',
+    [onVolume.acmeAccount]: '{"key":"former"}',
+    [onVolume.acmeState]: '{"issued":{"renewAtMs":5}}',
+  };
+  treeOf(world)?.put(onVolume.acmeAccount, '{"key":"new"}', rootOnly);
+  const tls = { mode: 'acme', email: 'noc@example.net', directory: 'https://acme.lab/' } as const;
+  await inheritSecrets(
+    async (path) => brought[path as keyof typeof brought] ?? ports.files.read(path),
+    { ...usualSettings, domains, tls, krill: { mode: 'own', ca: 'ca' }, release: '', nodes: [h1] },
+    world.portsAt(h1),
+  );
+  for (const [path, text] of Object.entries(brought)) {
+    expect(await world.at(h1).files.read(path)).toBe(text);
+  }
 });

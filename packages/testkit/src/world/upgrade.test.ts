@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type Ip, onVolume, paths } from '@krillmanager/core';
+import { type Ip, onVolume, paths, rootOnly } from '@krillmanager/core';
 import { addresses, crashAnywhere, formedWorld, release } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { krillmanager } from './run-command.ts';
@@ -54,6 +54,29 @@ test('a release that does not work goes by itself', async () => {
   const world = await prepare();
   await expect(krillmanager(world, h1, 'upgrade broken')).rejects.toThrow('NGINX does not start');
   await requireRelease(world, release.release);
+});
+
+test('another Krill gets a question and a backup, also by package', async () => {
+  const world = await prepare();
+  const newer = { ...release, release: 'newer', krillVersion: '0.17.0' };
+  world.releases.set('newer', newer);
+  const asks = { exitCode: 3, message: expect.stringContaining('Another version of Krill') };
+  await expect(krillmanager(world, h1, 'upgrade newer')).rejects.toMatchObject(asks);
+  for (const { installation } of world.nodes) installation.present = newer;
+  await expect(krillmanager(world, h1, 'init')).rejects.toThrow('has Krill 0.17.0, and the data');
+  await expect(krillmanager(world, h1, 'upgrade')).rejects.toMatchObject(asks);
+  expect(await backups(world)).toEqual([]);
+  await krillmanager(world, h1, 'upgrade --yes');
+  expect(await backups(world)).toHaveLength(1);
+});
+
+test('the former release does not come back by itself to data that was converted', async () => {
+  const world = await prepare();
+  const problem = 'NGINX does not start';
+  world.releases.set('newer', { ...release, release: 'newer', krillVersion: '0.17.0', problem });
+  const version = `${onVolume.krillData}/properties/main/snapshot.json`;
+  world.at(h1).mount.tree?.put(version, '{"krill_version":"0.17.0"}', rootOnly);
+  await expect(krillmanager(world, h1, 'upgrade --yes newer')).rejects.toThrow('has converted');
 });
 
 test('it can die anywhere', async () => {

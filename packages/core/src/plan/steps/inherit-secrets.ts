@@ -8,6 +8,7 @@ import type { Ports } from '../../ports/ports.ts';
 import { issueCertificate, publishCertificate } from './cluster.ts';
 import { krillsSecret } from './krill.ts';
 
+type SecretPorts = Pick<Ports, 'files' | 'certificates' | 'clock'>;
 type Read = (path: string) => Promise<string | null>;
 
 /** What a restore may replace beside Krill's data. A key comes before its certificate. */
@@ -48,7 +49,7 @@ export async function returnSecrets(formerData: string, files: Ports['files']): 
  * account. The agents then ask the new authority for certificates of their own.
  * @param read gets a path on the former cluster's volume
  */
-export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: Ports) {
+export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: SecretPorts) {
   const { files } = ports;
   const token = await read(onVolume.krillToken);
   if (token !== null) await files.write(onVolume.krillToken, token, krillsSecret);
@@ -64,7 +65,7 @@ export async function inheritSecrets(read: Read, settings: ClusterSettings, port
   await inheritCertificate(read, authority, settings, ports);
 }
 
-async function inheritAccount(read: Read, { files }: Ports): Promise<void> {
+async function inheritAccount(read: Read, { files }: SecretPorts): Promise<void> {
   const [account, thumbprint] = [
     await read(onVolume.acmeAccount),
     await read(onVolume.acmeThumbprint),
@@ -80,7 +81,7 @@ async function inheritCertificate(
   read: Read,
   authority: string,
   { domains, tls }: ClusterSettings,
-  ports: Ports,
+  ports: SecretPorts,
 ): Promise<void> {
   const { certificates, clock, files } = ports;
   const names = [...new Set(Object.values(domains))].sort();
