@@ -36,7 +36,9 @@ export const auditHere =
         });
       }
       // The tree of one serial stays for some minutes, whatever is published meanwhile.
-      const tree = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+      const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+      // The tree begins at rsyncd's module, and the repository may lie below that.
+      const tree = current && join(current, ...settings.uris.rsyncModule.split('/').slice(1));
       const publishes = settings.krill.mode !== 'third-party';
       const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
       return auditCas({
