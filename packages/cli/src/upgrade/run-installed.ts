@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { paths } from '@krillmanager/core';
+import { paths, UserError } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
 const installed = join(paths.release, 'krillmanager');
@@ -35,5 +35,12 @@ export async function runInstalled(
 /** The keys that the release in this directory knows, as JSON Schema. Every release prints them. */
 export async function schemaOf(directory: string): Promise<object> {
   const { stdout } = await runCommand([join(directory, 'krillmanager'), 'config', 'schema']);
-  return JSON.parse(stdout);
+  try {
+    return JSON.parse(stdout);
+  } catch (cause) {
+    throw new UserError('the program of that release does not list its settings', {
+      hint: 'nothing was changed; build or fetch its archive again',
+      cause,
+    });
+  }
 }
