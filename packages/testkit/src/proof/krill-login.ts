@@ -1,4 +1,5 @@
 import { openBrowser } from '../../../agent/src/status-page/testing/browser.ts';
+import { eventually } from './until.ts';
 
 export type KrillBrowser = Awaited<ReturnType<typeof openKrill>>;
 
@@ -24,7 +25,8 @@ export async function openKrill(node: string, provider: string) {
     missing,
     /** Fills in Krill's form, or that of the provider. */
     logIn: async (name: string, password: string): Promise<void> => {
-      await page.goto('https://krill.lab/');
+      // Chromium gives up if another lab changes this machine's interfaces meanwhile.
+      await eventually(() => page.goto('https://krill.lab/'), Boolean, 90_000);
       await page.fill('input[type=username], input[name=login]', name);
       await page.fill('input[type=password]', password);
       await page.click('button[type=submit]');

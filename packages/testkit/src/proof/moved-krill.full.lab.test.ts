@@ -51,7 +51,8 @@ async function isPublished(): Promise<void> {
   await eventually(found, (text) => text.match(/\.roa /g)?.length === 4, 2 * minuteMs);
 }
 
-async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean }) {
+/** @param data.name of Krill's interface; the wizard proposes no name of the lab */
+async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean; name?: string }) {
   const shown = lab.terminal('h1', wizardWithoutBgp, 80);
   await shown.answer('Servers:');
   await shown.shows('Krill:');
@@ -64,7 +65,8 @@ async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean
     await shown.answer('yes, for good');
   }
   await shown.shows("Krill's interface", 3 * minuteMs);
-  await shown.answer("Krill's interface");
+  await shown.answer("Krill's interface", data.name);
+  if (data.name) await shown.answer('Use this name?');
   await shown.shows('Certificates');
   // A present file has chosen it already.
   if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
@@ -114,7 +116,7 @@ test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and los
     mkdir -p /etc/krillmanager; cat >${paths.configuration}`,
     { stdin: blocksOf('moving-in.md', 'yaml')[0] ?? '' },
   );
-  await moveIn('/root/krill.tgz', { isLive: false, hasFile: true });
+  await moveIn('/root/krill.tgz', { isLive: false, hasFile: true, name: 'krill.lab' });
 
   const { uris } = await cluster.wellAgain();
   expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');
