@@ -66,7 +66,6 @@ async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean
   }
   await shown.shows("Krill's interface", 3 * minuteMs);
   await shown.answer("Krill's interface", data.name);
-  if (data.name) await shown.answer('Use this name?');
   await shown.shows('Certificates');
   // A present file has chosen it already.
   if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
