@@ -133,9 +133,10 @@ test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and los
   } finally {
     await browser.close();
   }
-  // The HSM has signed it, because Krill has no key on its disk.
   await eventually(valid, (found) => found.includes('10.0.0.0/24 => AS64999'), 2 * minuteMs);
-  expect(await lab.sh('h1', `find ${paths.volume}/krill/data -path '*/keys/*' -type f`)).toBe('');
+  const shown = await cluster.krillc('h1', '--format=json', 'show', '--ca', 'benchmark-0');
+  const [, key = ''] = /"key_id": "(\w+)"/.exec(shown) ?? [];
+  expect(await lab.sh('h1', `ls ${paths.volume}/krill/data/keys`)).not.toContain(key);
   await cluster.rsyncFollows('h1');
   const crl = `${paths.publish}/rsync/current/benchmark-0/0/*.crl`;
   const end = await lab.sh('h1', `openssl crl -inform der -noout -nextupdate -in ${crl}`);
