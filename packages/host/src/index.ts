@@ -57,7 +57,7 @@ export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';
 export { addressTowards, hasIpv6, migrateConnections, resolveName } from './system/network.ts';
 export { mostOpenFiles } from './system/open-files.ts';
-export { below, lastWords, rclone } from './system/rclone.ts';
+export { below, isEncrypted, lastWords, rclone } from './system/rclone.ts';
 export { notifySystemd, systemdUnits } from './system/systemd-units.ts';
 export { runTar } from './system/tar.ts';
 export { confinedFiles } from './volume/confined-files.ts';

@@ -38,9 +38,10 @@ function keeper(own = nodes[1], change: object = {}) {
     return 'made' as const;
   };
   const local = { ...hostFiles(), directory: async () => undefined };
-  const uploadBackups = async (_to: object, _from: string, names: readonly string[]) => {
+  const uploadBackups = async (to: { remote: string }, _from: string, names: readonly string[]) => {
     if (state.isAway) throw new Error('rclone: no route to host');
     copies.push(names.at(-1) ?? '');
+    return { isEncrypted: to.remote !== 'clear:' };
   };
   const kept = backupKeeper(
     {
@@ -127,6 +128,12 @@ test('each backup is copied to the remote, and after a failure again every hour'
   expect(copies).toHaveLength(1);
   expect(await after(0.5)).toMatchObject({ problem: null });
   expect(kept).toMatchObject({ copied: '2026-12-25T01:00:00Z', note: null });
+});
+
+test('backups that leave in clear are a note', async () => {
+  const { after, kept } = keeper(nodes[0], { remote: 'clear:' });
+  expect(await after(1)).toMatchObject({ problem: null });
+  expect(kept.note).toContain('backups go to clear: without encryption');
 });
 
 test('a remote that never worked is a problem at once', async () => {

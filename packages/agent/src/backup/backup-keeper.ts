@@ -119,7 +119,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
       const which = last === null ? 'there is no backup' : `the last backup was made at ${last}`;
       faults.push(backupFails(`${which}${failure}`));
     }
-    found.note = null;
+    found.note = copied?.isInClear ? inClear(remote) : null;
     if (copied !== null && copied.failure !== null) {
       const since = copied.at === null ? '' : ` since ${copied.at}`;
       const missing = `backups are not copied to ${remote}${since}: ${copied.failure}`;
@@ -140,6 +140,9 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
   );
   return found;
 }
+
+const inClear = (remote = ''): string =>
+  `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;
 
 const backupFails = (what: string): Fault =>
   fault('backup-fails', what, 'run "krillmanager backup" on this node');

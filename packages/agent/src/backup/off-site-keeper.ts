@@ -27,6 +27,7 @@ export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line
   let tried = { what: '', atMs: 0 };
   let copied: { readonly remote: string; readonly at: string } | null = null;
   let failure: string | null = null;
+  let isInClear = false;
 
   /** Returns the newest backup on the remote, if it is known, and why the last copy failed. */
   return async (
@@ -42,12 +43,15 @@ export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line
       tried = { what, atMs: clock.now() };
       const names = made.map(({ name }) => name);
       failure = await uploadBackups({ remote, keepRemote, proxy }, directory, names).then(
-        () => null,
+        ({ isEncrypted }) => {
+          isInClear = !isEncrypted;
+          return null;
+        },
         messageOf,
       );
       if (failure === null) copied = { remote, at: newest.at };
       say(failure === null ? `backup copied to ${remote}` : `no copy in ${remote}: ${failure}`);
     }
-    return { at: copied?.remote === remote ? copied.at : null, failure };
+    return { at: copied?.remote === remote ? copied.at : null, failure, isInClear };
   };
 }

@@ -1,5 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -82,6 +83,37 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
     const uploaded = uploadBackup({ remote, keepRemote: 0 }, join(directory, 'krill.tgz'), name(7));
     await uploaded.finally(() => guard.close());
     expect(there()).toContain(name(7));
+  });
+
+  test(
+    "with the manual's remote, the server sees neither names nor content",
+    async () => {
+      const password = execFileSync('rclone', ['obscure', '-'], {
+        input: 'word',
+        encoding: 'utf8',
+      });
+      const vault = `[vault]\ntype = crypt\nremote = store:bucket/vault\npassword = ${password}`;
+      await appendFile(join(directory, 'rclone.conf'), vault);
+      const upload = (remote: string) =>
+        uploadBackups({ remote, keepRemote: 1 }, join(directory, 'backups'), [name(1)]);
+      expect(await upload('store:bucket/clear')).toEqual({ isEncrypted: false });
+      expect(await upload('vault:')).toEqual({ isEncrypted: true });
+      const [stored = ''] = server.files('bucket/vault');
+      server.fetch('bucket/vault', join(directory, 'stored'));
+      expect(stored + (await readFile(join(directory, 'stored', stored)))).not.toContain('backup');
+      const fetched = execFileSync('rclone', ['cat', `vault:${hostname()}/${name(1)}`], {
+        env: process.env,
+      });
+      expect(String(fetched)).toBe('the backup of day 1');
+    },
+    timeoutMs,
+  );
+
+  test('only root reads a copy on a local disk', async () => {
+    await appendFile(join(directory, 'rclone.conf'), '[disk]\ntype = local\n');
+    const remote = `disk:${directory}/disk`;
+    await uploadBackups({ remote, keepRemote: 0 }, join(directory, 'backups'), [name(1)]);
+    expect((await stat(join(directory, 'disk', hostname(), name(1)))).mode & 0o777).toBe(0o600);
   });
 
   test('a remote that rclone does not know is named', async () => {

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
-import { below, rclone } from '@krillmanager/host';
+import { below, isEncrypted, rclone } from '@krillmanager/host';
 
 type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
   readonly remote: string;
@@ -15,17 +15,22 @@ export async function uploadBackups(
   settings: BackupSettings,
   directory: string,
   names: readonly string[],
-): Promise<void> {
+): Promise<{ readonly isEncrypted: boolean }> {
   const place = remoteBackups(settings.remote);
   const newest = names.toSorted().slice(-settings.keepRemote);
-  await rclone(['copy', '--files-from-raw=-', directory, place], { ...settings, names: newest });
+  await rclone(['copy', '--files-from-raw=-', directory, place], {
+    ...settings,
+    names: newest,
+    isSecret: true,
+  });
   await deleteOldest(settings);
+  return { isEncrypted: await isEncrypted(settings.remote) };
 }
 
 /** Copies one archive under the name that backups have. */
 export async function uploadBackup(settings: BackupSettings, file: string, name: string) {
   const copy = `${remoteBackups(settings.remote)}/${name}`;
-  await rclone(['copyto', file, copy], settings);
+  await rclone(['copyto', file, copy], { ...settings, isSecret: true });
   await deleteOldest(settings);
   return copy;
 }
