@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:f
 import { parseArgs } from 'node:util';
 import { bundle } from './bundle.ts';
 import { makeExecutable } from './executable.ts';
-import { packageVersion, packRelease, releaseInputs } from './release.ts';
+import { imagesLock, packageVersion, packRelease, releaseInputs } from './release.ts';
 import { sha256, step } from './step.ts';
 
 const executable = 'dist/krillmanager';
@@ -18,7 +18,9 @@ const { values } = parseArgs({
 const version = packageVersion();
 mkdirSync('dist', { recursive: true });
 
-const program = await bundle(values.entry, version);
+const { main, workers } = await bundle(values.entry, version);
+// A release is named by its executable. Other pins must give another name, or `upgrade` does nothing.
+const program = { main: `${main}// ${sha256(readFileSync(imagesLock))}\n`, workers };
 const how = readFileSync('scripts/build.d/executable.ts');
 await step(executable, sha256(process.version, how, JSON.stringify(program)), () =>
   makeExecutable(program, executable),

@@ -15,6 +15,7 @@ import {
 import { basename, join, resolve } from 'node:path';
 import { fileSha256, sha256 } from './step.ts';
 
+export const imagesLock = 'docker/images.lock.json';
 const manual = 'docs/krillsync.1';
 const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs'];
 
@@ -94,7 +95,8 @@ function layOut(parts: Parts, top: string): void {
   cpSync(manual, join(top, basename(manual)));
   // The messages of the program name pages, so each server has them.
   for (const page of pages) cpSync(page, join(top, page), { recursive: true });
-  const release = { version: parts.version, release: releaseId(parts) };
+  const { refreshed } = JSON.parse(readFileSync(imagesLock, 'utf8')).base;
+  const release = { version: parts.version, release: releaseId(parts), refreshed };
   writeFileSync(join(top, 'release.json'), `${JSON.stringify(release)}\n`);
 }
 

@@ -8,6 +8,7 @@ interface ImageList {
   readonly sha256: string;
   readonly images: Release['images'];
   readonly versions: { readonly krill: string };
+  readonly packages?: Readonly<Record<string, string>>;
   /** Absent in releases whose Krill has none. */
   readonly patches?: { readonly krill: readonly string[] };
 }
@@ -15,6 +16,10 @@ interface ImageList {
 export interface InstalledRelease extends Release {
   /** The names of our patches in Krill. */
   readonly krillPatches: readonly string[];
+  /** The Debian packages in its images, with their versions. */
+  readonly packages: Readonly<Record<string, string>>;
+  /** The date of these packages. Earlier releases do not say it. */
+  readonly refreshed?: string | undefined;
   readonly directory: string;
   readonly templates: string;
   /** The archive with all images, after a check of its digest. */
@@ -28,10 +33,9 @@ export interface InstalledRelease extends Release {
 export async function installedRelease(root: string = paths.release): Promise<InstalledRelease> {
   try {
     const directory = await realpath(root);
-    const { version, release } = await json<Pick<Release, 'version' | 'release'>>(
-      directory,
-      'release.json',
-    );
+    const { version, release, refreshed } = await json<
+      Pick<InstalledRelease, 'version' | 'release' | 'refreshed'>
+    >(directory, 'release.json');
     const list = await json<ImageList>(directory, 'images.json');
     return {
       version,
@@ -39,6 +43,8 @@ export async function installedRelease(root: string = paths.release): Promise<In
       images: list.images,
       krillVersion: list.versions.krill,
       krillPatches: list.patches?.krill ?? [],
+      packages: list.packages ?? {},
+      refreshed,
       directory,
       templates: join(directory, 'templates'),
       imageArchive: () => checkedArchive(join(directory, list.archive), list.sha256),

@@ -3,6 +3,7 @@ import type { Context } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { type ClusterStatus, clusterStatus, ownStatus } from '../status/cluster-status.ts';
 import { configurationDrift } from '../status/configuration-drift.ts';
+import { noteOldImages } from '../status/old-images.ts';
 import { statusText } from '../status/print-status.ts';
 
 const watchEveryMs = 2000;
@@ -50,9 +51,12 @@ export async function* statusEvery(
 
 async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
   const { agents, network } = machine;
-  const [status, configuration] = await Promise.all([
+  const [found, configuration, release] = await Promise.all([
     ownStatus(agents).then((own) => clusterStatus(own, agents, network.resolve)),
     configurationDrift(machine),
+    machine.release().catch(() => null),
   ]);
+  const notes = [...found.notes, ...noteOldImages(release?.refreshed, machine.clock.now())];
+  const status = { ...found, notes };
   return configuration === null ? status : { ...status, configuration };
 }

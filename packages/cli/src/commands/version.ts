@@ -5,9 +5,16 @@ import type { Context } from '../run/context.ts';
 export async function versionCommand({ machine, print }: Context): Promise<number> {
   // This executable may be unpacked, but not installed yet.
   const own = await machine.release(dirname(process.execPath)).catch(() => machine.release());
-  const { version, release, krillVersion, krillPatches } = own;
-  const patches = `Krill has these patches: ${krillPatches.join(', ')}\n`;
-  const text = `v${version} [Krill: v${krillVersion}]\n${krillPatches.length > 0 ? patches : ''}`;
-  print({ version, release, krill: krillVersion, krillPatches }, text);
+  const { version, release, krillVersion, krillPatches, packages, refreshed } = own;
+  const { node, openssl } = process.versions;
+  const lines = [
+    `v${version} [Krill: v${krillVersion}]`,
+    ...(krillPatches.length > 0 ? [`Krill has these patches: ${krillPatches.join(', ')}`] : []),
+    `Node.js ${node}, with OpenSSL ${openssl}`,
+    `In the images${refreshed ? `, as of ${refreshed.slice(0, 10)}` : ''}:`,
+    ...Object.entries(packages).map(([name, each]) => `  ${name} ${each}`),
+  ];
+  const fields = { version, release, krill: krillVersion, krillPatches, node, packages, refreshed };
+  print(fields, `${lines.join('\n')}\n`);
   return 0;
 }

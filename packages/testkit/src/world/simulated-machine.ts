@@ -167,6 +167,7 @@ export function simulatedMachine(
 const installed = (release: Release) => ({
   ...release,
   krillPatches: [],
+  packages: {},
   directory: join(paths.releases, release.release),
   templates,
   imageArchive: async () => '/images.tar',
