@@ -7,8 +7,8 @@ import { ownRelease } from './cluster.ts';
 /** Shell commands that break a part of a release, in its directory. */
 const faults = {
   none: ':',
-  // It lists the settings of its caller, and ends at once at every other command.
-  agent: `printf '#!/bin/sh\\n[ "$1" != config ] || exec "$(readlink /proc/$PPID/exe)" "$@"\\n' >krillmanager`,
+  agent:
+    "sed -i 's|^ExecStart=.*|ExecStart=/bin/true|' {,templates/}units/krillmanager-agent.service",
   // Its container gets the image of rsyncd, which has no NGINX.
   nginx: `ref=$(sed -n 's/.*"rsyncd": "\\([^"]*\\)".*/\\1/p' images.json)
     sed -i "s|\\"nginx\\": \\"127[^\\"]*\\"|\\"nginx\\": \\"$ref\\"|" images.json`,
