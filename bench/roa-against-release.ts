@@ -26,11 +26,12 @@ const configuration = JSON.stringify({
   tls: { mode: 'private' },
 });
 
+const tree = '/var/lib/krillmanager/publish/rsync/current/';
 /** Puts the copies into Krill's record of its repository, ten in a directory. */
 const addCopies = `set -e; cd /var/lib/krillmanager
-  roa=$(base64 -w0 "$(find publish/rsync/current/ -name '*.roa' | head -1)")
+  roa=$(base64 -w0 "$(find ${tree} -name '*.roa' | head -1)")
   file=volume/krill/data/pubd_objects/0/snapshot.json
-  krillmanager stop --yes
+  krillmanager stop
   jq --arg roa "$roa" '.rrdp.snapshot.publishers_current_objects.copies = ([range(${copies})
     | { key: "rsync://rsync.lab/repo/copies/\\(. / 10 | floor)/\\(.).roa", value: $roa }] | from_entries)' $file >/root/large
   cat /root/large >$file
@@ -48,10 +49,10 @@ async function form(name: string, net: number, release: string | null) {
   await cluster.wellAgain();
   await cluster.trust('h1');
   if (copies > 0) {
-    await cluster.rsyncFollows('h1');
+    // 85a6ef85 ends its init before rsync has the ROAs.
+    await eventually(() => cluster.lab.sh('h1', `find ${tree} -name '*.roa'`), Boolean, 120_000);
     await cluster.lab.sh('h1', addCopies, { deadlineMs: 600_000 });
-    const count = () =>
-      cluster.lab.sh('h3', 'find /var/lib/krillmanager/publish/rsync/current/ -type f | wc -l');
+    const count = () => cluster.lab.sh('h3', `find ${tree} -type f | wc -l`);
     await eventually(count, (files) => Number(files) > copies, 600_000);
   }
   const [ips, ca] = [hosts.map((host) => cluster.ip(host)), readFileSync(cluster.authority)];
