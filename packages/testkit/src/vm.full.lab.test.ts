@@ -30,7 +30,7 @@ const soon = (script: string, satisfies: (said: string) => boolean = () => true)
 const countRoas = `rm -rf /tmp/rp; install -d -o _rpki-client /tmp/rp/cache /tmp/rp/out
   cd /var/lib/krillmanager/serving
   SSL_CERT_FILE=$PWD/tls/authority.pem rpki-client -c -t ta/ta.tal -d /tmp/rp/cache /tmp/rp/out >&2
-  grep -c ^AS /tmp/rp/out/csv`;
+  grep -c '^AS[0-9]' /tmp/rp/out/csv`;
 
 async function expectWell(roas: number): Promise<void> {
   await soon('krillmanager status');
