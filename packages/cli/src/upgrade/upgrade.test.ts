@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { applyRelease } from './apply-release.ts';
 import { openRelease } from './open-release.ts';
 import { releaseBefore } from './release-before.ts';
-import { knowsCommand, runInstalled } from './run-installed.ts';
+import { knowsCommand, runInstalled, schemaOf } from './run-installed.ts';
 
 let dir: string;
 beforeEach(async () => {
@@ -71,4 +71,9 @@ describe('a file is refused', () => {
   test('that does not exist', async () => {
     await expect(openRelease(join(dir, 'x'), dir)).rejects.toMatchObject({ exitCode: 2 });
   });
+});
+
+test('a release whose program lists no settings is refused', async () => {
+  await writeFile(join(dir, 'krillmanager'), '#!/bin/sh\n', { mode: 0o755 });
+  await expect(schemaOf(dir)).rejects.toThrow('does not list its settings');
 });
