@@ -25,9 +25,8 @@ export interface OffSitePorts {
 /** Copies backups to `backup.remote`: a new one at once, and all that are missing there. */
 export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line: string) => void) {
   let tried = { what: '', atMs: 0 };
-  let copied: { readonly remote: string; readonly at: string } | null = null;
+  let copied: Readonly<{ remote: string; at: string; isEncrypted: boolean }> | null = null;
   let failure: string | null = null;
-  let isInClear = false;
 
   /** Returns the newest backup on the remote, if it is known, and why the last copy failed. */
   return async (
@@ -44,14 +43,14 @@ export function offSiteKeeper({ clock, uploadBackups }: OffSitePorts, say: (line
       const names = made.map(({ name }) => name);
       failure = await uploadBackups({ remote, keepRemote, proxy }, directory, names).then(
         ({ isEncrypted }) => {
-          isInClear = !isEncrypted;
+          copied = { remote, at: newest.at, isEncrypted };
           return null;
         },
         messageOf,
       );
-      if (failure === null) copied = { remote, at: newest.at };
       say(failure === null ? `backup copied to ${remote}` : `no copy in ${remote}: ${failure}`);
     }
-    return { at: copied?.remote === remote ? copied.at : null, failure, isInClear };
+    const there = copied?.remote === remote ? copied : null;
+    return { at: there?.at ?? null, failure, isInClear: there?.isEncrypted === false };
   };
 }
