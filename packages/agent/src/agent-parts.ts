@@ -17,6 +17,7 @@ import { logUpload } from './logs/log-upload.ts';
 import { logsRoute } from './logs/remote-log.ts';
 import type { Machine } from './machine.ts';
 import { requestCounts } from './metrics/request-counts.ts';
+import { accountWatch } from './node/account-watch.ts';
 import { diskWatch } from './node/disk-watch.ts';
 import { krillFilesWatch } from './node/krill-files-watch.ts';
 import type { Tick } from './node/loop.ts';
@@ -63,6 +64,7 @@ export function openParts(
       say,
     ),
     comparison: comparisonKeeper(machine),
+    accounts: accountWatch(monotonicMs),
     krillFiles: krillFilesWatch(),
     disks: diskWatch(machine),
     preparation: storagePreparation(machine, log),

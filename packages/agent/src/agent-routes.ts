@@ -5,6 +5,7 @@ import { collectFacts, type Machine } from './machine.ts';
 import type { WakeUp } from './node/loop.ts';
 import { drainedNote } from './node/node-status.ts';
 import { learnNames, rejoinPool } from './node/recruitment.ts';
+import { mayRecruit, takeTrust } from './storage/take-trust.ts';
 
 const stopped = 'the cluster is stopped: "krillmanager start" starts it';
 
@@ -46,10 +47,12 @@ export function agentRoutes(agent: AgentAnswers): Routes {
   const spare = sharedAnswer(agent.spare, clock, spareForMs);
   return {
     '/facts': facts,
-    '/recruit': async (over, query) => {
+    '/recruit': async (over, query, caller = null) => {
       recruited(over);
       await learnNames(query.get('nodes'), machine);
-      await rejoinPool(query.get('pool'), machine);
+      await takeTrust(query, caller, machine);
+      const pool = query.get('pool');
+      if (pool !== null && (await mayRecruit(caller, machine))) await rejoinPool(pool, machine);
       return facts();
     },
     '/status': async () => {

@@ -64,6 +64,7 @@ export async function agentStatus(
       rsync.note,
       servedCertificate.note,
       backups.note,
+      parts.accounts.note,
       describeReturn(installation),
     ].filter((note) => note !== null),
     foreign: peers.foreign !== null,

@@ -12,5 +12,7 @@ export { rejoinPool, writeTerms } from './node/recruitment.ts';
 export { reloadNginx, withHash } from './node/reload-nginx.ts';
 export type { ServedContent } from './node/served-content.ts';
 export { pollStorage } from './storage/poll-storage.ts';
+export { storageTls } from './storage/storage-tls.ts';
 export { unfinishedInit } from './storage/storage-watch.ts';
+export { takeTrust } from './storage/take-trust.ts';
 export { judge } from './supervisor/guard.ts';

@@ -29,6 +29,7 @@ import {
   volumeMount,
 } from '@krillmanager/host';
 import { nodeFacts } from './node/node-facts.ts';
+import { storageTls } from './storage/storage-tls.ts';
 
 const volume: VolumeFilesOptions = { root: paths.volume, child: ourselves('volume-child') };
 const dockerSocket = { socketPath: '/run/docker.sock' } as const;
@@ -39,7 +40,13 @@ const backupMs = hourMs;
 const uploadMs = 12 * hourMs;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
-export const openMachine = () => ({
+export const openMachine = () => {
+  const adapters = openAdapters();
+  const { selfSigned } = adapters.nodeCertificates;
+  return { ...adapters, storageTls: storageTls({ ...adapters, selfSigned }) };
+};
+
+const openAdapters = () => ({
   swarm: dockerSwarm(dockerSocket),
   containers: dockerContainers(dockerSocket),
   readLog: containerLogs(dockerSocket),

@@ -157,6 +157,7 @@ const agentPorts = (
   removal: removalWatch(httpAgents(), { now: monotonicMs }, () => peers.outdated),
   lag: () => peers.lag,
   volume: machine.files,
+  agents: httpAgents(),
   nginxStatus: nginxHealth,
   greetRsyncd,
   images: Object.values(release.images),

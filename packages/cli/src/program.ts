@@ -16,6 +16,7 @@ import { logsCommand } from './commands/logs.ts';
 import { type LoadRrdp, probeCommand } from './commands/probe.ts';
 import { recoverCommand } from './commands/recover.ts';
 import { renewCommand } from './commands/renew.ts';
+import { replaceKeysCommand } from './commands/replace-keys.ts';
 import { reportCommand } from './commands/report.ts';
 import { restoreCommand } from './commands/restore.ts';
 import { restartCommand, startCommand, stopCommand } from './commands/running.ts';
@@ -199,6 +200,9 @@ function addCommands(program: Command, add: Add): void {
   );
   add(program, 'recover', [lastCopy, dryRun, yes, noInput, json], recoverCommand).description(
     'go on without servers that are lost for good, after the cluster lost its quorum',
+  );
+  add(program, 'replace-keys', [dryRun, yes, noInput, json], replaceKeysCommand).description(
+    "replace the nodes' keys, the cluster's authority and Krill's token, after a stranger may have read them",
   );
   const rollback = new Option('--rollback', 'go back to the release before the present one');
   add(program, 'upgrade', [rollback, dryRun, yes, noInput, json], upgradeCommand)

@@ -1,6 +1,8 @@
 /** Paths on a node. They are the same on every node, and the documentation names them. */
 export const paths = {
   configuration: '/etc/krillmanager/krillmanager.yaml',
+  /** Where the manual and the wizard keep it. `init` reads it only if an option names it. */
+  joinSecret: '/etc/krillmanager/join-secret',
   release: '/opt/krillmanager/current',
   releases: '/opt/krillmanager',
   state: '/var/lib/krillmanager',
@@ -11,6 +13,8 @@ export const paths = {
   identity: '/var/lib/krillmanager/local/agent',
   /** What the operator set for this server only. It outlasts any cluster. */
   told: '/var/lib/krillmanager/told',
+  /** This server's key for GlusterFS, and the certificates that it trusts. */
+  storageTls: '/var/lib/krillmanager/storage-tls',
   /** krillsync writes it; NGINX and rsyncd serve it. */
   publish: '/var/lib/krillmanager/publish',
   /** Rendered configuration and certificates of the serving stack. */
@@ -48,6 +52,8 @@ export const onVolume = {
   join: 'join',
   /** Addresses that may reach the volume. `init` writes them for the nodes' firewalls. */
   admitted: 'config/admitted.json',
+  /** The nodes' certificates for GlusterFS, once they have changed since the cluster was formed. */
+  storageTrust: 'config/storage-trust.json',
   joinMaterial: 'join/material.json',
   nodes: 'nodes',
   node: (node: string): string => `nodes/${node}`,
@@ -56,6 +62,8 @@ export const onVolume = {
   evicted: (node: string): string => `nodes/${node}/evicted.json`,
   /** The certificate that the node's agent presents to the others. Its key stays on the node. */
   agentCertificate: (node: string): string => `nodes/${node}/agent.pem`,
+  /** The node's next certificate for GlusterFS. */
+  keyOffer: (node: string): string => `nodes/${node}/key-offer.json`,
   /** Written by `upgrade`. The node's agent installs the release that it names. */
   releaseOrder: (node: string): string => `nodes/${node}/release.json`,
   /** Release archives, named by their SHA-256; empty unless an upgrade is under way. */

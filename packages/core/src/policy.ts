@@ -12,6 +12,9 @@ export const patienceMs = {
   // The new server's glusterd restarts twice.
   peerReturn: 180_000,
   brickOnline: 60_000,
+  trust: 60_000,
+  // Each glusterd restarts, and each node mounts the volume again.
+  tlsSwitch: 180_000,
   // Since the last sign of progress from Krill. Large data takes long.
   krillInitialised: 300_000,
   krillRunning: 300_000,

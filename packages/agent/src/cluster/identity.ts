@@ -23,12 +23,14 @@ export interface Identity {
 }
 
 const keyFile = `${paths.identity}/key.pem`;
+/** For another authority. The present key stays in use until this one has its certificate. */
+const nextKeyFile = `${paths.identity}/next-key.pem`;
 const certificateFile = `${paths.identity}/certificate.pem`;
 const authorityFile = `${paths.identity}/authority.pem`;
 
 /** Null also if the file has no valid key. A new key then replaces it. */
-async function readKey(local: HostFiles): Promise<Secret | null> {
-  const text = await local.read(keyFile);
+async function readKey(local: HostFiles, file = keyFile): Promise<Secret | null> {
+  const text = await local.read(file);
   try {
     return text === null || !createPrivateKey(text) ? null : new Secret(text);
   } catch {
@@ -73,24 +75,29 @@ export async function keepIdentity(ports: IdentityPorts, ip: Ip): Promise<Identi
   const authority = await volume.read(onVolume.authority);
   if (authority === null) return held;
   if (held?.authority === authority && isGood(held, ip, clock.now())) return held;
-  const key = await ownKey(ports);
+  // An authority is replaced if a stranger may have read the keys.
+  const isReplaced = held !== null && !isSignedBy(authority, held.certificate);
+  const isChanging = isReplaced || (await readKey(local, nextKeyFile)) !== null;
+  const key = await ownKey(ports, isChanging ? nextKeyFile : keyFile);
   const certificate = await volume.read(onVolume.agentCertificate(ip));
   const offered = certificate === null ? null : { key, certificate, authority };
   if (offered !== null && isGood(offered, ip, clock.now())) {
     // The authority is written first, because the certificate marks the identity as complete.
     await local.write(authorityFile, authority, rootOnly);
+    if (isChanging) await local.write(keyFile, key.reveal(), rootOnly);
     await local.write(certificateFile, offered.certificate, rootOnly);
+    await local.remove(nextKeyFile);
     return offered;
   }
   await ask(ports, key, ip);
   return held;
 }
 
-async function ownKey({ local, nodeCertificates }: IdentityPorts): Promise<Secret> {
-  const key = await readKey(local);
+async function ownKey({ local, nodeCertificates }: IdentityPorts, file: string): Promise<Secret> {
+  const key = await readKey(local, file);
   if (key !== null) return key;
   const made = await nodeCertificates.newKey();
-  await local.write(keyFile, made.reveal(), rootOnly);
+  await local.write(file, made.reveal(), rootOnly);
   return made;
 }
 

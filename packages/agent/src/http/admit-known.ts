@@ -63,9 +63,8 @@ export interface Acquaintances {
  */
 export function mayAsk(caller: Caller, { cluster, servers, networks }: Acquaintances): boolean {
   if (cluster === null || caller.cluster === cluster) return true;
-  const address = caller.address?.replace(/%.*$/, '') ?? '';
-  if (!isIp(address)) return false;
-  const ip = unmapped(parseIp(address));
+  const ip = addressOf(caller);
+  if (ip === null) return false;
   if (isLoopback(ip)) return true;
   const family = familyOf(ip);
   const known = new BlockList();
@@ -77,6 +76,11 @@ export function mayAsk(caller: Caller, { cluster, servers, networks }: Acquainta
     else known.addSubnet(of, Number(length), family);
   }
   return known.check(ip, family);
+}
+
+export function addressOf(caller: Caller): Ip | null {
+  const address = caller.address?.replace(/%.*$/, '') ?? '';
+  return isIp(address) ? unmapped(parseIp(address)) : null;
 }
 
 const isLoopback = (ip: Ip): boolean => ip === '::1' || ip.startsWith('127.');

@@ -35,6 +35,10 @@ export const httpAgents = (port: number = agentPort): Agents => ({
     const record = pool === undefined ? '' : `&pool=${encodeURIComponent(JSON.stringify(pool))}`;
     return ask<NodeFacts>(ip, port, `/recruit?nodes=${nodes.join()}${record}`, busyMs);
   },
+  offerTrust: (ip, { trust, seal }) => {
+    const query = new URLSearchParams({ trust: JSON.stringify(trust), ...(seal && { seal }) });
+    return ask<NodeFacts>(ip, port, `/recruit?${query}`, busyMs);
+  },
   status: (ip, withinMs = busyMs) => ask<NodeStatus>(ip, port, '/status', withinMs),
 });
 

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
-import type { IpFamily } from '@krillmanager/core';
-import type { Caller } from './admit-known.ts';
+import type { Ip, IpFamily } from '@krillmanager/core';
+import { addressOf, type Caller } from './admit-known.ts';
 
 export interface Answer {
   readonly status: number;
@@ -14,11 +14,18 @@ export interface Answer {
 
 /** By path. Answers are never cached or secret. `over` is null for a request over loopback. */
 export type Routes = Readonly<Record<string, Route>>;
-type Route = (over: IpFamily | null, query: URLSearchParams) => Answer | Promise<Answer>;
+type Route = (
+  over: IpFamily | null,
+  query: URLSearchParams,
+  caller?: Ip | null,
+) => Answer | Promise<Answer>;
 
 const allowed = ['GET', 'HEAD', 'OPTIONS'];
 /** Nodes, load balancers and operators need some dozens. Further connections are closed at once. */
 const connectionsMaxCount = 500;
+
+/** A master sends the certificates of up to 100 nodes in a query. */
+const maxHeaderSize = 96 * 1024;
 
 export const clusterHeader = 'krillmanager-cluster';
 
@@ -34,7 +41,7 @@ export function serveHttp(
   admits: Admits = () => true,
 ): Promise<Server> {
   const server = createServer(
-    { requestTimeout: 10_000, headersTimeout: 5000, requireHostHeader: false },
+    { requestTimeout: 10_000, headersTimeout: 5000, requireHostHeader: false, maxHeaderSize },
     (request, response) => {
       request.resume();
       void answer(request, routes, admits)
@@ -62,7 +69,7 @@ async function answer(request: IncomingMessage, routes: Routes, admits: Admits):
   if (route === undefined)
     return { status: 404, body: { error: 'no such path', paths: Object.keys(routes) } };
   if (!(await admits(path, caller))) return { status: 403, body: { error: notKnown } };
-  return route(over, new URLSearchParams(query));
+  return route(over, new URLSearchParams(query), addressOf(caller));
 }
 
 const notKnown =

@@ -5,13 +5,16 @@ import {
   type Ip,
   type IpFamily,
   type JoinMaterial,
+  type KeyOffer,
   krillsyncUid,
   type MemberRecord,
   onVolume,
   openDirectory,
   paths,
   readableToAll,
+  rootOnly,
   Secret,
+  type StorageTrust,
   volumeName,
 } from '@krillmanager/core';
 import { type JoinRequest, requestPath } from '../cluster/requests.ts';
@@ -35,6 +38,9 @@ export type Action =
   | { readonly do: 'reload'; readonly hash: string }
   | { readonly do: 'assignNames'; readonly nodes: readonly Ip[] }
   | { readonly do: 'setAddressFamily'; readonly family: IpFamily }
+  | { readonly do: 'changeToTls' }
+  | { readonly do: 'trust'; readonly trust: StorageTrust }
+  | { readonly do: 'offerKey'; readonly as: Ip; readonly renewal: string }
   | { readonly do: 'mount' }
   | { readonly do: 'remember'; readonly cluster: ClusterRecord; readonly settings: ClusterSettings }
   | { readonly do: 'leaveSwarm'; readonly epoch: number }
@@ -117,6 +123,25 @@ const deeds: {
     says: ({ family }) => `setting GlusterFS to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
     does: ({ family }, { glusterd }) => glusterd.setAddressFamily(family),
   },
+  changeToTls: {
+    says: () => 'changing GlusterFS to TLS',
+    // The volume's client learns of TLS only at its start.
+    does: async (_, { mount, storageTls }) => {
+      await mount.unmount();
+      await storageTls.turn(true);
+    },
+  },
+  trust: {
+    says: () => "taking over the nodes' certificates for GlusterFS",
+    does: ({ trust }, { storageTls }) => storageTls.adopt(trust),
+  },
+  offerKey: {
+    says: () => 'making another key for GlusterFS',
+    does: async ({ as: self, renewal }, { storageTls, volume }) => {
+      const offer: KeyOffer = { renewal, certificate: await storageTls.makeNext() };
+      await volume.write(onVolume.keyOffer(self), JSON.stringify(offer), rootOnly);
+    },
+  },
   mount: {
     says: () => 'mounting the volume',
     does: (_, { mount }) => mount.mount(volumeName),
@@ -165,11 +190,12 @@ const deeds: {
   forget: {
     says: () => 'deleting the data of the cluster that removed it',
     // The pool no longer lists this node, so no brick process uses the directory.
-    does: async (_, { local, names }, store) => {
+    does: async (_, { local, names, storageTls }, store) => {
       // The agent may have died before it removed them.
       await removeServed(local);
       await local.remove(paths.brick);
       await names.assign([]);
+      await storageTls.close();
       await store.forget();
     },
   },

@@ -17,7 +17,9 @@ export function nextAction(view: View): Action {
 function nextStay(view: View): Action {
   const member = nextMembership(view);
   // A new specification may correct one that cannot be served.
-  if (member.do === 'adopt' && !hasFailed(member, view.tried)) return member;
+  // And all nodes change to TLS together.
+  const isUrgent = member.do === 'adopt' || member.do === 'changeToTls';
+  if (isUrgent && !hasFailed(member, view.tried)) return member;
   const serving = nextServing(view);
   if (serving !== null || member.do !== 'rest') return serving ?? member;
   return nextRenewal(view) ?? member;

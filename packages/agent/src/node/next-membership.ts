@@ -17,6 +17,7 @@ export function nextMembership(view: View): Action {
   if (stranger !== null) return stranger;
   const family = wantedFamily(view);
   if (family !== null && family !== view.family) return { do: 'setAddressFamily', family };
+  if (view.storageTls?.isDue) return { do: 'changeToTls' };
   const unnamed = unnamedNodes(view);
   if (unnamed.length > 0) return { do: 'assignNames', nodes: unnamed };
   if (!mount.mounted || !mount.answering || mount.holds !== undefined) {
@@ -26,6 +27,8 @@ export function nextMembership(view: View): Action {
     return { do: 'mount' };
   }
   if (volume === null) return { do: 'wait', for: volumeAwaited(view) };
+  const trusting = nextTrust(view);
+  if (trusting !== null) return trusting;
   if (volume.cluster === null) return { do: 'wait', for: 'the master to create the cluster' };
   if (memory.cluster !== null && memory.cluster.id !== volume.cluster.id) {
     return {
@@ -34,6 +37,16 @@ export function nextMembership(view: View): Action {
     };
   }
   return awaitSeal(view) ?? nextInCluster(view);
+}
+
+function nextTrust({ storageTls, volume, addresses }: View): Action | null {
+  if (storageTls === null || volume?.trust == null) return null;
+  const { trust, offered, settings } = volume;
+  if (trust.serial > (storageTls.serial ?? 0)) return { do: 'trust', trust };
+  const { renewal } = trust;
+  const self = ownAddress(settings?.nodes ?? [], addresses);
+  if (renewal === undefined || renewal === offered || self === null) return null;
+  return { do: 'offerKey', as: self, renewal };
 }
 
 const volumeAwaited = ({ volumeProblem }: View): string =>

@@ -20,7 +20,10 @@ type MachineFacts = Omit<
 >;
 
 export interface FactSources {
-  readonly ports: Pick<NodePorts, 'containers' | 'swarm' | 'pool' | 'glusterd' | 'local' | 'seal'>;
+  readonly ports: Pick<
+    NodePorts,
+    'storageTls' | 'containers' | 'swarm' | 'pool' | 'glusterd' | 'local' | 'seal'
+  >;
   readonly release: string;
   /** TCP ports on which any program listens. */
   readonly listening: () => Promise<readonly number[]>;
@@ -49,8 +52,9 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...(memory.cluster === null ? [] : [clusterPort]),
   ];
   const silent = gluster === null ? await silentGluster(ports, memory.settings !== null) : {};
+  const storageTls = await ports.storageTls.facts();
   // Read last, because the caller compares this clock with its own.
-  const machine = await sources.machine();
+  const machine = { ...(await sources.machine()), ...(storageTls && { storageTls }) };
   return {
     ...machine,
     release,

@@ -1,4 +1,4 @@
-import type { IpFamily, VolumeFiles } from '@krillmanager/core';
+import type { Agents, IpFamily, VolumeFiles } from '@krillmanager/core';
 import type { Lag } from '../cluster/peer-watch.ts';
 import type { Machine } from '../machine.ts';
 import type { RemovalWatch } from './is-removed.ts';
@@ -6,8 +6,9 @@ import type { RemovalWatch } from './is-removed.ts';
 /** Everything that the agent's actions use. */
 export interface NodePorts
   extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
-    Pick<Machine, 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
+    Pick<Machine, 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
   readonly volume: VolumeFiles;
+  readonly agents: Pick<Agents, 'status'>;
   /** What NGINX answers on its status port. */
   readonly nginxStatus: () => Promise<string>;
   /** Rejects unless rsyncd on this port sends its greeting. */

@@ -75,6 +75,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     nodes: memory.settings?.nodes ?? [],
     domains: memory.settings?.domains ?? null,
     ...(memory.settings && settingsShown(memory.settings)),
+    ...tlsShown(view),
     mode: memory.settings?.krill.mode ?? null,
     ...(stopped && { stopped }),
     ...(isDrained(view) && { drained: true }),
@@ -104,6 +105,17 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     doing,
   };
 }
+
+/** Nothing is said of certificates that the operator has given to GlusterFS. */
+const tlsShown = ({ storageTls, memory: { settings } }: View): Partial<NodeStatus> =>
+  storageTls === null
+    ? {}
+    : {
+        storageTls: storageTls.isOn,
+        ...(!storageTls.isOn &&
+          settings &&
+          settings.storage.tls !== false && { plainByDefault: true }),
+      };
 
 const settingsShown = (settings: ClusterSettings): Partial<NodeStatus> => ({
   uris: settings.uris,

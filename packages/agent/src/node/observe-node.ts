@@ -2,8 +2,10 @@ import { join } from 'node:path';
 import {
   type ClusterRecord,
   type HostFiles,
+  hasTlsOptions,
   type Ip,
   type JoinMaterial,
+  type KeyOffer,
   type MemberRecord,
   messageOf,
   onVolume,
@@ -11,6 +13,7 @@ import {
   paths,
   readJson,
   type ServingSpec,
+  type StorageTrust,
   type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
@@ -28,6 +31,7 @@ import {
   ownAddress,
   type PoolView,
   type RecruitView,
+  type TlsView,
   type View,
   type VolumeView,
   type WantedServing,
@@ -72,6 +76,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     recruit,
     removed,
     family,
+    storageTls,
     pool,
     containers,
     missingImages,
@@ -82,6 +87,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     terms,
     ports.removal.look({ memory, self, seesVolume: volume !== null }),
     during("reading glusterd's options", ports.glusterd.family()),
+    during("reading GlusterFS's certificates", seeTls(ports, memory)),
     // A question to glusterd starts a process, so it is asked only if the answer matters.
     settled ? null : orNull(seePool(ports)),
     orNull(ports.containers.list()),
@@ -97,6 +103,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     recruit,
     removed,
     family,
+    storageTls,
     pool,
     mount,
     volume,
@@ -122,20 +129,22 @@ async function seeVolume(
   out: boolean,
 ): Promise<VolumeView> {
   const readAtMs = clock.now();
-  const [stored, join] = await Promise.all([
+  const [stored, join, trust] = await Promise.all([
     readJson<object>(volume, onVolume.settings),
     readJson<JoinMaterial>(volume, onVolume.joinMaterial),
+    readJson<StorageTrust>(volume, onVolume.storageTrust),
   ]);
   const settings = stored && openSettings(stored);
   const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
   const self = ownAddress(nodes, addresses());
-  const [cluster, member, askedAtMs, wanted, admitted, evicted] = await Promise.all([
+  const [cluster, member, askedAtMs, wanted, admitted, evicted, offer] = await Promise.all([
     readJson<ClusterRecord>(volume, onVolume.cluster),
     self && readJson<MemberRecord>(volume, onVolume.member(self)),
     out && self !== null ? seeRequest(volume, self) : null,
     self && readJson<WantedServing>(volume, onVolume.wanted(self)),
     readJson<Ip[]>(volume, onVolume.admitted),
     isEvicted(volume, self === null ? addresses() : [self]),
+    trust?.renewal && self ? readJson<KeyOffer>(volume, onVolume.keyOffer(self)) : null,
   ]);
   return {
     readAtMs,
@@ -146,6 +155,8 @@ async function seeVolume(
     askedAtMs,
     wanted,
     evicted,
+    trust,
+    offered: offer?.renewal ?? null,
     admitted: admitted ?? [],
   };
 }
@@ -159,6 +170,21 @@ async function seeTerms(ports: NodePorts, volume: VolumeView | null): Promise<Re
   const { cluster = null, join = null } = volume ?? {};
   const node = ownAddress(join?.nodes ?? [], ports.addresses());
   return { master, seal: checkSeal(secret, { cluster, join, node }, ports) };
+}
+
+/**
+ * The volume's options are the sign to change to TLS, once this node has the list of certificates. A node
+ * that has missed them cannot reach its peers' glusterd any more, so it also asks their agents.
+ */
+async function seeTls(ports: NodePorts, { settings }: Memory): Promise<TlsView | null> {
+  const facts = await ports.storageTls.facts();
+  if (facts === null) return null;
+  if (facts.isOn || !facts.serial || settings === null) return { ...facts, isDue: false };
+  const volume = await orNull(ports.pool.volume(volumeName));
+  if (hasTlsOptions(volume?.options)) return { ...facts, isDue: true };
+  const others = settings.nodes.filter((ip) => !ports.addresses().includes(ip));
+  const told = await Promise.all(others.map((ip) => ports.agents.status(ip)));
+  return { ...facts, isDue: told.some((each) => each?.storageTls && each.cluster !== null) };
 }
 
 async function seeRequest(volume: VolumeFiles, ip: Ip): Promise<number | null> {

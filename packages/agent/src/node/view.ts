@@ -10,6 +10,8 @@ import type {
   MountState,
   PoolPeer,
   ServingSpec,
+  StorageTlsFacts,
+  StorageTrust,
   SwarmMembership,
 } from '@krillmanager/core';
 import type { Lag } from '../cluster/peer-watch.ts';
@@ -63,6 +65,9 @@ export interface VolumeView {
   readonly wanted: WantedServing | null;
   /** The addresses that may reach the volume: nodes, and servers that are joining. */
   readonly admitted: readonly Ip[];
+  readonly trust: StorageTrust | null;
+  /** The renewal for which this node has offered a key. Read only while one is asked for. */
+  readonly offered: string | null;
   /** The master removes this node from the cluster. */
   readonly evicted: boolean;
 }
@@ -79,6 +84,11 @@ export interface LagView extends Lag {
   /** krillsync has been reading for a while without an error. */
   readonly working: boolean;
   readonly runsKrill: boolean;
+}
+
+export interface TlsView extends StorageTlsFacts {
+  /** The cluster has changed to TLS, and this node has not. */
+  readonly isDue: boolean;
 }
 
 export interface PoolView {
@@ -98,6 +108,8 @@ export interface View {
   readonly removed: boolean;
   /** The address family of the local glusterd. */
   readonly family: IpFamily;
+  /** Null if the operator has given GlusterFS certificates of their own. */
+  readonly storageTls: TlsView | null;
   /** The family over which a master called to add this server; null if none did. */
   readonly recruitedOver: IpFamily | null;
   /** Null for a member, and if any master may add this server. */

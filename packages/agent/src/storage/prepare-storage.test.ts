@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { HostFiles, Units } from '@krillmanager/core';
+import type { Machine } from '../machine.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { storagePreparation } from './prepare-storage.ts';
 
@@ -16,6 +17,7 @@ function preparing(local: object, units: object) {
       ...local,
     } as unknown as HostFiles,
     units: { restart: async () => undefined, ...units } as unknown as Units,
+    storageTls: { facts: async () => null } as unknown as Machine['storageTls'],
     clock: { now: () => nowMs, sleep: async () => undefined },
   };
   let nowMs = 1_000_000;

@@ -12,7 +12,7 @@ const againAfterMs = 60_000;
  * a broken disk prevents from starting could neither report it nor continue to serve.
  */
 export function storagePreparation(
-  { local, units, clock }: Pick<Machine, 'local' | 'units' | 'clock'>,
+  { local, units, clock, storageTls }: Pick<Machine, 'local' | 'units' | 'clock' | 'storageTls'>,
   log: Pick<Logger, 'warn'>,
   syncWrites: () => Promise<void> = syncGlusterdWrites,
 ) {
@@ -25,6 +25,10 @@ export function storagePreparation(
     // glusterd creates a brick's directory, but not the parent directory.
     await local.directory(dirname(paths.brick), openDirectory).catch(note);
     await syncWrites().catch(note);
+    await storageTls
+      .facts()
+      .then((ours) => ours && storageTls.prepare())
+      .catch(note);
     await tuneGlusterd(local, units).catch(note);
     isDone = failures.length === 0;
     if (isDone) return [];

@@ -21,6 +21,8 @@ export interface Draft extends NamedText {
   readonly isSilent?: boolean;
   /** They stand in for `krill.secretsFile`, which may not be written yet. */
   readonly krillSecrets?: Secret;
+  /** Stands in for --join-secret-file. */
+  readonly joinSecret?: Secret;
   /**
    * Asks whether to go on, if it has to, and saves the file. Later calls do nothing.
    * @param isPlanned false: the cluster is as wanted, and only the file changes

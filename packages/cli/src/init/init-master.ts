@@ -149,7 +149,8 @@ async function requestedCluster(context: Context, draft?: Draft) {
   if (present !== null && present.release !== release.release)
     await refuseOtherKrill(context, release);
   const secretFile = options.joinSecretFile;
-  const joinSecret = secretFile === undefined ? undefined : await readJoinSecret(secretFile);
+  const joinSecret =
+    secretFile === undefined ? draft?.joinSecret : await readJoinSecret(secretFile);
   const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);
   const drained = present?.drained?.filter((ip) => nodes.includes(ip)) ?? [];
   const version = present === null ? defaultsVersion : present.defaultsVersion;

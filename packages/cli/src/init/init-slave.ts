@@ -48,14 +48,19 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
   const firewall = { local: machine.local, apply: machine.network.openPorts };
   await (terms.master === null ? openAgain(firewall) : closeToOthers(terms.master, firewall));
   await writeTerms(machine.local, terms);
+  await machine.storageTls.close();
   await startAgent(machine, parseIp('127.0.0.1'), 'of this server');
   print({ initialized: true }, 'Slave initialized\n');
+  if (terms.secret === null && !options.json) say(withoutSecret(terms));
   if (terms.waitSeconds === null) return 0;
   if (!options.json) say('Waiting for the master to add this server …');
   await awaitMembership(machine, terms.waitSeconds);
   print({ member: true }, 'Member of the cluster\n');
   return 0;
 }
+
+const withoutSecret = ({ master }: SlaveTerms): string =>
+  `! It has no join secret, so it obeys ${master === null ? 'the first master that reaches it' : `whoever can send from ${master}`}. That master runs programs here as root.\n  Unless you trust the network between the servers, run this again with --join-secret-file.`;
 
 const termsOf = async ({ master, joinSecretFile, wait }: Options): Promise<SlaveTerms> => ({
   master: master === undefined ? null : parseMaster(master),

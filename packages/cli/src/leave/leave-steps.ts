@@ -13,7 +13,7 @@ import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<
   Machine,
-  'units' | 'containers' | 'swarm' | 'mount' | 'glusterd' | 'names' | 'local'
+  'units' | 'containers' | 'swarm' | 'mount' | 'glusterd' | 'names' | 'local' | 'storageTls'
 >;
 
 export interface LeaveStep {
@@ -24,7 +24,7 @@ export interface LeaveStep {
 
 /** The steps that take this server out of its cluster, in their order. Each can be repeated. */
 export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly LeaveStep[] {
-  const { units, containers, swarm, mount, glusterd, names, local } = machine;
+  const { units, containers, swarm, mount, glusterd, names } = machine;
   const unname = 'remove the names of the nodes from /etc/hosts';
   const what = 'leave the storage pool: glusterd forgets its peers, its volumes and its identity';
   return [
@@ -37,7 +37,7 @@ export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly Le
     ...(staysInPool(exit)
       ? []
       : [{ kind: 'names.assign', what: unname, run: () => names.assign([]) }]),
-    { kind: 'cluster.forget', what: 'forget the cluster', run: () => forget(local) },
+    { kind: 'cluster.forget', what: 'forget the cluster', run: () => forget(machine) },
   ];
 }
 
@@ -46,7 +46,8 @@ async function removeAll(containers: Machine['containers']): Promise<void> {
 }
 
 /** The last step, because the command can be repeated only while this data exists. */
-async function forget(local: Machine['local']): Promise<void> {
+async function forget({ local, storageTls }: LeavingMachine): Promise<void> {
+  await storageTls.close();
   for (const path of [paths.serving, paths.publish, paths.local]) await local.remove(path);
   await forgetTerms(local);
 }

@@ -55,6 +55,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
   audit: ['krillmanager audit', 'krillmanager audit --json'],
   'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],
+  'replace-keys': ['krillmanager replace-keys --dry-run', 'krillmanager replace-keys'],
   upgrade: [
     'krillmanager upgrade --dry-run krillmanager-1.1.0.tar.gz',
     'krillmanager upgrade krillmanager-1.1.0.tar.gz',

@@ -32,9 +32,14 @@ export async function takeLock(command: string, machine: CommandMachine) {
     await mount.mount(volume);
     await onVolume();
   };
+  const unlockAndUnmount = async (): Promise<void> => {
+    await there?.release();
+    there = null;
+    await mount.unmount();
+  };
   return {
     /** It also takes the volume's lock as soon as the volume is mounted. */
-    mount: { ...mount, mount: mountAndLock },
+    mount: { ...mount, mount: mountAndLock, unmount: unlockAndUnmount },
     /** Renews the volume's lock if it is held. @throws UserError if it was lost */
     renew: async () => there?.renew(),
     release,

@@ -1,4 +1,4 @@
-import { parseConfiguration, parseIp, UserError } from '@krillmanager/core';
+import { parseConfiguration, parseIp, Secret, UserError } from '@krillmanager/core';
 import { reportError } from '../render/report-error.ts';
 import type { BackupOrigin } from '../restore/read-origin.ts';
 import { fileOf, firstAnswers } from '../wizard/answers.ts';
@@ -42,6 +42,8 @@ const plain = (file: string): BackupOrigin => {
 
 const pages = pagesFor({
   members: [],
+  joinSecret: new Secret('0123456789abcdef'.repeat(2)),
+  operator: parseIp('198.51.100.20'),
   backups: ['/var/backups/krillmanager/backup-20261223-030405.tgz'],
   readBackup: async (file) => {
     if (file.startsWith('/srv/')) return plain(file);

@@ -33,7 +33,7 @@ export const emptyTls = {
 
 /** What is known before the first question: the present configuration, if there is one. */
 export function firstAnswers(present: Configuration | null, others: readonly Ip[]): Answers {
-  const { krill, access } = present ?? smallest;
+  const { krill } = present ?? smallest;
   const tls = present?.tls ?? emptyTls.acme;
   const domains = present?.domains ?? {};
   return {
@@ -43,7 +43,7 @@ export function firstAnswers(present: Configuration | null, others: readonly Ip[
     krill,
     domains,
     tls,
-    clients: access.krill,
+    clients: present?.access.krill ?? [],
   };
 }
 

@@ -5,14 +5,16 @@ import {
   decodeText,
   durationText,
   type Ip,
+  isIp,
   messageOf,
   parseConfiguration,
+  parseIp,
   paths,
   readKrillState,
   timeText,
   usageError,
 } from '@krillmanager/core';
-import { orWhenMissing, readPair } from '@krillmanager/host';
+import { orWhenMissing, readJoinSecret, readPair } from '@krillmanager/host';
 import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';
@@ -61,7 +63,10 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
   const { settings } = await presentSettings(machine);
   const before = (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
   const present = before === null ? null : parse(file, before);
-  const pages = pagesFor(await look(machine, settings?.nodes ?? []));
+  const secretFile = options.joinSecretFile ?? paths.joinSecret;
+  const hasSecret = options.joinSecretFile !== undefined || (await textIn(secretFile)) !== null;
+  const joinSecret = hasSecret ? await readJoinSecret(secretFile) : machine.randomToken();
+  const pages = pagesFor({ ...(await look(machine, settings?.nodes ?? [])), joinSecret });
   const nodes = (settings?.nodes ?? []).filter((ip) => !machine.addresses().includes(ip));
   say(fitTerminal(welcome));
   let answers = firstAnswers(present, nodes);
@@ -77,11 +82,12 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     const code = await applyDraft(
       context,
       { name: file, text },
-      { file, awaitsData: backup !== null, ...secrets },
+      { file, awaitsData: backup !== null, ...secrets, ...(!answers.isAlone && { joinSecret }) },
     );
     if (code === null) continue;
     if (backup !== null) await bringData(context, backup);
-    if (!options.dryRun) say(`\nThe same without questions:\n  ${repeating(file, answers)}`);
+    if (!options.dryRun)
+      say(`\nThe same without questions:\n  ${repeating(file, secretFile, answers)}`);
     return code;
   }
 }
@@ -106,10 +112,14 @@ async function shown(file: string, text: string): Promise<string> {
   return present === text ? `${file} stays as it is.` : differenceFrom(file, text);
 }
 
-const repeating = (file: string, { isAlone, others, backup }: Answers): string =>
+const repeating = (
+  file: string,
+  secretFile: string,
+  { isAlone, others, backup }: Answers,
+): string =>
   [
     'krillmanager',
-    ...(isAlone ? [] : [`--slave-ips=${others.join()}`]),
+    ...(isAlone ? [] : [`--slave-ips=${others.join()}`, `--join-secret-file=${secretFile}`]),
     ...(file === paths.configuration ? [] : [`--config=${file}`]),
     'init',
     ...(backup === null ? [] : [`&& krillmanager restore ${backup.file}`]),
@@ -132,11 +142,16 @@ async function newestBackups(): Promise<readonly string[]> {
     .toReversed();
 }
 
-async function look(machine: CommandMachine, members: readonly Ip[]): Promise<Surroundings> {
+async function look(
+  machine: CommandMachine,
+  members: readonly Ip[],
+): Promise<Omit<Surroundings, 'joinSecret'>> {
   const addresses = machine.addresses();
   const { agents, network } = machine;
   const name = await network.hostName().catch(() => '');
+  const [from = ''] = machine.environment['SSH_CLIENT']?.split(' ') ?? [];
   return {
+    operator: isIp(from) ? parseIp(from) : null,
     addresses,
     members,
     hostName: isPublicName(name) ? name : null,

@@ -35,6 +35,7 @@ test(
     await terminal.answer('Certificates');
     await terminal.answer('e-mail address', 'noc@example.net');
     await terminal.answer('Who may');
+    await terminal.answer('Their addresses');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
     const [pages = ''] = terminal.text.split('others:');
@@ -84,7 +85,7 @@ test(
     await terminal.answer('private key', '/wrong.key');
     await terminal.shows('not the key');
     await terminal.answer('', `${eraseLine}/cert.key`);
-    await choose('Who may', 1);
+    await terminal.answer('Who may');
     await terminal.answer('Their addresses', '192.0.2.0/24, 2001:db8::/32');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();

@@ -194,6 +194,12 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .default(false)
       .describe('allow a cluster of two nodes, in which Krill stops if the first node is down'),
+    tls: z
+      .boolean()
+      .optional()
+      .describe(
+        'whether GlusterFS encrypts its traffic and admits only the nodes; if not set, a new cluster does, and an existing one stays as it is',
+      ),
   }),
   managers: z
     .literal([1, 3, 5, 7])

@@ -96,6 +96,7 @@ export async function observe(observation: Observation): Promise<Observed> {
     swarm: membership,
     swarmNodes,
     services,
+    trust: await ports.storageTls.trust(),
     peers,
     volume,
     online,
@@ -197,6 +198,7 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
     evicted: [...(await answersOf(recorded, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // Includes the partial file of an interrupted write, because it may hold a token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
+    trust: await json(onVolume.storageTrust),
     // A damaged record must not stop a restore, which writes another one.
     restore: await json<RestoreRecord>(onVolume.restore).catch(() => null),
     releases: await files.list(onVolume.releases),

@@ -83,12 +83,18 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
     ca: caIn(answers),
     /** Useful information about the whole cluster that is no problem. */
-    notes: (own.bgpOffByDefault ? [bgpIsOff] : []) as readonly string[],
+    notes: [
+      ...(own.bgpOffByDefault ? [bgpIsOff] : []),
+      ...(own.plainByDefault ? [storageIsPlain] : []),
+    ] as readonly string[],
     uris:
       own.domains &&
       urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, publishes(own)),
   };
 }
+
+const storageIsPlain =
+  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to end this note';
 
 const bgpIsOff =
   'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to end this note';

@@ -8,6 +8,7 @@ import type { Ip } from './ip.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { NodeStatus } from './node-status.ts';
 import type { Secret } from './secret.ts';
+import type { StorageTrust } from './storage-trust.ts';
 
 /** The part of the configuration that the services need, for all nodes. */
 export type ServiceSettings = Omit<Configuration, 'nodes' | 'publication'>;
@@ -129,6 +130,7 @@ export interface VolumeContents {
   /** Nodes that were told to leave, and whose records still exist. */
   readonly evicted: readonly Ip[];
   readonly joinOpen: boolean;
+  readonly trust: StorageTrust | null;
   readonly restore: RestoreRecord | null;
   /** The files that an `upgrade` has put on the volume. */
   readonly releases: readonly string[];
@@ -166,6 +168,8 @@ export interface Observed {
   readonly swarm: SwarmMembership;
   readonly swarmNodes: readonly SwarmNode[];
   readonly services: readonly ServiceState[];
+  /** Whom this server's GlusterFS trusts. */
+  readonly trust: StorageTrust | null;
   readonly peers: readonly PoolPeer[];
   readonly volume: VolumeState | null;
   /** Bricks that run, as glusterd reports; null if it is silent, or no volume is started. */

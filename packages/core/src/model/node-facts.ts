@@ -1,4 +1,5 @@
 import type { Ip, IpFamily } from './ip.ts';
+import type { StorageTlsFacts } from './storage-trust.ts';
 
 /** What a node reports about itself to any caller. No secrets. */
 export interface NodeFacts {
@@ -11,6 +12,8 @@ export interface NodeFacts {
   readonly clockMs: number;
   readonly docker: DockerFacts | null;
   readonly gluster: GlusterFacts | null;
+  /** Absent if the operator has given GlusterFS certificates of their own, and in older releases. */
+  readonly storageTls?: StorageTlsFacts;
   /** The identity of a glusterd that does not answer. */
   readonly glusterUuid?: string;
   /** glusterd has failed, and the agent is starting it. */

@@ -39,6 +39,10 @@ export interface NodeStatus {
   /** The purpose of Krill; null before it is known. */
   readonly mode: KrillSettings['mode'] | null;
   readonly storage: StorageHealth;
+  /** Whether its GlusterFS speaks only TLS; absent if the agent's release does not tell. */
+  readonly storageTls?: boolean;
+  /** Set if it does not, although the settings do not say so. */
+  readonly plainByDefault?: true;
   /** The copies to which this node's volume client is connected, each as "HOST:PATH". */
   readonly copies?: readonly string[];
   /** Its own copy; null if it has none. Absent if the agent is of an earlier release. */

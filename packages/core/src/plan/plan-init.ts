@@ -25,6 +25,7 @@ import {
 } from './plan-own-settings.ts';
 import { planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
+import { planDistrust, planTlsSwitch, planTrust, withTlsOptions } from './plan-storage-tls.ts';
 import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
 import type { Plan, Step } from './step.ts';
 
@@ -32,13 +33,15 @@ import type { Plan, Step } from './step.ts';
  * The steps that turn the observed cluster into the desired one: pure, total, deterministic. An
  * empty plan means that both are equal. If the volume is unreadable, the plan ends with the mount.
  */
-export function planInit(seen: Observed, desired: Desired): Plan {
+export function planInit(seen: Observed, wanted: Desired): Plan {
+  const desired = withTlsOptions(seen, wanted);
   const observed = withoutLostNodes(seen, desired);
   const first = [
     ...planNode(observed, desired),
     ...replacedNodes(seen, desired).map(
       (node): Step => ({ kind: 'node.replace', node, destructive: true }),
     ),
+    ...planTrust(observed, desired),
     ...finishRemovals(observed, desired),
     // GlusterFS takes seconds to start its first volume.
     ...meanwhile('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
@@ -76,6 +79,8 @@ export function planInit(seen: Observed, desired: Desired): Plan {
         ? [...meanwhileKrill, ...serving, ...krill]
         : [...meanwhile('krill.await', krill.slice(place.length), meanwhileKrill), ...serving]),
       ...planLeaving(observed, desired),
+      ...planDistrust(observed, desired),
+      ...planTlsSwitch(observed, desired),
     ],
   };
 }

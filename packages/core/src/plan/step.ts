@@ -10,6 +10,7 @@ import type { NodeStep } from './steps/node.ts';
 import type { OwnSettingsStep } from './steps/own-settings.ts';
 import type { ReleaseStep } from './steps/release.ts';
 import type { ServingStep } from './steps/serving.ts';
+import type { StorageTlsStep } from './steps/storage-tls.ts';
 import type { VolumeStep } from './steps/volume.ts';
 
 export type Step =
@@ -22,6 +23,7 @@ export type Step =
   | OwnSettingsStep
   | ReleaseStep
   | ServingStep
+  | StorageTlsStep
   | VolumeStep;
 
 /** A plan is data: it can be printed, compared and stored. */

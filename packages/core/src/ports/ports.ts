@@ -3,6 +3,7 @@ import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus } from '../model/node-status.ts';
 import type { Secret } from '../model/secret.ts';
+import type { StorageTrust, TrustOffer } from '../model/storage-trust.ts';
 import type { HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';
@@ -23,7 +24,20 @@ export interface Agents {
    * this address.
    */
   recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<NodeFacts | null>;
+  /** Tells a server that is in no cluster whom its GlusterFS shall trust. It may refuse. */
+  offerTrust(ip: Ip, offer: TrustOffer): Promise<NodeFacts | null>;
   status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
+}
+
+/** This server's part in the TLS of GlusterFS. */
+export interface StorageTls {
+  /** Makes the key, unless there is one. @returns its certificate */
+  prepare(): Promise<string>;
+  trust(): Promise<StorageTrust | null>;
+  /** It holds for each new connection at once. */
+  adopt(trust: StorageTrust): Promise<void>;
+  /** Restarts glusterd, and with it this server's brick, if that is a change. */
+  turn(isOn: boolean): Promise<void>;
 }
 
 export interface KeyPair {
@@ -57,6 +71,7 @@ export type SealText = (secret: Secret, text: string) => string;
 export interface Ports {
   readonly swarm: Swarm;
   readonly pool: StoragePool;
+  readonly storageTls: StorageTls;
   readonly mount: VolumeMount;
   readonly files: VolumeFiles;
   readonly names: HostNames;

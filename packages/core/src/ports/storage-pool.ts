@@ -110,6 +110,12 @@ export interface Glusterd {
   family(): Promise<IpFamily>;
   /** Restarts glusterd, and with it this machine's bricks, if the family changes. */
   setAddressFamily(family: IpFamily): Promise<void>;
+  /** Whether it speaks only TLS. `foreign`: the operator has given it certificates of their own. */
+  tls(): Promise<'on' | 'off' | 'foreign'>;
+  /** Restarts glusterd, and with it this machine's bricks, if that is a change. */
+  setTls(isOn: boolean): Promise<void>;
+  /** Lets GlusterFS find its key with its certificate, and the certificates that it trusts. */
+  useTlsFiles(identity: string, trusted: string): Promise<void>;
   /** Identifies this server among its peers; null before it has one. */
   uuid(): Promise<string | null>;
   /** The GlusterFS version whose protocol its pool uses, e.g. 100000 for 10; null if not recorded. */

@@ -220,7 +220,12 @@ export const rsyncdSpec: MakeSpec = (release, settings) => {
     argv: ['accept-rsync', port, '/serving/rsyncd.conf', String(connections)],
     user: null,
     capabilities: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'SYS_CHROOT'],
-    mounts: [...served, tmpfs('/run', limits.temporaryBytes, 0o755)],
+    // An empty directory covers NGINX's keys.
+    mounts: [
+      ...served,
+      tmpfs('/serving/tls', mebibyte, 0o500),
+      tmpfs('/run', limits.temporaryBytes, 0o755),
+    ],
     memoryBytes: rsyncdMemory(settings.limits.rsyncdMiB * mebibyte, connections),
     pids: connections + limits.pids,
     stopSignal: 'SIGTERM',

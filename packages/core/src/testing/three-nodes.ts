@@ -110,6 +110,7 @@ export const untouched: Observed = {
   swarm: inNoSwarm,
   swarmNodes: [],
   services: [],
+  trust: null,
   peers: [],
   volume: null,
   online: null,
@@ -136,6 +137,7 @@ export const contents: VolumeContents = {
   wanted: new Map(nodes.map((ip) => [ip, hash])),
   evicted: [],
   joinOpen: false,
+  trust: null,
   restore: null,
   releases: [],
   certificate: {
@@ -202,6 +204,7 @@ export const formed: Observed = {
   },
   swarmNodes: nodes.map((ip) => swarmNode(ip)),
   services: [krillService],
+  trust: null,
   peers: others(h1).map(peer),
   volume: { ...desired.volume, status: 'started' },
   online: desired.volume.bricks,

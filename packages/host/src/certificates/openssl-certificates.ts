@@ -1,4 +1,4 @@
-import { generateKeyPair } from 'node:crypto';
+import { generateKeyPair, randomUUID } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -161,6 +161,12 @@ export function nodeCertificates(scratch = '/run') {
   const within = <T>(work: (at: Scratch) => Promise<T>) => inScratch(scratch, Date.now(), work);
   return {
     newKey: async (): Promise<Secret> => new Secret(await newKey()),
+    /** A key for GlusterFS. Its certificate is valid whatever a clock says: peers list it. */
+    selfSigned: (): Promise<KeyPair> =>
+      inScratch(scratch, Date.UTC(2000, 0), (at) => {
+        const request = { commonName: `Krill Manager ${randomUUID()}`, extensions: selfExtensions };
+        return issue(at, null, request, 100 * 365);
+      }),
     /** A PKCS #10 request for this key (PEM). */
     request: (key: Secret, ip: Ip): Promise<string> =>
       within((at) => makeRequest(at, key.reveal(), ip)),
@@ -210,6 +216,9 @@ export const serverExtensions = (names: readonly string[]): readonly string[] =>
   'authorityKeyIdentifier = keyid:always',
   `subjectAltName = ${names.map(alternativeName).join(', ')}`,
 ];
+
+/** Whoever has the key of such a certificate cannot make others that are trusted. */
+const selfExtensions = ['basicConstraints = critical, CA:FALSE'];
 
 /** An agent's extensions. Unlike those of a public server, they allow both ends of a connection. */
 const nodeExtensions = (ip: Ip): readonly string[] =>

@@ -14,6 +14,7 @@ import {
 import { type Argv, runCommand } from '../run.ts';
 import { systemClock } from '../system/clock.ts';
 import { systemctl } from '../system/systemd-units.ts';
+import { hasForeignTlsFiles, linkTlsFiles } from './glusterfs-tls-files.ts';
 
 const volfile = '/etc/glusterfs/glusterd.vol';
 
@@ -76,6 +77,17 @@ export const tuneGlusterd = (files: HostFiles, units: Units): Promise<void> =>
 export const glusterd = (files: HostFiles, units: Units): Glusterd => ({
   family: async () => familyIn((await files.read(volfile)) ?? ''),
   setAddressFamily: (family) => change(files, units, (text) => withFamily(text, family)),
+  tls: async () => {
+    if (await hasForeignTlsFiles()) return 'foreign';
+    return (await files.read(secureAccess)) === null ? 'off' : 'on';
+  },
+  setTls: async (isOn) => {
+    if (isOn === ((await files.read(secureAccess)) !== null)) return;
+    await whileStopped(runCommand, () =>
+      isOn ? files.write(secureAccess, '', readableToAll) : files.remove(secureAccess),
+    );
+  },
+  useTlsFiles: linkTlsFiles,
   uuid: async () => uuidIn((await files.read(identityFile)) ?? ''),
   opVersion: async () => opVersionIn((await files.read(identityFile)) ?? ''),
   isPooled: async () => (await recorded(files, 'peers')).length > 0,
@@ -118,6 +130,8 @@ async function change(files: HostFiles, units: Units, wish: (text: string) => st
 const unit = 'glusterd.service';
 const records = '/var/lib/glusterd';
 const identityFile = `${records}/glusterd.info`;
+/** Each program of GlusterFS that starts while this exists talks to glusterd over TLS only. */
+const secureAccess = `${records}/secure-access`;
 const unitDeadlineMs = 90_000;
 
 /** Sends SIGTERM to all processes of the unit, because bricks may outlast a stopped glusterd. */

@@ -32,9 +32,21 @@ export function nftRuleset(
     iifname "lo" accept
     ${[...rulesOf(scope, worldPorts(ports), serverPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
   }
+  chain output {
+    type filter hook output priority filter - 5; policy accept;
+    ${onlyRoot(ports).join('\n    ')}
+  }
 }
 `;
 }
+
+/** Without TLS, GlusterFS gives the volume to every program on a node, of whichever user. */
+const onlyRoot = (ports: ServedPorts): readonly string[] =>
+  matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS')).map(
+    ({ match }) => `meta skuid != 0 ${match} ${opening} reject with tcp reset`,
+  );
+
+const opening = 'tcp flags & (fin | syn | rst | ack) == syn';
 
 const rulesOf = (
   scope: Scope,
@@ -78,9 +90,7 @@ const accept = (ports: readonly PortRange[], from = ''): readonly string[] =>
  */
 const drop = (ports: readonly PortRange[]): readonly string[] =>
   matches(ports).map(({ protocol, match }) =>
-    protocol === 'tcp'
-      ? `${match} tcp flags & (fin | syn | rst | ack) == syn drop`
-      : `${match} drop`,
+    protocol === 'tcp' ? `${match} ${opening} drop` : `${match} drop`,
   );
 
 const matches = (ports: readonly PortRange[]) =>

@@ -1,5 +1,14 @@
 import { readFile } from 'node:fs/promises';
-import { familyOf, type Ip, type PortRange, serverPorts, UserError } from '@krillmanager/core';
+import {
+  familyOf,
+  type Ip,
+  type PortRange,
+  paths,
+  readableToAll,
+  serverPorts,
+  UserError,
+} from '@krillmanager/core';
+import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 import { type Argv, runCommand } from '../run.ts';
 import type { FirewallWish } from './firewall-record.ts';
@@ -32,9 +41,15 @@ export async function hasClusterTable(): Promise<boolean> {
   return (await runCommand(argv, { accept: [1] })).exitCode === 0;
 }
 
+/** krillmanager-firewall.service loads it before the network starts. */
+const bootFile = `${paths.told}/firewall.nft`;
+
 /** @throws UserError if a program is missing or fails. */
 export async function applyClusterPorts({ ruleset, commands }: FirewallPlan): Promise<void> {
   await runCommand(['nft', '-f', '-'], { input: ruleset });
+  const files = hostFiles();
+  if (ruleset === withoutTable) await files.remove(bootFile);
+  else await files.write(bootFile, ruleset, readableToAll);
   for (const command of commands) await runCommand(command);
 }
 

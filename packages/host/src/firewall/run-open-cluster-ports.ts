@@ -41,7 +41,7 @@ of a cluster, its agent closes the ports between the servers to all but the node
   --dry-run       print what would be done, and do nothing
   --help          print this
 
-You can run it again at any time: the last call counts. The agent loads the rules again after a boot.
+You can run it again at any time: the last call counts. At a boot the rules are loaded before the network.
 Other tables of nftables do not change.
 
 Examples:

@@ -1,4 +1,5 @@
 import { type Clock, type Ip, UserError } from '@krillmanager/core';
+import { FakeTls } from './fake-tls.ts';
 
 /** One machine: what its daemons share, and what survives a power loss. */
 export class FakeHost {
@@ -11,6 +12,7 @@ export class FakeHost {
   directories: { has(path: string): boolean } | undefined;
   /** Machines that it can reach by our names for them. Undefined: all. */
   names: { has(ip: Ip): boolean } | undefined;
+  readonly tls = new FakeTls();
   #up = true;
   /** Milliseconds since the epoch. */
   upSinceMs: number;

@@ -58,7 +58,8 @@ export class PoolWorld {
   /** Whether one glusterd has a connection to the other, which it reaches by name. */
   sees(from: Ip, to: Ip): boolean {
     const [one, other] = [this.hosts.get(from), this.hosts.get(to)];
-    return one !== undefined && other !== undefined && one.up && other.up && one.knows(to);
+    if (one === undefined || other === undefined) return false;
+    return one.up && other.up && one.knows(to) && one.tls.talksTo(other.tls);
   }
 
   isMember(pool: FakePool, ip: Ip): boolean {
@@ -109,8 +110,12 @@ export class PoolWorld {
   }
 
   runs({ ended }: FakeVolume, brick: Brick): boolean {
+    return this.hostOf(brick)?.up === true && !ended.has(formatBrick(brick));
+  }
+
+  hostOf(brick: Brick): FakeHost | undefined {
     const ip = this.#addressOf(brick.host);
-    return ip !== null && this.hosts.get(ip)?.up === true && !ended.has(formatBrick(brick));
+    return ip === null ? undefined : this.hosts.get(ip);
   }
 
   /** Kept, because each access to a file on a volume asks for all of its bricks. */

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { Cluster } from '../proof/cluster.ts';
+import { blocksOf } from '../proof/manual.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
 
@@ -11,16 +12,31 @@ const store = '/srv/store';
 
 jest.setTimeout(10 * minuteMs);
 
-beforeAll(async () => {
-  const remotes = 'log: { remote: "store:logs" }\nbackup: { remote: "store:backups" }\n';
-  await cluster.prepare(['h1'], smallTestbed.configuration + remotes);
-  await lab.sh(
+let remotesOfRclone = '';
+const configureRclone = () =>
+  lab.sh(
     'h1',
-    `mkdir -p ${store} /root/.config/rclone; cat >/root/.config/rclone/rclone.conf`,
+    `mkdir -p ${store} /root/.config/rclone; cat >/root/.config/rclone/rclone.conf; sync`,
     {
-      stdin: '[store]\ntype = webdav\nurl = http://127.0.0.1:8080\n',
+      stdin: remotesOfRclone,
     },
   );
+
+const serveStore = async () => {
+  await lab.sh('h1', `systemd-run --quiet rclone serve webdav --addr=127.0.0.1:8080 ${store}`);
+  await stored('curl -sf http://127.0.0.1:8080/');
+};
+
+beforeAll(async () => {
+  const remotes = 'log: { remote: "store:logs" }\nbackup: { remote: "vault:" }\n';
+  await cluster.prepare(['h1'], smallTestbed.configuration + remotes);
+  // The manual's remote, before a store of this suite.
+  const password = await lab.sh('h1', 'rclone obscure -', { stdin: 'a password of the operator' });
+  const [vault = ''] = blocksOf('backup-and-restore.md', 'ini');
+  remotesOfRclone = `[store]\ntype = webdav\nurl = http://127.0.0.1:8080\n${vault
+    .replace('s3:bucket/krill', 'store:backups')
+    .replace('…', password.trim())}`;
+  await configureRclone();
   await cluster.initWith([]);
 });
 afterAll(() => lab.down());
@@ -46,18 +62,19 @@ test('each request reaches the remote once, after a power cut', async () => {
   await ask('second-client');
   await lab.kill('h1');
   await lab.boot('h1');
-  await lab.sh('h1', `systemd-run --quiet rclone serve webdav --addr=127.0.0.1:8080 ${store}`);
-  await stored('curl -sf http://127.0.0.1:8080/');
+  await serveStore();
   await lab.sh('h1', 'systemctl restart krillmanager-agent');
   const clients = `zcat ${store}/logs/????/??/??/??/h1/nginx.*.gz | grep -o '[a-z]*-client'`;
   await stored(`${clients} | grep second`);
   expect(await lab.sh('h1', clients)).toBe('first-client\nsecond-client\n');
 });
 
-test('a backup is copied there', async () => {
+test('a backup is copied there, encrypted', async () => {
   await cluster.wellAgain();
   const { copy, sha256 } = JSON.parse(await lab.sh('h1', 'krillmanager backup --json'));
   expect(await lab.sh('h1', `rclone cat ${copy} | sha256sum`)).toContain(sha256);
+  const beginnings = `find ${store}/backups -type f -exec head -qc 6 {} +`;
+  expect(await lab.sh('h1', beginnings)).toMatch(/^(RCLONE)+$/);
 });
 
 test('the probe finds the repository well, over both transports', async () => {
@@ -67,4 +84,29 @@ test('the probe finds the repository well, over both transports', async () => {
     ok: true,
     transports: new Set(['rrdp', 'rsync']),
   });
+});
+
+test('a new server with the same rclone.conf restores it', async () => {
+  await cluster.krillc(
+    'h1',
+    'roas',
+    'update',
+    '--ca',
+    'benchmark-0',
+    '--add',
+    '10.0.0.0/24 => 64999',
+  );
+  const { copy } = JSON.parse(await lab.sh('h1', 'krillmanager backup --json'));
+  const kept = await lab.sh('h1', `tar -cC ${store} backups | base64`);
+  await cluster.prepare(['h1'], smallTestbed.configuration);
+  await configureRclone();
+  await lab.sh('h1', `base64 -d | tar -xC ${store}`, { stdin: kept });
+  await serveStore();
+  await cluster.initWith([]);
+  const restore = `rclone copy ${copy} /root; krillmanager restore --yes /root/backup-*.tgz`;
+  await lab.sh('h1', restore, { deadlineMs: 5 * minuteMs });
+  await cluster.wellAgain();
+  await cluster.trust('h1');
+  const { vrps } = await cluster.validate('h1', 'rpki-client', 'rrdp');
+  expect(vrps).toContain('10.0.0.0/24 => AS64999');
 });

@@ -71,6 +71,7 @@ async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean
   if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
   await shown.answer("from the cluster's own authority");
   await shown.answer('Who may');
+  await shown.answer('Their addresses');
   await shown.shows('Go on with this plan?');
   shown.press('enter');
   await shown.shows('Restored.', 8 * minuteMs);

@@ -7,6 +7,7 @@ import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, ownRelease } from './cluster.ts';
 import { earlierRelease, hasEarlierReleases } from './earlier-releases.ts';
+import { keyCrossesCable, ordinaryUserGetsKey } from './outsiders.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 
@@ -74,6 +75,30 @@ describeUpgrade('a cluster of release 9a20383', () => {
     await lab.push('h1', ownRelease(), '/root/own.tar.gz');
     await undisturbed(() => upgrade('/root/own.tar.gz'));
     expect(await Promise.all(hosts.map(isPatched))).toEqual([true, true, true]);
+  });
+
+  test('keeps its storage as it is, with a note, but closed to ordinary users', async () => {
+    expect(await lab.exec('h2', ['krillmanager', 'status'])).toContain('Set storage.tls to true');
+    expect(await keyCrossesCable(cluster, 'h2', 'in-clear')).toBe(true);
+    expect(await ordinaryUserGetsKey(cluster, 'h2')).toBe(false);
+    // The same question without the guard. The agent loads its rules again.
+    await lab.sh('h2', 'nft flush chain inet krillmanager output');
+    expect(await ordinaryUserGetsKey(cluster, 'h2')).toBe(true);
+  });
+
+  test('changes to TLS when it is told to', async () => {
+    await lab.sh('h1', `echo 'storage: { tls: true }' >>/etc/krillmanager/krillmanager.yaml`);
+    expect(await lab.tryExec('h1', cluster.initArgv(['h2', 'h3']))).toMatchObject({ code: 3 });
+    let tookMs = 0;
+    await undisturbed(async () => {
+      const beganMs = performance.now();
+      await cluster.init('--yes');
+      tookMs = performance.now() - beganMs;
+    });
+    process.stdout.write(`the change to TLS took ${(tookMs / 1000).toFixed(1)} s\n`);
+    expect(await keyCrossesCable(cluster, 'h2', 'secret')).toBe(false);
+    expect(await ordinaryUserGetsKey(cluster, 'h2')).toBe(false);
+    expect(await lab.exec('h2', ['krillmanager', 'status'])).not.toContain('storage.tls');
   });
 
   test('then loses nothing in a power cut', async () => {

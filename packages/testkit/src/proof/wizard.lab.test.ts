@@ -38,6 +38,7 @@ async function answerPages(argv: readonly string[]): Promise<Terminal> {
   shown.press('down');
   await shown.answer("from the cluster's own authority");
   await shown.answer('Who may');
+  await shown.answer('Their addresses');
   await shown.shows('Go on with this plan?');
   return shown;
 }

@@ -1,6 +1,7 @@
 import {
   type Brick,
   formatBrick,
+  hasTlsOptions,
   type MountState,
   UserError,
   type VolumeMount,
@@ -45,12 +46,15 @@ export class FakeMount implements VolumeMount {
     this.#host.answer(what);
     const volume = this.#pools.poolOf(this.#host.ip).volumes.get(name);
     if (volume?.status !== 'started') throw new UserError(`${what}: failed to fetch volume file`);
+    if (hasTlsOptions(volume.options) && !this.#host.tls.isOn)
+      throw new UserError(`${what}: no TLS`);
     this.#mounted = { volume, sinceMs: this.#host.clock.now() };
   }
 
-  async unmount(): Promise<void> {
+  /** A property, because commands copy this port into their own. */
+  readonly unmount = async (): Promise<void> => {
     this.#mounted = null;
-  }
+  };
 
   async endSilent(): Promise<boolean> {
     return false;
@@ -65,7 +69,7 @@ export class FakeMount implements VolumeMount {
   get tree(): VolumeTree | null {
     const volume = this.#current?.volume;
     if (volume?.status !== 'started') return null;
-    const [first, ...others] = volume.bricks.map((brick) => this.#pools.runs(volume, brick));
+    const [first, ...others] = volume.bricks.map((brick) => this.#reaches(volume, brick));
     // With an even number of bricks, the first one decides a tie.
     const votes = others.filter((up) => up).length + (first ? 1.5 : 0);
     return votes * 2 > volume.bricks.length ? this.#trees.of(volume) : null;
@@ -77,6 +81,13 @@ export class FakeMount implements VolumeMount {
   }
 
   #serving(volume: FakeVolume): readonly Brick[] {
-    return volume.bricks.filter((brick) => this.#pools.runs(volume, brick));
+    return volume.bricks.filter((brick) => this.#reaches(volume, brick));
+  }
+
+  #reaches(volume: FakeVolume, brick: Brick): boolean {
+    const other = this.#pools.hostOf(brick);
+    return (
+      other !== undefined && this.#pools.runs(volume, brick) && this.#host.tls.talksTo(other.tls)
+    );
   }
 }

@@ -97,6 +97,7 @@ export class FakeWorld {
     return {
       swarm,
       pool,
+      storageTls: node.storageTls,
       mount: node.mount,
       files: node.files,
       names: node.names,
@@ -136,6 +137,8 @@ export class FakeWorld {
     return {
       facts: async (ip) => (await running(ip)?.facts()) ?? null,
       recruit: async (ip, _nodes, pool) => (await running(ip)?.recruit(pool)) ?? null,
+      offerTrust: async (ip, offer) =>
+        (await running(ip)?.offerTrust(offer, own.machine.ip)) ?? null,
       status: async (ip) => (await running(ip)?.status()) ?? null,
     };
   }

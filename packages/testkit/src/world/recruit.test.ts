@@ -53,20 +53,15 @@ describe('a slave with a join secret', () => {
   });
 
   test.each([
-    [
-      'that has none',
-      undefined,
-      { do: 'wait', for: expect.stringContaining('to prove that it has the join secret') },
-    ],
-    ['that has another', another, { do: 'refuse', because: expect.stringContaining('secret') }],
-  ])('keeps nothing of a master %s, until it has the right one', async (_what, secret, action) => {
+    ['that has none', undefined],
+    ['that has another', another],
+  ])('keeps nothing of a master %s, until it has the right one', async (_what, secret) => {
     const world = await guarded();
     await expect(init(world, secret)).rejects.toThrow('not ready');
     expect((await world.factsAt(h1)).swarm.state).toBe('inactive');
-    await expect(init(world, secret, careless)).rejects.toThrow(`${h2} to join`);
-    expect(world.at(h2).action).toEqual(action);
+    await expect(init(world, secret, careless)).rejects.toThrow('to take the list of keys');
+    await expect(world.at(h1).machine.pool.probe(h2)).rejects.toThrow('not connected');
     expect((await world.factsAt(h2)).cluster).toBeNull();
-    expect(await swarmOf(world)).toEqual([h1]);
     await init(world, ours);
     expect(await swarmOf(world)).toEqual([h1, h2, h3]);
   });
@@ -81,4 +76,21 @@ test('a slave that waits for another master refuses this one', async () => {
   });
   await expect(init(world, ours, careless)).rejects.toThrow();
   expect(await world.factsAt(h2)).toMatchObject({ cluster: null, swarm: { state: 'inactive' } });
+});
+
+test('a slave without a join secret obeys the first master only', async () => {
+  const world = freshWorld({ nodes: 3 });
+  const offer = async (master: Ip, serial: number) => {
+    const certificates = {
+      [master]: [],
+      [h2]: [String((await world.factsAt(h2)).storageTls?.certificate)],
+    };
+    const facts = await world
+      .at(h2)
+      .offerTrust({ trust: { serial, tls: true, certificates } }, master);
+    return facts.storageTls?.serial;
+  };
+  expect([await offer(h1, 1), await offer(h3, 2), await offer(h1, 3)]).toEqual([1, 1, 3]);
+  await world.at(h2).storageTls.close();
+  expect(await offer(h3, 2)).toBe(2);
 });

@@ -69,6 +69,7 @@ export function simulatedMachine(
     addresses: () => [ip],
     hasIpv6: () => true,
     facts: () => node.facts(),
+    storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
     brickState: async () => (await node.facts()).brick,
 

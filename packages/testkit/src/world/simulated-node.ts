@@ -13,7 +13,9 @@ import {
   rejoinPool,
   removalWatch,
   type ServedContent,
+  storageTls,
   type Tick,
+  takeTrust,
   tick,
   unfinishedInit,
   wentWrong,
@@ -25,13 +27,16 @@ import {
   formatBrick,
   type Glusterd,
   hostName,
+  type Ip,
   type NodeFacts,
   type NodeStatus,
   onVolume,
   type PoolRecord,
   paths,
   type RepositoryVersion,
+  Secret,
   sessionAndSerial,
+  type TrustOffer,
   volumeName,
 } from '@krillmanager/core';
 import type { FakeCluster, FakeMachine } from '../fakes/fake-cluster.ts';
@@ -77,6 +82,7 @@ export class SimulatedNode {
     volume: null,
   };
   #isComplete = false;
+  #keys = 0;
   #published: RepositoryVersion | null = null;
   #attempts: Attempts;
   #failures = 0;
@@ -97,6 +103,9 @@ export class SimulatedNode {
     this.mount = new FakeMount(host, cluster.pools, trees);
     host.archives.set(archive, Object.values(release.images));
     host.names = this.names;
+    host.tls.files = this.local;
+    // As `install` leaves it.
+    host.tls.isOn = true;
     host.directories = { has: (path) => this.#exists(path) };
     this.#ports = {
       ...machine,
@@ -111,6 +120,8 @@ export class SimulatedNode {
       recruitedOver: () => null,
       removal: { look: (seen) => this.#removal.look(seen) },
       glusterd: this.glusterd,
+      storageTls: this.storageTls,
+      agents,
       brick: this.brick,
       lag: () => null,
       greetRsyncd: () => Promise.reject(new Error('no answer')),
@@ -121,11 +132,29 @@ export class SimulatedNode {
     };
   }
 
+  get storageTls() {
+    const selfSigned = async () => {
+      this.#keys += 1;
+      const name = Buffer.from(`${this.machine.ip} ${this.#keys}`).toString('base64');
+      const certificate = `-----BEGIN CERTIFICATE-----\n${name}\n-----END CERTIFICATE-----\n`;
+      return { certificate, key: new Secret(`key ${name}\n`) };
+    };
+    return storageTls({ local: this.local, glusterd: this.glusterd, selfSigned });
+  }
+
   get glusterd(): Glusterd {
-    const { ip } = this.machine;
+    const { ip, host } = this.machine;
+    const { tls } = host;
     return {
       family: async () => familyOf(ip),
       setAddressFamily: async () => undefined,
+      tls: async () => (tls.isOn ? 'on' : 'off'),
+      setTls: async (isOn) => {
+        tls.isOn = isOn;
+      },
+      useTlsFiles: async (identity, trusted) => {
+        tls.paths = { identity, trusted };
+      },
       uuid: async () => uuidOf(ip),
       opVersion: async () => 100_000,
       isPooled: async () => (await this.machine.pool.peers()).length > 0,
@@ -211,7 +240,14 @@ export class SimulatedNode {
     this.#forgetAttempts();
     this.#published = null;
     this.#isComplete = false;
+    await this.storageTls.close();
     this.agentActive = true;
+  }
+
+  async offerTrust({ trust, seal }: TrustOffer, caller: Ip): Promise<NodeFacts> {
+    const query = new URLSearchParams({ trust: JSON.stringify(trust), ...(seal && { seal }) });
+    await takeTrust(query, caller, this.#ports);
+    return this.facts();
   }
 
   /** The agent's answer to a master that knows this server's pool. */
@@ -234,7 +270,10 @@ export class SimulatedNode {
     return this.#tick?.action ?? null;
   }
 
-  facts(): Promise<NodeFacts> {
+  async facts(): Promise<NodeFacts> {
+    // The agent does this when it starts.
+    if (this.agentActive && !this.local.directories.has(paths.storageTls))
+      await this.storageTls.prepare();
     const { ip, host } = this.machine;
     return nodeFacts({
       ports: this.#ports,

@@ -6,6 +6,7 @@ import type { SimulatedNode } from './simulated-node.ts';
 const random: readonly string[] = [
   onVolume.krillToken,
   onVolume.storage,
+  onVolume.storageTrust,
   ...[onVolume.authority, onVolume.authorityKey, onVolume.certificate, onVolume.certificateKey],
   ...[onVolume.krillCertificate, onVolume.krillKey],
 ];
@@ -59,7 +60,7 @@ async function ownPart({ machine, local, names, mount, agentActive }: SimulatedN
 
 /** Copies of certificates are random too, and so is the hash of a node's files in nginx.conf. */
 const contentOf = (path: string, bytes: Buffer): string =>
-  /\/tls\/|\/loaded\.json$/.test(path)
+  /[/-]tls\/|\/loaded\.json$/.test(path)
     ? 'random'
     : bytes.toString('utf8').replace(/(?<="ok )\w+/, 'random');
 

@@ -33,6 +33,7 @@ export const settled: View = {
   recruit: null,
   removed: false,
   family: 'ipv4',
+  storageTls: null,
   recruitedOver: null,
   pool: null,
   mount: { mounted: true, answering: true, sinceMs: 1000 },
@@ -46,6 +47,8 @@ export const settled: View = {
     wanted: serving,
     admitted: [],
     evicted: false,
+    trust: null,
+    offered: null,
   },
   swarm: {
     state: 'active',

@@ -1,5 +1,5 @@
 import { keyFault } from '@krillmanager/core';
-import { askChoice, askText } from '../../ask.ts';
+import { askChoice, askText, say } from '../../ask.ts';
 import { type Answers, emptyTls } from '../answers.ts';
 import type { Ask } from './surroundings.ts';
 
@@ -53,6 +53,8 @@ export const certificates: readonly Ask[] = [
     ask: async (answers) => {
       const { tls } = answers;
       if (tls.mode !== 'acme') return answers;
+      say("  The cluster agrees to Let's Encrypt's Subscriber Agreement in your name:");
+      say('  https://letsencrypt.org/repository/');
       const email = await askText({
         message: "Your e-mail address, for Let's Encrypt:",
         ...(tls.email === '' ? {} : { default: tls.email }),

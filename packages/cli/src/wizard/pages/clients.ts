@@ -13,19 +13,25 @@ export const clients: readonly Ask[] = [
         value: true,
         description: "They still need the administrator's token.",
       };
-      const some = { name: 'only some addresses', value: false };
-      const open = await askChoice("Who may reach Krill's interface:", [all, some], isOpen);
+      const some = {
+        name: 'only some addresses',
+        value: false,
+        description:
+          'Recommended. Relying parties, publishers, child CAs and krillc are not limited.',
+      };
+      const open = await askChoice("Who may reach Krill's interface:", [some, all], isOpen);
       if (open === isOpen) return answers;
       return { ...answers, clients: open ? everywhere.split(',') : [] };
     },
   }),
-  () => ({
+  ({ operator }) => ({
     when: (answers) => answers.clients.join() !== everywhere,
     ask: async (answers) => {
-      const usual = answers.clients.join(', ');
+      // Loopback is for a tunnel of SSH.
+      const usual = answers.clients.join(', ') || (operator ?? '127.0.0.1');
       const text = await askText({
         message: 'Their addresses or networks:',
-        ...(usual === '' ? {} : { default: usual }),
+        default: usual,
         fault: (typed) =>
           typed === '' ? 'type one or more, such as 192.0.2.0/24' : keyFault('access.krill', typed),
       });

@@ -1,4 +1,4 @@
-import { type Ip, keyFault, messageOf, parseIp, wordsOfList } from '@krillmanager/core';
+import { type Ip, keyFault, messageOf, parseIp, paths, wordsOfList } from '@krillmanager/core';
 import { askChoice, askText, say, WentBack } from '../../ask.ts';
 import { parseSlaveIps, requireOneFamily } from '../../init/parse-options.ts';
 import type { Answers } from '../answers.ts';
@@ -62,14 +62,22 @@ function addressFault(text: string, before: readonly Ip[], own: readonly Ip[]): 
   }
 }
 
-const preparation: Ask = ({ members, addressTowards, isReady }) => ({
+const quoted = (word: string): string =>
+  /^\w+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+
+const preparation: Ask = ({ members, addressTowards, isReady, joinSecret }) => ({
   when: ({ isAlone, others: ips }) => !isAlone && ips.some((ip) => !members.includes(ip)),
   ask: async (answers) => {
     const added = answers.others.filter((ip) => !members.includes(ip));
     const [first = parseIp('127.0.0.1')] = answers.others;
     const own = await addressTowards(first);
-    say(`\nInstall the same package on ${added.join(', ')}, and run this there as root:\n`);
-    say(`  krillmanager --slave=1 --master=${own} init\n`);
+    const file = paths.joinSecret;
+    say(`\nInstall the same package on ${added.join(', ')}, and run this line there as root.`);
+    say('Its secret lets the servers recognise each other.\n');
+    // echo is built into the shell, so the secret is in no process's arguments.
+    say(
+      `  echo ${quoted(joinSecret.reveal())} | install -D -m 600 /dev/stdin ${file} && krillmanager --slave=1 --master=${own} --join-secret-file=${file} init\n`,
+    );
     await askText({
       message: 'Press Enter when it says "Slave initialized" everywhere.',
       fault: async () => {

@@ -1,4 +1,4 @@
-import type { Ip } from '@krillmanager/core';
+import type { Ip, Secret } from '@krillmanager/core';
 import type { BackupOrigin } from '../../restore/read-origin.ts';
 import type { Answers } from '../answers.ts';
 import type { Page } from '../ask-pages.ts';
@@ -17,6 +17,10 @@ export interface Surroundings {
   /** @throws UserError if it is no backup, or damaged */
   readonly readBackup: (file: string) => Promise<BackupOrigin>;
   readonly resolve: (name: string) => Promise<readonly string[]>;
+  /** For new servers. The wizard shows it, and saves it with the configuration. */
+  readonly joinSecret: Secret;
+  /** The address from which the operator has logged in; null if that is not known. */
+  readonly operator: Ip | null;
   /** The agent of another server answers. */
   readonly isReady: (ip: Ip) => Promise<boolean>;
   /** This server's address, as others reach it. */

@@ -18,6 +18,7 @@ export type ClusterStep = Readonly<
   | { kind: 'cluster.found'; cluster: ClusterRecord }
   | { kind: 'cluster.renew'; cluster: ClusterRecord }
   | { kind: 'settings.publish'; settings: ClusterSettings }
+  | { kind: 'authority.replace'; destructive: true }
   | { kind: 'certificate.issue'; names: readonly string[] }
   | { kind: 'certificate.copy'; names: readonly string[] }
   | { kind: 'acme.prepare'; directory: string }
@@ -63,6 +64,12 @@ export const clusterHandlers: Handlers<ClusterStep> = {
       await tellKrill(settings, files);
       await files.write(onVolume.settings, JSON.stringify(settings), readableToAll);
     },
+  },
+  'authority.replace': {
+    describe: () =>
+      "replace the cluster's authority: clients that trust it need the new one, and the agents make new keys",
+    ask: () => ({ title: "Replacing the cluster's keys and Krill's token", word: 'replace keys' }),
+    apply: async (_step, { ports }) => void (await newAuthority(ports)),
   },
   'certificate.issue': {
     describe: ({ names }) => `issue a certificate for ${names.join(', ')}`,
@@ -123,10 +130,16 @@ export async function publishCertificate(
 }
 
 /** The cluster's own certificate authority, created when it is first needed. */
-export async function authorityOf({ files, certificates }: CertificatePorts) {
-  const certificate = await files.read(onVolume.authority);
-  const key = await files.read(onVolume.authorityKey);
+export async function authorityOf(ports: CertificatePorts): Promise<KeyPair> {
+  const certificate = await ports.files.read(onVolume.authority);
+  const key = await ports.files.read(onVolume.authorityKey);
   if (certificate !== null && key !== null) return { certificate, key: new Secret(key) };
+  return newAuthority(ports);
+}
+
+async function newAuthority({ files, certificates }: CertificatePorts): Promise<KeyPair> {
+  // The certificate marks the pair as complete.
+  await files.remove(onVolume.authority);
   const made = await certificates.authority(authorityName, certificateDays.authority);
   await files.write(onVolume.authorityKey, made.key.reveal(), rootOnly);
   await files.write(onVolume.authority, made.certificate, readableToAll);

@@ -21,6 +21,34 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'agent.enable', node: h1 },
     'start the agent on 10.55.0.1, now and at every boot',
   ],
+  'trust.set': [
+    {
+      kind: 'trust.set',
+      certificates: { [h1]: [], [h2]: [] },
+      awaited: [h2],
+      unproven: [h2],
+      isOn: true,
+    },
+    'let GlusterFS trust the keys of 2 nodes, and no others. Nothing proves that of 10.55.0.2, which has no join secret',
+  ],
+  'trust.renew': [{ kind: 'trust.renew', nodes }, 'give GlusterFS a new key on each of 3 nodes'],
+  'tls.waive': [{ kind: 'tls.waive', nodes: [h2] }, 'let GlusterFS on 10.55.0.2 work without TLS'],
+  'tls.switch': [
+    { kind: 'tls.switch', nodes, krill: null, destructive: true },
+    'change GlusterFS to TLS: Krill is away for up to two minutes, and RRDP and rsync go on',
+  ],
+  'tls.await': [
+    { kind: 'tls.await', nodes: [h2] },
+    'wait until GlusterFS on 10.55.0.2 has changed to TLS',
+  ],
+  'authority.replace': [
+    { kind: 'authority.replace', destructive: true },
+    "replace the cluster's authority: clients that trust it need the new one, and the agents make new keys",
+  ],
+  'krill.certify': [
+    { kind: 'krill.certify' },
+    'issue another certificate for the connections between NGINX and Krill',
+  ],
   'names.assign': [{ kind: 'names.assign', nodes }, 'name 3 nodes in /etc/hosts'],
   'glusterd.speak': [
     { kind: 'glusterd.speak', node: h2, family: 'ipv6' },

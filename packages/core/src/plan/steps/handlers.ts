@@ -9,6 +9,7 @@ import { nodeHandlers } from './node.ts';
 import { ownSettingsHandlers } from './own-settings.ts';
 import { releaseHandlers } from './release.ts';
 import { servingHandlers } from './serving.ts';
+import { storageTlsHandlers } from './storage-tls.ts';
 import { volumeHandlers } from './volume.ts';
 
 const handlers: Handlers<Step> = {
@@ -21,6 +22,7 @@ const handlers: Handlers<Step> = {
   ...ownSettingsHandlers,
   ...releaseHandlers,
   ...servingHandlers,
+  ...storageTlsHandlers,
   ...volumeHandlers,
 };
 

@@ -175,9 +175,10 @@ export const sealedText = ({ cluster, node, images, managers, token }: Recruitme
   });
 
 /** The text that a server with a join secret seals. The seal is valid for this one answer only. */
-export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs'>): string {
-  const { hostname, clockMs } = facts;
-  return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs });
+export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'storageTls'>): string {
+  const { hostname, clockMs, storageTls } = facts;
+  const certificate = storageTls?.certificate;
+  return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs, certificate });
 }
 
 /** A server's Swarm node, by a record that only a server with access to the volume can write. */

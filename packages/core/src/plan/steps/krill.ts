@@ -16,6 +16,7 @@ export type KrillStep = Readonly<
   | { kind: 'krill.prepare'; cluster: ClusterRecord }
   | { kind: 'krill.startOver'; destructive: true }
   | { kind: 'krill.token' }
+  | { kind: 'krill.certify' }
   | { kind: 'krill.permit' }
   | { kind: 'service.apply'; spec: SingletonSpec }
   | { kind: 'service.remove'; name: string }
@@ -56,6 +57,10 @@ export const krillHandlers: Handlers<KrillStep> = {
   'krill.token': {
     describe: () => "give Krill's administrator another token",
     apply: (_step, { ports, desired }) => writeToken(ports, desired),
+  },
+  'krill.certify': {
+    describe: () => 'issue another certificate for the connections between NGINX and Krill',
+    apply: (_step, { ports }) => issueKrillCertificate(ports),
   },
   'krill.permit': {
     describe: () => 'permit the one initialisation of Krill',

@@ -1,0 +1,89 @@
+import {
+  type Glusterd,
+  type HostFiles,
+  type KeyPair,
+  paths,
+  rootOnly,
+  type StorageTlsFacts,
+  type StorageTrust,
+} from '@krillmanager/core';
+import { recallJson } from '@krillmanager/host';
+
+const identityFile = `${paths.storageTls}/identity.pem`;
+const nextFile = `${paths.storageTls}/next-identity.pem`;
+const trustedFile = `${paths.storageTls}/trusted.pem`;
+const trustFile = `${paths.storageTls}/trust.json`;
+
+interface TlsPorts {
+  readonly local: HostFiles;
+  readonly glusterd: Pick<Glusterd, 'tls' | 'setTls' | 'useTlsFiles' | 'isPooled' | 'volumes'>;
+  readonly selfSigned: () => Promise<KeyPair>;
+}
+
+const certificateIn = (identity: string | null): string | null =>
+  /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\n/.exec(identity ?? '')?.[0] ?? null;
+
+/** This server's key for GlusterFS, which never leaves its disk, and whom GlusterFS trusts. */
+export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
+  const own = async () => certificateIn(await local.read(identityFile));
+  const trust = () => recallJson<StorageTrust>(local, trustFile);
+
+  const makeKey = async (file: string): Promise<string> => {
+    const { key, certificate } = await selfSigned();
+    await local.directory(paths.storageTls, { ...rootOnly, mode: 0o700 });
+    await local.write(file, `${key.reveal()}${certificate}`, rootOnly);
+    return certificate;
+  };
+
+  /** Its own certificate is always among them, because its client asks its own glusterd. */
+  const writeTrusted = async (listed: StorageTrust | null): Promise<void> => {
+    const all = [(await own()) ?? '', ...Object.values(listed?.certificates ?? {}).flat()];
+    const text = [...new Set(all)].join('');
+    if ((await local.read(trustedFile)) !== text) await local.write(trustedFile, text, rootOnly);
+  };
+
+  const prepare = async (): Promise<string> => {
+    const certificate = (await own()) ?? (await makeKey(identityFile));
+    await writeTrusted(await trust());
+    await glusterd.useTlsFiles(identityFile, trustedFile);
+    return certificate;
+  };
+
+  return {
+    prepare,
+    trust,
+    turn: glusterd.setTls,
+    /** Null if the operator has given GlusterFS certificates of their own. */
+    facts: async (): Promise<StorageTlsFacts | null> => {
+      const [state, certificate, held] = await Promise.all([glusterd.tls(), own(), trust()]);
+      if (state === 'foreign') return null;
+      return { isOn: state === 'on', certificate, serial: held?.serial ?? null };
+    },
+    /** The list is recorded last, because that marks it as adopted. */
+    adopt: async (listed: StorageTrust): Promise<void> => {
+      const next = await local.read(nextFile);
+      const first = Object.values(listed.certificates).map(([certificate]) => certificate);
+      if (next !== null && first.includes(certificateIn(next) ?? '')) {
+        await local.write(identityFile, next, rootOnly);
+        await local.remove(nextFile);
+      }
+      await writeTrusted(listed);
+      await local.write(trustFile, JSON.stringify(listed), rootOnly);
+    },
+    /** @returns the certificate of a key that is used as soon as a list has it in first place */
+    makeNext: () => makeKey(nextFile),
+    /**
+     * Lets glusterd talk to no other server, unless it is in use. The key is new, because this disk may
+     * be a copy of another one.
+     */
+    close: async (): Promise<void> => {
+      const isUsed = (await glusterd.isPooled()) || (await glusterd.volumes()).length > 0;
+      if (isUsed || (await glusterd.tls()) === 'foreign') return;
+      await local.remove(paths.storageTls);
+      await prepare();
+      await glusterd.setTls(true);
+    },
+  };
+}
+
+export type OwnStorageTls = ReturnType<typeof storageTls>;

@@ -1,0 +1,22 @@
+import { newKeys, withRestarted } from '@krillmanager/core';
+import { awaitCertificate } from '../init/await-clients.ts';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { presentCluster } from '../run/present-cluster.ts';
+
+const done = `Replaced: the nodes' keys, the cluster's authority, and the token of Krill's administrator.
+The keys of Swarm, of a public certificate and of your CAs are next: see docs/after-a-theft.md.
+`;
+
+/** Replaces the secrets that the cluster has made for itself. */
+export const replaceKeysCommand = (context: Context): Promise<number> =>
+  changeCluster(context, {
+    name: 'replace-keys',
+    scope: newKeys,
+    desired: () =>
+      presentCluster(context.machine, (settings) => withRestarted(settings, ['krill'])),
+    finish: async ({ nodes, settings }, steps) => {
+      if (!settings.stopped) await awaitCertificate(nodes, context.machine);
+      context.print({ event: 'finished', ok: true, steps }, done);
+    },
+  });
