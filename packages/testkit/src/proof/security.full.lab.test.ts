@@ -35,7 +35,7 @@ beforeAll(async () => {
   await lab.down();
   await lab.up(4);
   await Promise.all(nodes.map((host) => cluster.install(host)));
-  const file = `install -D /dev/stdin ${paths.configuration}; sync -f /etc`;
+  const file = `cat | install -D /dev/stdin ${paths.configuration}; sync -f /etc`;
   await lab.sh('h1', file, { stdin: smallTestbed.configuration });
 });
 afterAll(() => lab.down());
@@ -135,6 +135,7 @@ describe('a new cluster', () => {
   test('has other secrets after the page about a theft, and all its ROAs', async () => {
     const ofCluster = `cd ${volume}; sha256sum krill/guard/admin-token tls/*.key krill/data/ssl/key.pem | cut -c-64
       docker swarm join-token -q worker; docker swarm join-token -q manager
+      krillc pubserver publishers show --publisher benchmark-0 | grep ^id:
       krillc show --ca benchmark-0 --format json | jq -r '.resource_classes[].keys.active.active_key.key_id'`;
     const ofNode = `sha256sum ${paths.storageTls}/identity.pem ${paths.identity}/key.pem /var/lib/docker/swarm/certificates/* | cut -c-64`;
     const secrets = async () =>
@@ -145,8 +146,23 @@ describe('a new cluster', () => {
     const before = await secrets();
     const token = await cluster.adminToken();
     for (const block of blocksOf('after-a-theft.md', 'sh')) {
-      await lab.sh('h1', block.replaceAll('example', 'benchmark-0'), long);
+      await lab.sh(
+        'h1',
+        block.replace('krill.example.net', 'krill.lab').replaceAll('example', 'benchmark-0'),
+        long,
+      );
     }
+    // What a registry does.
+    const request = '--request=/root/child.xml';
+    await cluster.krillc(
+      'h1',
+      'children',
+      'update',
+      '--ca=testbed',
+      '--child=benchmark-0',
+      request,
+    );
+    await cluster.krillc('h1', 'bulk', 'refresh');
     const kept = async () => (await secrets()).filter((each) => before.includes(each));
     await eventually(kept, (left) => left.length === 0, 5 * minuteMs);
     const ask = `curl -sk -o /dev/null -w '%{http_code}' -H @- https://krill.lab/api/v1/authorized`;
