@@ -4,7 +4,7 @@ host_packages=(systemd dbus docker.io glusterfs-server glusterfs-client rsync ip
   openssl nftables util-linux e2fsprogs)
 build_packages=(mmdebstrap gcc libc6-dev make pkg-config libssl-dev binutils patch xz-utils ca-certificates)
 test_packages=(rpki-client fort-validator jq strace curl python3 busybox-static haproxy varnish
-  chromium-headless-shell rclone xfsprogs)
+  chromium-headless-shell rclone xfsprogs vde-switch vde-wirefilter)
 
 # For the suite "vm", which only "scripts/test --full" runs.
 [[ ${KRILLMANAGER_FULL:-} != 1 ]] || test_packages+=(qemu-system-x86 openssh-client)

@@ -4,6 +4,7 @@ lab_down() {
   [[ $# -eq 0 ]] || wrong_usage 'down takes no argument'
   seize_lock
   end_hosts
+  remove_cables
   remove_links
   unmount_rest
   detach_rest

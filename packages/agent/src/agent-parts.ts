@@ -17,9 +17,11 @@ import { logUpload } from './logs/log-upload.ts';
 import { logsRoute } from './logs/remote-log.ts';
 import type { Machine } from './machine.ts';
 import { requestCounts } from './metrics/request-counts.ts';
+import { originKeeper } from './mirror/origin-keeper.ts';
 import { accountWatch } from './node/account-watch.ts';
 import { diskWatch } from './node/disk-watch.ts';
 import { krillFilesWatch } from './node/krill-files-watch.ts';
+import { krillMemoryWatch } from './node/krill-memory-watch.ts';
 import type { Tick } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
@@ -50,6 +52,8 @@ export function openParts(
   };
   const storage = storageWatch(ports, log);
   const link = clusterLink(ports, routes, log);
+  // A mirror has no other node to compare its clock with.
+  const sharesTime = () => machine.isMirror() || link.sharesTime();
   const audit = auditKeeper({ ...machine, state: () => auditState(release.release) });
   return {
     link,
@@ -65,12 +69,14 @@ export function openParts(
     ),
     comparison: comparisonKeeper(machine),
     accounts: accountWatch(monotonicMs),
+    krillMemory: krillMemoryWatch(machine),
     krillFiles: krillFilesWatch(),
+    origins: originKeeper({ ...machine, resolve: resolveName }),
     disks: diskWatch(machine),
     preparation: storagePreparation(machine, log),
-    certificates: certificateKeeper({ ...machine, sharesTime: () => link.sharesTime() }, say),
+    certificates: certificateKeeper({ ...machine, sharesTime }, say),
     publicCertificate: publicCertificateKeeper(
-      { ...machine, sharesTime: () => link.sharesTime(), resolve: resolveName },
+      { ...machine, sharesTime, resolve: resolveName },
       say,
     ),
     servedCertificate: servedCertificateWatch(machine.local, machine.clock),
@@ -93,11 +99,28 @@ export function openParts(
 
 export type Parts = ReturnType<typeof openParts>;
 
+/** The parts that need no Swarm, volume or Krill. */
+const ofMirror = [
+  'origins',
+  'certificates',
+  'publicCertificate',
+  'servedCertificate',
+  'firewall',
+  'rsync',
+  'rsyncPlaces',
+  'disks',
+  'logs',
+  'logUpload',
+  'requests',
+] as const;
+
 /** No part fails, and the loop waits for none. */
-export function lookOn(
-  { storage, comparison, audit, link, ...others }: Parts,
-  { view }: Tick,
-): void {
+export function lookOn(parts: Parts, { view }: Tick): void {
+  const { storage, comparison, audit, link, ...others } = parts;
+  if (view.isMirror) {
+    for (const name of ofMirror) void parts[name].look(view);
+    return;
+  }
   // Before there are heartbeats, the agent on the Swarm's leader polls.
   const polls = link.polls() ?? view.swarm?.leader === true;
   void storage.look(view, polls);

@@ -1,5 +1,6 @@
 import {
   checkSpare,
+  describeDistance,
   type Fault,
   type IpFamily,
   managersFor,
@@ -65,6 +66,8 @@ export async function agentStatus(
       servedCertificate.note,
       backups.note,
       parts.accounts.note,
+      parts.krillMemory.note,
+      describeDistance(parts.link.roundTrips()),
       describeReturn(installation),
     ].filter((note) => note !== null),
     foreign: peers.foreign !== null,

@@ -28,6 +28,7 @@ import {
   volumeLock,
   volumeMount,
 } from '@krillmanager/host';
+import { becomeMirror, isMirror, volumeOrMirror } from './mirror/mirror-machine.ts';
 import { nodeFacts } from './node/node-facts.ts';
 import { storageTls } from './storage/storage-tls.ts';
 
@@ -53,9 +54,10 @@ const openAdapters = () => ({
   memoryOf: containerMemory(dockerSocket),
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
-  mount: volumeMount(),
+  ...volumeOrMirror(volumeFiles(volume), volumeMount()),
+  isMirror,
+  becomeMirror,
   brick: ownBrick(),
-  files: volumeFiles(volume),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),
   acmeLock: (command: string) => volumeLock(volume, onVolume.acmeLock, thisHolder(command)),

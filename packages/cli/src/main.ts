@@ -59,7 +59,10 @@ async function openClusterPorts(argv: readonly string[]): Promise<number> {
 async function volumeChild(): Promise<number> {
   const { paths } = await import('@krillmanager/core');
   const { runVolumeChild } = await import('@krillmanager/host');
-  await runVolumeChild(paths.volume, { mounted: true });
+  const { existsSync } = await import('node:fs');
+  // A mirror has its locks in a local directory.
+  const isMirror = existsSync(paths.mirror);
+  await runVolumeChild(isMirror ? paths.mirror : paths.volume, { mounted: !isMirror });
   return 0;
 }
 

@@ -24,6 +24,7 @@ import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { versionCommand } from './commands/version.ts';
 import { givenOptions, spellSlave, takeValuesOnce } from './given-options.ts';
+import { refuseMirror } from './init/mirror.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { asksForJson } from './render/report-error.ts';
@@ -114,6 +115,7 @@ export async function runProgram(
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
     return command.action(async () => {
+      if (ofClusterOnly.includes(name)) refuseMirror(machine, name);
       code = await run(contextOf(machine, givenOptions(command)), ...command.args);
     });
   };
@@ -142,6 +144,20 @@ export async function runProgram(
   takeValuesOnce(program);
   return parse(program, argv, machine, () => code);
 }
+
+/** They need Krill, the volume or other nodes. */
+const ofClusterOnly = [
+  'accept',
+  'audit',
+  'backup',
+  'compare-copies',
+  'drain',
+  'krillc',
+  'recover',
+  'replace-keys',
+  'restore',
+  'undrain',
+];
 
 function addCommands(program: Command, add: Add): void {
   add(program, 'init', ofCluster, initCommand).description(

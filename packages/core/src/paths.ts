@@ -15,6 +15,10 @@ export const paths = {
   told: '/var/lib/krillmanager/told',
   /** This server's key for GlusterFS, and the certificates that it trusts. */
   storageTls: '/var/lib/krillmanager/storage-tls',
+  /** Exists only on a mirror, which keeps here what a cluster keeps on its volume. */
+  mirror: '/var/lib/krillmanager/mirror',
+  /** Debian's public certificate authorities. */
+  authorities: '/etc/ssl/certs/ca-certificates.crt',
   /** krillsync writes it; NGINX and rsyncd serve it. */
   publish: '/var/lib/krillmanager/publish',
   /** Rendered configuration and certificates of the serving stack. */
@@ -54,6 +58,8 @@ export const onVolume = {
   admitted: 'config/admitted.json',
   /** The nodes' certificates for GlusterFS, once they have changed since the cluster was formed. */
   storageTrust: 'config/storage-trust.json',
+  /** On a mirror: the addresses of its origins, as NGINX includes them. */
+  origins: 'config/origins.conf',
   joinMaterial: 'join/material.json',
   nodes: 'nodes',
   node: (node: string): string => `nodes/${node}`,

@@ -69,6 +69,15 @@ export const validatorMaxBytes = 256;
 /** Base64 of DER in XML shrinks to about half. A body that grows this much is an attack. */
 export const gzipMaxRatio = 100;
 export const gzipFreeBytes = 1024 * 1024;
+export const originsLimits = {
+  /** Of one name. */
+  addresses: 16,
+  resolveEveryMs: 60_000,
+  /** How long the others may take after the first one has answered. */
+  graceMs: 250,
+  /** After this time, an older notification counts, if no origin has the newer one any more. */
+  keptMs: 60_000,
+} as const;
 export const httpsPollMs = 30_000;
 export const barrierPollMs = 1000;
 /** Clients may still read old trees and files for this long, so they stay if space is short. */

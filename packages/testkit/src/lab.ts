@@ -175,6 +175,16 @@ export class Lab {
     await this.#must(['starve', host, String(percent)]);
   }
 
+  /** Each round trip of the host takes this much longer, also after a boot. 0 ends that. */
+  async delay(host: LabHost, ms: number): Promise<void> {
+    await this.#must(['delay', host, String(ms)]);
+  }
+
+  /** The host's cable loses this share of the frames in each direction. 0 ends that. */
+  async loss(host: LabHost, percent: number): Promise<void> {
+    await this.#must(['loss', host, String(percent)]);
+  }
+
   /** Gives a host that is off a new, empty disk. */
   async wipe(host: LabHost): Promise<void> {
     await this.#must(['wipe', host]);

@@ -26,7 +26,7 @@ import {
 } from '@krillmanager/host';
 import { volumeFault } from '../node/explain-error.ts';
 import { periodic } from '../node/periodic.ts';
-import type { View } from '../node/view.ts';
+import { isSettled, leads, type View } from '../node/view.ts';
 
 interface KeeperPorts extends Pick<Ports, 'files' | 'certificates' | 'clock'> {
   readonly volumeLock: (command: string) => NamedLock;
@@ -85,10 +85,11 @@ export function certificateKeeper(ports: KeeperPorts, say: (line: string) => voi
     }
   };
 
-  const look = async ({ volume, swarm, mount }: View): Promise<void> => {
+  const look = async (view: View): Promise<void> => {
+    const { volume, mount } = view;
     const settings = volume?.settings ?? null;
-    if (settings === null || volume?.member == null || !mount.answering) return;
-    const renewed = swarm?.leader === true ? renew(settings) : Promise.resolve();
+    if (settings === null || !isSettled(view) || !mount.answering) return;
+    const renewed = leads(view) ? renew(settings) : Promise.resolve();
     found.faults = [
       await renewed.then(() => null, notRenewed),
       await takeUp(settings).then(() => null, filesRefused),

@@ -1,7 +1,7 @@
 import { type Fault, fault, messageOf } from '@krillmanager/core';
 import { volumeFault } from '../node/explain-error.ts';
 import { periodic } from '../node/periodic.ts';
-import type { View } from '../node/view.ts';
+import { isSettled, leads, type View } from '../node/view.ts';
 import { type AcmePorts, readAcmeState } from './acme-state.ts';
 import { describeFailure, NotReady, tryNow } from './order-certificate.ts';
 import { obtainCertificate } from './public-certificate.ts';
@@ -70,17 +70,17 @@ export function publicCertificateKeeper(ports: KeeperPorts, say: (line: string) 
     return failure === undefined ? [] : [notIssued(describeFailure(failure))];
   };
 
-  const look = async ({ volume, swarm, mount }: View): Promise<void> => {
-    const isOurs = volume?.settings?.tls.mode === 'acme' && volume.member !== null;
+  const look = async (view: View): Promise<void> => {
+    const { volume, mount } = view;
+    const isOurs = volume?.settings?.tls.mode === 'acme' && isSettled(view);
     if (!isOurs || !mount.answering) {
       Object.assign(found, { faults: [], renewAtMs: null });
       return;
     }
     const failed = (error: unknown) => [volumeFault(error) ?? notIssued(messageOf(error))];
-    found.faults =
-      swarm?.leader === true
-        ? await renew(Object.values(volume.settings.domains)).catch(failed)
-        : [];
+    found.faults = leads(view)
+      ? await renew(Object.values(volume.settings.domains)).catch(failed)
+      : [];
     const state = await readAcmeState(ports.files).catch(() => null);
     found.renewAtMs = state?.failure?.againMs ?? state?.issued?.renewAtMs ?? null;
   };

@@ -1,4 +1,12 @@
-import { clusterPort, type Fault, fault, type Ip, messageOf, paths } from '@krillmanager/core';
+import {
+  clusterPort,
+  type Fault,
+  fault,
+  type Ip,
+  messageOf,
+  onVolume,
+  paths,
+} from '@krillmanager/core';
 import { keptContext } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import { volumeFault } from '../node/explain-error.ts';
@@ -50,6 +58,7 @@ export function clusterLink(
   let identity: Identity | null = null;
   /** When the identity was last found to be good; milliseconds since the epoch. */
   let identityGoodAt = Number.NEGATIVE_INFINITY;
+  let filesHash = '';
   let nodes: readonly Ip[] = [];
   let self: Ip | null = null;
   let state: Omit<NodeState, 'majority'> = { volume: false, manager: false };
@@ -77,14 +86,19 @@ export function clusterLink(
     identityGoodAt = Number.NEGATIVE_INFINITY;
   };
 
-  const renewIdentity = async (volume: View['volume'], own: Ip): Promise<void> => {
+  const renewIdentity = async ({ volume, files }: View, own: Ip): Promise<void> => {
     const { local, clock } = ports;
+    // NGINX's files have the authority, so they show at no cost that it may have been replaced.
+    if (files.hash !== filesHash)
+      [filesHash, identityGoodAt] = [files.hash, Number.NEGATIVE_INFINITY];
     if (isFresh(clock.now() - identityGoodAt, identityEveryMs)) return;
     const before = identity;
     const now = volume === null ? await readIdentity(local) : await keepIdentity(ports, own);
     identity = now;
     if (now === null) return;
-    if (isGood(now, own, clock.now())) identityGoodAt = clock.now();
+    const isPresent =
+      volume === null || now.authority === (await ports.volume.read(onVolume.authority));
+    if (isPresent && isGood(now, own, clock.now())) identityGoodAt = clock.now();
     const isNew = now.certificate !== before?.certificate || now.authority !== before.authority;
     if (isNew) server?.setIdentity(now);
   };
@@ -129,7 +143,7 @@ export function clusterLink(
     }
     nodes = settings.nodes;
     self = own;
-    await renewIdentity(view.volume, own);
+    await renewIdentity(view, own);
     if (identity !== null) {
       await meet(identity, own);
       unfit = judgeOwn(seenNodes(), own, monotonicMs());
@@ -156,6 +170,7 @@ export function clusterLink(
     close,
     majority,
     swarmDrained: () => swarmDrained,
+    roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
     look: (view: View): Promise<void> => {
       state = { volume: view.volume !== null, manager: managesSwarm(view) };
       return lookOnce(view);

@@ -56,7 +56,10 @@ export function startHeartbeats({ way, monotonicMs, majority, say }: HeartbeatOp
         pulses.delete(ip);
       }
       for (const ip of others.filter((each) => !pulses.has(each))) {
-        const heard = (echo: Echo) => sight.note(ip, echo, Date.now());
+        const heard = (echo: Echo): void => {
+          sight.note(ip, echo, Date.now());
+          sight.noteRoundTrip(ip, monotonicMs() - echo.askedAt);
+        };
         pulses.set(ip, pulse({ way: () => way(ip), heard, monotonicMs }));
       }
     },

@@ -12,9 +12,13 @@ interface Sighting {
 /** A node that was not seen for this long does not count. */
 export const seenWithinMs = 2000;
 
+/** Those of 15 seconds. */
+const roundTripsKept = 30;
+
 /** When each node of the cluster was last seen. This node always counts as seen. */
 export class Sight {
   readonly #seen = new Map<Ip, Sighting>();
+  readonly #roundTrips = new Map<Ip, readonly number[]>();
   #others: readonly Ip[] = [];
 
   /** The other nodes of the cluster. Records of any others are deleted. */
@@ -30,6 +34,19 @@ export class Sight {
   note(ip: Ip, { askedAt, clockMs, state }: Echo, nowMs: number): void {
     if (!this.#others.includes(ip) || askedAt <= (this.#seen.get(ip)?.at ?? 0)) return;
     this.#seen.set(ip, { at: askedAt, skewMs: clockMs - nowMs, state });
+  }
+
+  noteRoundTrip(ip: Ip, ms: number): void {
+    this.#roundTrips.set(ip, [...(this.#roundTrips.get(ip) ?? []), ms].slice(-roundTripsKept));
+  }
+
+  /** The shortest of the last ones, because a busy server adds to the others. */
+  get roundTrips(): ReadonlyMap<Ip, number> {
+    const known = this.#others.flatMap((ip) => {
+      const last = this.#roundTrips.get(ip) ?? [];
+      return last.length < roundTripsKept ? [] : [[ip, Math.min(...last)] as const];
+    });
+    return new Map(known);
   }
 
   of(ip: Ip): Sighting | null {

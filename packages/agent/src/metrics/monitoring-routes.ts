@@ -27,7 +27,7 @@ export interface Monitored {
   /** Null before the node is in a cluster. */
   readonly settings: () => Pick<
     ClusterSettings,
-    'nodes' | 'domains' | 'ports' | 'rsync' | 'backup' | 'krill'
+    'nodes' | 'domains' | 'ports' | 'rsync' | 'backup' | 'krill' | 'publication'
   > | null;
   readonly others: () => NodeFindings['others'];
   readonly disks: () => NodeFindings['disks'];
@@ -99,11 +99,12 @@ function targetsOf(settings: ReturnType<Monitored['settings']>, others: NodeFind
   // This node itself is not among the others.
   const isUp = (ip: Ip): boolean => others[ip] === undefined || isSeen(others[ip]);
   const targets = (found: readonly Ip[]) => found.map((ip) => `${bracketed(ip)}:${agentPort}`);
+  const krill = {
+    targets: targets(nodes.filter(isUp).slice(0, 1)),
+    labels: { cluster, job: 'krill', __metrics_path__: '/metrics/krill' },
+  };
   return [
     { targets: targets(nodes), labels: { cluster } },
-    {
-      targets: targets(nodes.filter(isUp).slice(0, 1)),
-      labels: { cluster, job: 'krill', __metrics_path__: '/metrics/krill' },
-    },
+    ...(settings.publication ? [] : [krill]),
   ];
 }

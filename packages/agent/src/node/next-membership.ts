@@ -13,6 +13,7 @@ import { ownAddress, type View, type VolumeView } from './view.ts';
 /** The table of joining, from the volume's creation to the member's record. */
 export function nextMembership(view: View): Action {
   const { mount, volume, memory, pool } = view;
+  if (view.isMirror) return nextAsMirror(view);
   const stranger = refuseStranger(view);
   if (stranger !== null) return stranger;
   const family = wantedFamily(view);
@@ -37,6 +38,16 @@ export function nextMembership(view: View): Action {
     };
   }
   return awaitSeal(view) ?? nextInCluster(view);
+}
+
+function nextAsMirror({ volume, memory }: View): Action {
+  const { cluster, settings, wanted } = volume ?? {};
+  if (!cluster || !settings)
+    return { do: 'wait', for: '"krillmanager init" to write the settings' };
+  if (differs(memory.cluster, cluster) || differs(memory.settings, settings)) {
+    return { do: 'remember', cluster, settings };
+  }
+  return wanted && memory.serving?.hash !== wanted.hash ? { do: 'adopt', wanted } : { do: 'rest' };
 }
 
 function nextTrust({ storageTls, volume, addresses }: View): Action | null {

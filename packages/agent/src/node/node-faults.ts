@@ -27,7 +27,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
     imagesFault(sources),
     mountFault(sources),
     storage === 'down' ? copyDown : null,
-    swarmFault(swarm),
+    memory.settings?.publication ? null : swarmFault(swarm),
     swarmDrainedFault(sources),
     ...(containers ?? []).map(healthFault),
   ].filter((each) => each !== null);

@@ -6,7 +6,10 @@ import type { RemovalWatch } from './is-removed.ts';
 /** Everything that the agent's actions use. */
 export interface NodePorts
   extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
-    Pick<Machine, 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
+    Pick<
+      Machine,
+      'isMirror' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'
+    > {
   readonly volume: VolumeFiles;
   readonly agents: Pick<Agents, 'status'>;
   /** What NGINX answers on its status port. */

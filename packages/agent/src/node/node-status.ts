@@ -108,7 +108,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 
 /** Nothing is said of certificates that the operator has given to GlusterFS. */
 const tlsShown = ({ storageTls, memory: { settings } }: View): Partial<NodeStatus> =>
-  storageTls === null
+  storageTls === null || settings?.publication
     ? {}
     : {
         storageTls: storageTls.isOn,
@@ -119,6 +119,7 @@ const tlsShown = ({ storageTls, memory: { settings } }: View): Partial<NodeStatu
 
 const settingsShown = (settings: ClusterSettings): Partial<NodeStatus> => ({
   uris: settings.uris,
+  ...(settings.publication && { origins: [settings.publication.origin].flat() }),
   ...(isBgpOffByOldDefault(settings) && { bgpOffByDefault: true }),
 });
 

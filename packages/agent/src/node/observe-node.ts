@@ -98,6 +98,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     nowMs: ports.clock.now(),
     recruitedOver: ports.recruitedOver(),
     memory,
+    isMirror: ports.isMirror(),
     addresses,
     named,
     recruit,

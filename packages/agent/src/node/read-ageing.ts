@@ -44,10 +44,16 @@ export async function readAgeing(
 
 type Health = Readonly<Record<string, unknown>>;
 
-function behind({ at, fault: where, error, errorSince }: Health, nowMs: number): Fault | null {
+function behind(
+  { at, fault: where, error, errorSince, serial }: Health,
+  nowMs: number,
+): Fault | null {
   // If the fault is local, krillsync is unhealthy, which is reported with its reason.
   if (where !== 'source' || typeof error !== 'string') return null;
-  const lasts = nowMs - timeOf(errorSince) >= lastingMs;
+  // A new mirror has nothing to serve until it reaches its origin.
+  const isFirstFetch =
+    serial === null && error.includes('https://') && !error.includes('/krill/data');
+  const lasts = isFirstFetch || nowMs - timeOf(errorSince) >= lastingMs;
   if (!lasts || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
   const said = printable(error).slice(0, errorMaxLength);
   const cause =

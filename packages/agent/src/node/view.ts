@@ -102,6 +102,8 @@ export interface View {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
   readonly memory: Memory;
+  /** Then `volume` is a local directory. */
+  readonly isMirror: boolean;
   readonly addresses: readonly Ip[];
   readonly named: readonly Ip[];
   /** The other nodes report that the cluster removed this node. */
@@ -139,3 +141,11 @@ export const isDrained = ({ memory, addresses }: Pick<View, 'memory' | 'addresse
 /** The address of this node in the cluster's list; null if none is listed. */
 export const ownAddress = (nodes: readonly Ip[], addresses: readonly Ip[]): Ip | null =>
   nodes.find((ip) => addresses.includes(ip)) ?? null;
+
+/** The server has a place of its own: as a member with its record, or as a mirror. */
+export const isSettled = ({ volume, isMirror }: Pick<View, 'volume' | 'isMirror'>): boolean =>
+  isMirror || volume?.member != null;
+
+/** Its agent does what only one agent of a cluster does. */
+export const leads = ({ swarm, isMirror }: Pick<View, 'swarm' | 'isMirror'>): boolean =>
+  isMirror || swarm?.leader === true;

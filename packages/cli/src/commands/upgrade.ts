@@ -14,6 +14,7 @@ import {
   type WantedRelease,
   waitAWhile,
 } from '@krillmanager/core';
+import { refuseMirror } from '../init/mirror.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
@@ -36,6 +37,11 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
   }
   machine.requireRoot('krillmanager upgrade');
   if (given === undefined && !rollback) return followRelease(context);
+  refuseMirror(
+    machine,
+    rollback ? 'upgrade --rollback' : 'upgrade FILE',
+    'install that release here, then run "krillmanager upgrade"',
+  );
   const { settings } = await presentCluster(machine);
   const own = await ownStatus(machine.agents);
   if (given === undefined) {

@@ -1,6 +1,8 @@
 import {
+  answersOf,
   type Desired,
   defaultsVersion,
+  describeDistance,
   everything,
   type Ip,
   isMember,
@@ -26,6 +28,7 @@ import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
 import { awaitCertificate, awaitRepository } from './await-clients.ts';
 import { bringFormerBack } from './former-settings.ts';
+import { mirrorFiles, mirrorSummary, requireSameKind } from './mirror.ts';
 import {
   clusterNodes,
   otherNodes,
@@ -58,13 +61,15 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       return requested.desired;
     },
     before: async (desired, look) => {
+      if (desired.settings.publication) return;
       await awaitGlusterd(context, desired.nodes);
       const before = async (): Promise<void> => {
         const observed = await look();
         const isReadyHere = preflightHere(observed, desired).length === 0;
         if (!isReadyHere) refuse(everything.check(observed, desired));
       };
-      return waitForSlaves(desired, machine, { ...machine.network, say, before });
+      await waitForSlaves(desired, machine, { ...machine.network, say, before });
+      await sayDistance(context, desired);
     },
     confirm: async () => draft?.accept(true),
     finish: async (desired, steps) => {
@@ -77,6 +82,13 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       if (!draft?.awaitsData && !draft?.isSilent) await printWhenServed(context, desired, steps);
     },
   }).catch((error: unknown) => bringFormerBack(context, error));
+}
+
+/** Before the first change, so that the operator can still choose other servers. */
+async function sayDistance({ machine, say }: Context, { self, nodes }: Desired): Promise<void> {
+  const others = nodes.filter((ip) => ip !== self);
+  const far = describeDistance(await answersOf(others, machine.network.roundTrip));
+  if (far !== null) say(`! ${far}`);
 }
 
 /** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
@@ -105,6 +117,10 @@ async function printWhenServed({ machine, say, print }: Context, desired: Desire
   const certificateProblem = isPublic ? await tryPublicCertificate(machine, { say }) : null;
   if (certificateProblem !== null) say(`! ${certificateProblem}`);
   await awaitCertificate(desired.nodes, machine);
+  if (desired.settings.publication) {
+    const problem = certificateProblem !== null && { certificateProblem };
+    return print({ event: 'finished', ok: true, steps, ...problem }, mirrorSummary(desired, steps));
+  }
   const servingProblem = await awaitRepository(desired, machine, say);
   if (servingProblem !== null) say(`! ${servingProblem}`);
   const ca = await readCa(desired, machine);
@@ -143,6 +159,7 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const slaves = otherNodes(requested.nodes, addresses);
   const self = await selfFor(slaves ?? known, requested.nodes ?? []);
   const nodes = clusterNodes(self, slaves, present?.nodes ?? null);
+  requireSameKind(services, present, nodes.length, machine);
   requireOneFamily(nodes);
   requireQuorum(nodes, services.storage);
   const release = await machine.release();
@@ -156,6 +173,7 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const version = present === null ? defaultsVersion : present.defaultsVersion;
   const settings = {
     ...services,
+    ...(await mirrorFiles(services, machine)),
     nodes,
     ...(stopped && { stopped }),
     ...(drained.length > 0 && { drained }),

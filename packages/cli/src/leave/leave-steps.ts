@@ -48,7 +48,8 @@ async function removeAll(containers: Machine['containers']): Promise<void> {
 /** The last step, because the command can be repeated only while this data exists. */
 async function forget({ local, storageTls }: LeavingMachine): Promise<void> {
   await storageTls.close();
-  for (const path of [paths.serving, paths.publish, paths.local]) await local.remove(path);
+  for (const path of [paths.serving, paths.publish, paths.mirror, paths.local])
+    await local.remove(path);
   await forgetTerms(local);
 }
 

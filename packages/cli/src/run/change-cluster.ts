@@ -5,6 +5,7 @@ import {
   describe,
   destructiveSteps,
   execute,
+  mirrorOnly,
   NodeErrors,
   type Observed,
   observe,
@@ -45,10 +46,11 @@ export interface ClusterCommand {
  */
 export async function changeCluster(context: Context, command: ClusterCommand): Promise<number> {
   const { machine, options, say } = context;
-  const { name, scope } = command;
+  const { name } = command;
   machine.requireRoot(`krillmanager ${name}`);
   // Wrong usage is reported without taking the lock.
   const unlocked = await command.desired();
+  const scope = unlocked.settings.publication ? mirrorOnly : command.scope;
   for (const warning of unlocked.certificate?.warnings ?? []) say(`! ${warning}`);
   if (options.dryRun) {
     const observed = await lookAt(context, unlocked, scope);

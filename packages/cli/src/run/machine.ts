@@ -15,6 +15,7 @@ import {
   tryServing,
 } from '@krillmanager/agent';
 import {
+  agentPort,
   type Desired,
   type Ip,
   type KrillLocks,
@@ -88,6 +89,18 @@ export function openCommandMachine() {
       resolve: resolveName,
       addressTowards,
       reaches: (ip: Ip, port: number) => tcpReaches(ip, port),
+      /** The shortest time of some connections to its agent, in ms; null if it takes none. */
+      roundTrip: async (ip: Ip): Promise<number | null> => {
+        const times: number[] = [];
+        while (times.length < 5) {
+          const beganMs = performance.now();
+          if (!(await tcpReaches(ip, agentPort))) return null;
+          times.push(performance.now() - beganMs);
+          // A near server needs no second question.
+          if (Math.min(...times) < 2) break;
+        }
+        return Math.min(...times);
+      },
       /** Whether the agent there belongs to another cluster. */
       isForeign: (ip: Ip) => isForeign(ip),
       /** @param scope null: remove our rules; @param gone former peers */

@@ -13,25 +13,31 @@ import type { ClusterStatus } from './cluster-status.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
 
 export function statusText(status: ClusterStatus): string {
-  const { cluster, nodes, services, krill, uris } = status;
+  const { cluster, nodes, services, krill, uris, origins } = status;
   const rows = nodes.map(({ ip, role, online, storage, copy, swarm, serial }) => [
     ip,
     role,
     online ? 'online' : 'OFFLINE',
-    `storage ${storage}${copy === 'behind' || copy === 'incomplete' ? ` (${copy})` : ''}`,
-    swarm,
+    ...(origins
+      ? []
+      : [
+          `storage ${storage}${copy === 'behind' || copy === 'incomplete' ? ` (${copy})` : ''}`,
+          swarm,
+        ]),
     content(serial, status),
     ip === krill.node ? 'Krill' : '',
   ]);
   const problems = status.faults.filter((fault) => !isInHeadline(fault)).flatMap(faultLines);
   const notes = [...status.notes.map((note) => `  ! ${note}`), ...nodeNotes(nodes)];
   return [
-    cluster.id === null ? headline(status) : `${headline(status)}  (cluster ${cluster.id})`,
+    cluster.id === null
+      ? headline(status)
+      : `${headline(status)}  (${origins ? `mirror of ${origins.join(', ')}` : `cluster ${cluster.id}`})`,
     '',
     ...table(rows),
     '',
     ...table(services.map(({ name, running, desired }) => [name, `${running}/${desired}`])),
-    ...(cluster.id === null ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
+    ...(cluster.id === null || origins ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
     ...(status.backup === null ? [] : [lastBackup(status.backup)]),
     ...(problems.length > 0 ? ['', ...problems] : []),
     ...(notes.length > 0 ? ['', ...notes] : []),
@@ -85,11 +91,11 @@ function nodeNotes(nodes: ClusterStatus['nodes']): readonly string[] {
   });
 }
 
-function headline({ ok, stopped, copiesWhole, cluster, nodes }: ClusterStatus): string {
+function headline({ ok, stopped, copiesWhole, cluster, nodes, origins }: ClusterStatus): string {
   if (cluster.id === null) return '✗ this server is in no cluster: see "krillmanager help init"';
   if (stopped) return '✗ stopped: "krillmanager start" starts it';
   if (!ok) return '✗ not all is well';
-  if (copiesWhole) return '✓ all is well';
+  if (copiesWhole || origins) return '✓ all is well';
   if (nodes.some(({ online }) => !online)) {
     return '✓ all is served, and a drained server is off: stop no other server yet';
   }

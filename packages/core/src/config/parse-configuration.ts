@@ -38,7 +38,7 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
   const variables = environmentSettings(environment);
   const settings = [...variables.settings, ...flags];
   const whole = isMap(written) ? { ...defaults, ...written } : written;
-  const given = withMode(overlay(whole, settings));
+  const given = asMirror(withMode(overlay(whole, settings)));
   const result = configurationSchema.safeParse(given);
   const found = [
     ...(result.error ? faultsOf(result.error.issues, given) : []),
@@ -108,6 +108,20 @@ const isPart = (whole: KeyPath, path: KeyPath): boolean =>
 function withMode(given: unknown): unknown {
   if (!isMap(given) || !isMap(given['krill'])) return given;
   return { ...given, krill: { mode: 'own', ...given['krill'] } };
+}
+
+/** A mirror has no Krill. So it may have a cluster's file, whose keys about Krill it leaves out. */
+function asMirror(given: unknown): unknown {
+  if (!isMap(given) || Object(given['publication']).mode !== 'mirror') return given;
+  const { krill: _, backup: __, domains, ...others } = given;
+  const named = isMap(domains) && 'rrdp' in domains;
+  return {
+    ...others,
+    ...(domains !== undefined && {
+      domains: named ? { ...domains, krill: domains['rrdp'] } : domains,
+    }),
+    backup: { everyHours: 0 },
+  };
 }
 
 /** @throws UserError for faults that appear only when values are resolved, as endless aliases. */

@@ -15,6 +15,7 @@ import {
   networks,
   notificationPath,
   origin,
+  origins,
   ownLines,
   plainPath,
   port,
@@ -123,24 +124,37 @@ const tls = z.discriminatedUnion('mode', [
   }),
 ]);
 
+const originAuthority = plainPath(
+  "PEM file: the authorities that may sign the origin's certificate",
+  paths.authorities,
+);
+
 const publication = z.discriminatedUnion('mode', [
   z.strictObject({
     mode: z
       .literal('files')
       .describe(
-        '`files`: each node serves files that krillsync writes to its disk; `caching`: one NGINX before another publication server, without a cluster (docs/caching.md)',
+        '`files`: each node serves files that krillsync writes to its disk; `caching`: one NGINX before another publication server, without a cluster (docs/caching.md); `mirror`: this server alone serves copies of the files of another one (docs/mirrors.md)',
       ),
   }),
   z.strictObject({
     mode: z.literal('caching'),
     origin,
     notification: notificationPath,
-    originAuthority: plainPath(
-      "PEM file: the authorities that may sign the origin's certificate",
-      '/etc/ssl/certs/ca-certificates.crt',
-    ),
+    originAuthority,
     cacheDirectory: plainPath('where NGINX keeps its copies', '/var/cache/nginx-rrdp'),
     cacheMiB: whole(64, 1_048_576, 4096).describe('size of all copies, MiB'),
+  }),
+  z.strictObject({
+    mode: z.literal('mirror'),
+    origin: origins,
+    originAuthority,
+    originName: domainName
+      .optional()
+      .describe(
+        'the name that the origin is asked for; if not set, its own, or `domains.rrdp` if it is an address',
+      ),
+    pollSeconds: whole(1, 3600, 1).describe('how often the origin is asked for its notification'),
   }),
 ]);
 

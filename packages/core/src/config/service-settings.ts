@@ -3,15 +3,15 @@ import { type Configuration, configurationSchema } from './schema.ts';
 
 /** The settings for all nodes, without their list and without files of this server. */
 export function serviceSettings(configuration: Configuration): ServiceSettings {
-  const { nodes: _nodes, publication: _publication, krill, ...settings } = configuration;
+  const { nodes: _nodes, publication, krill, ...settings } = configuration;
   const { adminTokenFile: _, ...kept } = krill;
-  return { ...settings, krill: kept };
+  return { ...settings, krill: kept, ...(publication.mode === 'mirror' && { publication }) };
 }
 
 /** The settings without what `init` and other commands record beside them. */
 export function servicesOf(settings: ClusterSettings): ServiceSettings {
   const { release: _r, nodes: _n, stopped: _s, drained: _d, restarts: _t, ...others } = settings;
-  const { defaultsVersion: _v, ...services } = others;
+  const { defaultsVersion: _v, originAuthorities: _a, ...services } = others;
   return services;
 }
 

@@ -89,6 +89,16 @@ export const origin = z
     description: 'where the publication server has its notification',
   });
 
+const mirrored = z
+  .string()
+  .max(2000)
+  .regex(/^https:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_.~-]+)*\/$/)
+  .meta({ title: 'an https URI that ends in /' });
+
+export const origins = z
+  .union([mirrored, z.array(mirrored).min(1).max(16).meta({ title: 'a list of them' })])
+  .describe('where the publication server has its notification');
+
 export const notificationPath = z
   .string()
   .max(2000)

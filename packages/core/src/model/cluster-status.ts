@@ -38,7 +38,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
   };
   const rows = own.nodes.map((ip, at) => ({
     ip,
-    role: at === 0 ? ('master' as const) : ('slave' as const),
+    role: roleAt(own, at),
     ...rowOf(ip),
     /** Whether its copy of the volume is good; null if it has none. */
     copy: copyState(ip, answers),
@@ -70,6 +70,8 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     stopped,
     cluster: { id: own.cluster?.id ?? null, epoch: own.cluster?.epoch ?? null },
     nodes,
+    /** Only on a mirror: the servers that it copies. */
+    ...(own.origins && { origins: own.origins }),
     /** Problems of the whole cluster. Each node also has its own. */
     problems: [...ofCluster.map(describeFault), ...(nodes.length > 0 ? [] : own.problems)],
     /** What is wrong in the cluster and on all nodes: one entry for each cause. */
@@ -88,10 +90,12 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
       ...(own.plainByDefault ? [storageIsPlain] : []),
     ] as readonly string[],
     uris:
-      own.domains &&
-      urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, publishes(own)),
+      own.domains && urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, own),
   };
 }
+
+const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'slave' =>
+  origins ? 'mirror' : at === 0 ? 'master' : 'slave';
 
 const storageIsPlain =
   'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to end this note';
@@ -210,17 +214,17 @@ function servicesOf(own: NodeStatus, answers: Answers, nodes: number) {
     desired: own.stopped ? 0 : desired,
   });
   const serving = servingNames(publishes(own)).map((name) => service(name, nodes));
-  return [service('krill', 1), ...serving];
+  return own.origins ? serving : [service('krill', 1), ...serving];
 }
 
 /** The nodes do not serve a third party's repository. */
 const publishes = ({ mode }: NodeStatus): boolean => mode !== 'third-party';
 
-const urisOf = (settings: UriSettings, repository: boolean) => ({
-  ui: `https://${settings.domains.krill}/`,
-  api: `https://${settings.domains.krill}/api/v1/`,
-  rrdp: repository ? notificationUri(settings) : null,
-  rsync: repository ? repositoryUris(settings).rsync : null,
+const urisOf = (settings: UriSettings, own: NodeStatus) => ({
+  ui: own.origins ? null : `https://${settings.domains.krill}/`,
+  api: own.origins ? null : `https://${settings.domains.krill}/api/v1/`,
+  rrdp: publishes(own) ? notificationUri(settings) : null,
+  rsync: publishes(own) ? repositoryUris(settings).rsync : null,
 });
 
 /** A server may answer at an address of this cluster but belong to another cluster. */

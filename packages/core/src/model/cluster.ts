@@ -11,7 +11,12 @@ import type { Secret } from './secret.ts';
 import type { StorageTrust } from './storage-trust.ts';
 
 /** The part of the configuration that the services need, for all nodes. */
-export type ServiceSettings = Omit<Configuration, 'nodes' | 'publication'>;
+export type ServiceSettings = Omit<Configuration, 'nodes' | 'publication'> & {
+  /** Only a mirror has it. */
+  readonly publication?: MirrorSettings;
+};
+
+export type MirrorSettings = Extract<Configuration['publication'], { mode: 'mirror' }>;
 
 export type KrillSettings = ServiceSettings['krill'];
 export type TlsSettings = ServiceSettings['tls'];
@@ -31,6 +36,8 @@ export interface ClusterSettings extends ServiceSettings {
   readonly nodes: readonly Ip[];
   /** The defaults with which the cluster was formed; absent: those of 85a6ef85 and before. */
   readonly defaultsVersion?: number;
+  /** On a mirror: the text of `publication.originAuthority`, unless these are the public ones. */
+  readonly originAuthorities?: string;
   /** Set after `krillmanager stop`: nothing is served, and Krill does not run. */
   readonly stopped?: true;
   /** Set by `krillmanager drain`, also while these nodes are off; absent if none is drained. */

@@ -36,6 +36,8 @@ export interface NodeStatus {
   readonly uris?: ServiceSettings['uris'];
   /** Set if Krill does not compare ROAs with BGP, only because an earlier release formed the cluster. */
   readonly bgpOffByDefault?: true;
+  /** Set on a mirror: the servers that it copies. */
+  readonly origins?: readonly string[];
   /** The purpose of Krill; null before it is known. */
   readonly mode: KrillSettings['mode'] | null;
   readonly storage: StorageHealth;

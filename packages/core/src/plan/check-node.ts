@@ -86,7 +86,7 @@ export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, 
 const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
   opVersion === undefined ? majorOf(version) : Math.floor(opVersion / 10_000);
 
-const checkPorts: CheckNode = (ip, { takenPorts }, _observed, { settings }) => {
+export const checkPorts: CheckNode = (ip, { takenPorts }, _observed, { settings }) => {
   const ours = Object.values(settings.ports);
   const needed = [
     ...Object.values(servedPorts(settings)),

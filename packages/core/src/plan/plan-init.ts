@@ -99,7 +99,7 @@ function meanwhile(
 }
 
 /** The cluster's data on the volume: its sentinel, its settings, its certificate. */
-function planCluster(observed: Observed, desired: Desired): readonly Step[] {
+export function planCluster(observed: Observed, desired: Desired): readonly Step[] {
   const { contents } = observed;
   const { settings } = desired;
   const steps: Step[] = [];

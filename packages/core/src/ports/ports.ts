@@ -91,6 +91,8 @@ export interface Ports {
   readonly tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) => Promise<string | null>;
   /** Lets a node's agent try `onVolume.trialOrder`. Returns why Krill refuses it, or null. */
   readonly tryKrill: (node: Ip, self: Ip) => Promise<string | null>;
+  /** From now on, a local directory stands in for the volume. */
+  readonly becomeMirror: () => Promise<void>;
   readonly clock: Clock;
   /** 32 random bytes in hex. */
   readonly randomToken: () => Secret;

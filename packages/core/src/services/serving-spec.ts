@@ -8,6 +8,7 @@ import { servingAccess } from './access.ts';
 import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
 import { messageBytes } from './krill-settings.ts';
 import { limits } from './limits.ts';
+import { mirrorOptions, originAuthority, originAuthorityFile, originsOf } from './mirror.ts';
 import { headerDirectives } from './nginx-headers.ts';
 import {
   executable,
@@ -42,10 +43,14 @@ export const servingHash = (spec: ServingSpec): string => contentHash(spec);
 const krillsFile =
   '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,15}/[0-9A-Za-z]{1,64}/(snapshot|delta)\\.xml';
 
+/** Those of any publication server. krillsync's unfinished files begin with a dot. */
+const anyFile = '[\\w~-][\\w.~-]*(/[\\w~-][\\w.~-]*)*';
+
 /** The files lie in /publish/rrdp, whatever path their URIs have. */
-function rrdpLocations(path: string) {
+function rrdpLocations(path: string, isMirror: boolean) {
   const isUsual = path === '/rrdp/';
-  const file = isUsual ? krillsFile : `(?<rrdp_file>${krillsFile})`;
+  const file =
+    isUsual && !isMirror ? krillsFile : `(?<rrdp_file>${isMirror ? anyFile : krillsFile})`;
   return {
     path,
     isUsual,
@@ -84,7 +89,11 @@ export const servingView = (settings: ClusterSettings) => ({
   testbed: settings.krill.mode === 'testbed',
   /** The cluster publishes its own repository, not in a third party's. */
   repository: settings.krill.mode !== 'third-party',
-  rrdp: rrdpLocations(settings.uris.rrdpPath),
+  /** Null in a cluster. */
+  mirror: settings.publication
+    ? { origins: originsOf(settings), authority: originAuthority(settings).file }
+    : null,
+  rrdp: rrdpLocations(settings.uris.rrdpPath, settings.publication !== undefined),
   rsyncModule: settings.uris.rsyncModule.split('/')[0],
   own: ownLines(settings),
   /** NGINX answers the challenges of a public certificate authority by itself. */
@@ -118,6 +127,10 @@ const internalPair: readonly FollowedFile[] = [
   { from: onVolume.krillKey, to: 'tls/internal.key', mode: 0o600 },
 ];
 
+const originAddresses: readonly FollowedFile[] = [
+  { from: onVolume.origins, to: 'origins.conf', mode: 0o644 },
+];
+
 const thumbprint: readonly FollowedFile[] = [
   { from: onVolume.acmeThumbprint, to: 'tls/thumbprint.conf', mode: 0o644 },
 ];
@@ -142,31 +155,40 @@ const holdOptions = ({ enabled, percent, least, marginHours }: ClusterSettings['
       ]
     : [];
 
+const onTheVolume = [
+  // The parent of the repository. A bind mount keeps its directory, but krill/data is replaced if
+  // it is restored or if Krill is started over. Only Krill's user can read the secrets there.
+  readable(`${paths.volume}/${onVolume.krill}`, '/krill'),
+  writable(`${paths.volume}/${onVolume.barrier}`, '/barrier'),
+];
+
 export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...common,
   name: 'krillsync',
+  // It reads the authorities only at its start.
+  env: settings.originAuthorities
+    ? { KRILLMANAGER_AUTHORITIES: contentHash(settings.originAuthorities) }
+    : {},
   image: release.images.krillsync,
   argv: [
     executable(release),
     'krillsync',
     notificationUri(settings),
-    '--source-uri-base=/krill/data/repo/rrdp/',
+    ...(settings.publication
+      ? mirrorOptions(settings.publication, settings)
+      : ['--source-uri-base=/krill/data/repo/rrdp/']),
     '--state-dir=/publish/state',
     '--rrdp-dir=/publish/rrdp',
     '--rsync-dir=/publish/rsync',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
-    '--barrier-dir=/barrier',
-    ...holdOptions(settings.hold),
+    ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings.hold)]),
     '--gzip',
     '--watch',
   ],
   user: `${krillsyncUid}:${krillsyncUid}`,
   capabilities: [],
   mounts: [
-    // The parent of the repository. A bind mount keeps its directory, but krill/data is replaced if
-    // it is restored or if Krill is started over. Only Krill's user can read the secrets there.
-    readable(`${paths.volume}/${onVolume.krill}`, '/krill'),
-    writable(`${paths.volume}/${onVolume.barrier}`, '/barrier'),
+    ...(settings.publication ? [originAuthority(settings).mount] : onTheVolume),
     writable(paths.publish, '/publish'),
     readable(releaseDir(release)),
     tmpfs('/tmp'),
@@ -198,7 +220,12 @@ export const nginxSpec: MakeSpec = (release, settings) => ({
   user: null,
   // CHOWN: the master process gives its temporary directories on the tmpfs to the workers' user.
   capabilities: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'CHOWN'],
-  mounts: [...served, tmpfs('/tmp'), tmpfs('/run', limits.temporaryBytes, 0o755)],
+  mounts: [
+    ...served,
+    ...(settings.publication ? [originAuthority(settings).mount] : []),
+    tmpfs('/tmp'),
+    tmpfs('/run', limits.temporaryBytes, 0o755),
+  ],
   memoryBytes: settings.limits.nginxMiB * mebibyte,
   stopSignal: 'SIGQUIT',
   stopGraceSeconds: 15,
@@ -258,13 +285,18 @@ export function servingSpec(
   const view = servingView(settings);
   const wanted: readonly string[] = settings.stopped ? [] : servingNames(view.repository);
   return {
-    files: (['nginx.conf', 'rsyncd.conf'] as const).map((path) => ({
-      path,
-      content: render(path, view),
-    })),
+    files: [
+      ...(['nginx.conf', 'rsyncd.conf'] as const).map((path) => ({
+        path,
+        content: render(path, view),
+      })),
+      ...(settings.originAuthorities
+        ? [{ path: originAuthorityFile, content: settings.originAuthorities }]
+        : []),
+    ],
     follows: [
       ...certificates,
-      ...(view.repository ? internalPair : []),
+      ...(view.mirror ? originAddresses : view.repository ? internalPair : []),
       ...(view.testbed ? trustAnchor : []),
       ...(view.acme ? thumbprint : []),
     ],

@@ -47,15 +47,33 @@ async function openSource(options: Options, version: string | undefined): Promis
   const { source, notification, stateDir, dryRun, insecure, caFile } = options;
   if (source.kind === 'directory') return directorySource(source.dir);
   const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
-  return httpsSource({
-    base: source.base,
-    auth: source.auth,
+  const common = {
     insecure,
     caFile,
     notification: notification.fileName,
-    memory: sourceMemory(stateDir, dryRun),
     env: process.env,
     userAgent: version === undefined ? 'krillsync' : `krillsync/${version}`,
+  };
+  if (source.kind === 'https') {
+    const { base, auth } = source;
+    return httpsSource({ ...common, base, auth, memory: sourceMemory(stateDir, dryRun) });
+  }
+  const { severalOrigins } = await import('../source/several-origins.ts');
+  // A server that is named by its address is asked for the name in the repository's URIs.
+  const nameFor = (base: string): string | undefined =>
+    options.originName ??
+    (/^https:\/\/(\[|[\d.]+[:/])/.test(base) ? new URL(notification.origin).hostname : undefined);
+  return severalOrigins({
+    origins: source.origins,
+    notification: notification.fileName,
+    open: (base, address) =>
+      httpsSource({
+        ...common,
+        base,
+        address,
+        name: nameFor(base),
+        memory: sourceMemory(stateDir, true),
+      }),
   });
 }
 

@@ -25,6 +25,12 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       'directory, or https URI with a slash at its end, to read from',
       given,
     )
+    .option(
+      '--origin <uri>',
+      'instead: one of several https URIs; all their addresses are asked, and the newest counts',
+      givenToo,
+    )
+    .option('--origin-name <name>', 'ask the origins for this name, not for their own', given)
     .option('--insecure', 'accept any certificate, for the source and for --tal')
     .option('--ca-file <file>', 'trust these certificates too, for the source and for --tal', given)
     .option('-s, --state-dir <dir>', 'state directory', given, '/var/lib/krill-sync')

@@ -10,6 +10,7 @@ import { defineOptions, type Flags, type Screen } from './define-options.ts';
 import { overlapOf } from './separate-directories.ts';
 
 type SourceChoice =
+  | { readonly kind: 'origins'; readonly origins: readonly string[] }
   | { readonly kind: 'directory'; readonly dir: string }
   | {
       readonly kind: 'https';
@@ -176,7 +177,9 @@ function notificationOf(uri: string): NotificationUri {
 }
 
 function openSource(notification: NotificationUri, flags: Flags): SourceChoice {
-  const { sourceUriBase: given } = flags;
+  const { sourceUriBase: given, origin: origins } = flags;
+  if (origins !== undefined) return originsOf(notification, origins, flags);
+  if (flags.originName !== undefined) throw usage('--origin-name needs --origin');
   const isUri = given === undefined || /^[a-z][a-z0-9+.-]*:\/\//i.test(given);
   if (!isUri) return { kind: 'directory', dir: resolve(given) };
   const text = given ?? `${notification.origin}/${[...notification.base, ''].join('/')}`;
@@ -188,6 +191,21 @@ function openSource(notification: NotificationUri, flags: Flags): SourceChoice {
   const auth = [url.username, url.password].map(decoded).join(':');
   const base = withoutCredentials(url.href);
   return { kind: 'https', base, auth: auth === ':' ? undefined : auth };
+}
+
+function originsOf(uri: NotificationUri, given: readonly string[], flags: Flags): SourceChoice {
+  if (flags.sourceUriBase !== undefined) {
+    throw usage('--origin and --source-uri-base exclude each other');
+  }
+  const origins = given.map((sourceUriBase) => {
+    const { origin: _, originName: __, ...others } = flags;
+    const source = openSource(uri, { ...others, sourceUriBase });
+    if (source.kind === 'https' && source.auth === undefined) return source.base;
+    throw usage(
+      `--origin takes an https URI without a user, not ${withoutCredentials(sourceUriBase)}`,
+    );
+  });
+  return { kind: 'origins', origins };
 }
 
 function decoded(text: string): string {

@@ -1,10 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
-import { Agent, type AgentOptions, request } from 'node:https';
+import { Agent, type AgentOptions, type RequestOptions, request } from 'node:https';
+import { isIP, type LookupFunction } from 'node:net';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createSecureContext, getCACertificates } from 'node:tls';
+import { checkServerIdentity, createSecureContext, getCACertificates } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { decodeText } from '@krillmanager/core/decode-text';
 import {
@@ -27,6 +28,10 @@ export interface HttpsOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly limits?: Partial<HttpsLimits>;
   readonly userAgent: string;
+  /** Connects to this address, whatever the host's name leads to. */
+  readonly address?: string | undefined;
+  /** Asks for this name in place of the URI's host. The certificate may be for either. */
+  readonly name?: string | undefined;
 }
 
 const proxyNames = ['https_proxy', 'HTTPS_PROXY', 'no_proxy', 'NO_PROXY'];
@@ -44,7 +49,8 @@ const redirects = [301, 302, 303, 307, 308];
 export type HttpsFetcher = ReturnType<typeof httpsFetcher>;
 
 /** Has limits on every step. @throws KrillsyncError (usage) if the CA file cannot be read. */
-export function httpsFetcher({ auth, caFile, insecure, env, limits, userAgent }: HttpsOptions) {
+export function httpsFetcher(given: HttpsOptions) {
+  const { auth, caFile, insecure, env, limits, userAgent } = given;
   const { connectMs, idleMs, totalMs, ...most } = { ...httpsLimits, ...limits };
   const options: AgentOptions = {
     keepAlive: true,
@@ -73,7 +79,7 @@ export function httpsFetcher({ auth, caFile, insecure, env, limits, userAgent }:
   const once = (url: URL, headers: Headers) =>
     new Promise<IncomingMessage>((resolve, reject) => {
       const more = { 'user-agent': userAgent, 'accept-encoding': 'gzip' };
-      const call = request(url, { agent, auth, headers: { ...headers, ...more } });
+      const call = request(url, { agent, auth, ...wayTo(url, given, { ...headers, ...more }) });
       const end = (why: string) => call.destroy(new Error(why));
       const total = setTimeout(end, totalMs, `took over ${totalMs} ms`).unref();
       call.setTimeout(idleMs, () => end(`nothing came for ${idleMs} ms`));
@@ -134,6 +140,21 @@ export function httpsFetcher({ auth, caFile, insecure, env, limits, userAgent }:
 }
 
 type Headers = Readonly<Record<string, string>>;
+
+function wayTo(url: URL, { address, name }: HttpsOptions, headers: Headers): RequestOptions {
+  const found = address === undefined ? [] : [{ address, family: isIP(address) }];
+  const lookup: LookupFunction = (_host, _options, done) => done(null, found);
+  const pinned = address === undefined ? {} : { lookup, autoSelectFamily: true };
+  if (name === undefined) return { ...pinned, headers };
+  const own = url.hostname.replace(/^\[|\]$/g, '');
+  return {
+    ...pinned,
+    headers: { ...headers, host: name },
+    servername: name,
+    checkServerIdentity: (_host, certificate) =>
+      checkServerIdentity(own, certificate) && checkServerIdentity(name, certificate),
+  };
+}
 
 const isUntrusted = (error: unknown): boolean => hasCode(error, untrustedCodes);
 

@@ -194,6 +194,20 @@ export const faults: readonly Fault[] = [
     },
   },
   {
+    name: 'delay',
+    strike: async ({ cluster: { lab }, hosts: [host], random }) => {
+      await lab.delay(host, random.pick([20, 80, 200]));
+      return () => lab.delay(host, 0);
+    },
+  },
+  {
+    name: 'loss',
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.loss(host, 2);
+      return () => lab.loss(host, 0);
+    },
+  },
+  {
     name: 'swarm-drained',
     needs: 3,
     strike: (scene) => {

@@ -83,6 +83,7 @@ export class FakeWorld {
     ip: Ip,
   ): Omit<
     Ports,
+    | 'becomeMirror'
     | 'krillData'
     | 'holdKrill'
     | 'rejoinParents'

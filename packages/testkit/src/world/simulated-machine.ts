@@ -68,6 +68,7 @@ export function simulatedMachine(
     ...ports,
     addresses: () => [ip],
     hasIpv6: () => true,
+    isMirror: () => false,
     facts: () => node.facts(),
     storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
@@ -111,6 +112,7 @@ export function simulatedMachine(
       resolve: async () => [ip],
       addressTowards: async () => ip,
       reaches: async (other) => world.at(other).machine.host.up,
+      roundTrip: async () => 0,
       isForeign: async () => false,
       openPorts: async () => undefined,
     },
@@ -179,6 +181,7 @@ const refuse = (): never => {
 };
 
 const notSimulated = {
+  becomeMirror: refuse,
   readLog: refuse,
   memoryOf: refuse,
   uploadLogs: refuse,

@@ -117,6 +117,7 @@ export class SimulatedNode {
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
       addresses: () => [ip],
       hasIpv6: () => true,
+      isMirror: () => false,
       recruitedOver: () => null,
       removal: { look: (seen) => this.#removal.look(seen) },
       glusterd: this.glusterd,

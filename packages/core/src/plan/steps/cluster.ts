@@ -8,7 +8,7 @@ import type {
 import { count } from '../../model/count.ts';
 import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
-import { onVolume } from '../../paths.ts';
+import { onVolume, paths } from '../../paths.ts';
 import { certificateDays, patienceMs } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
@@ -16,6 +16,7 @@ import type { Handlers } from '../step.ts';
 
 export type ClusterStep = Readonly<
   | { kind: 'cluster.found'; cluster: ClusterRecord }
+  | { kind: 'mirror.prepare' }
   | { kind: 'cluster.renew'; cluster: ClusterRecord }
   | { kind: 'settings.publish'; settings: ClusterSettings }
   | { kind: 'authority.replace'; destructive: true }
@@ -38,6 +39,10 @@ export const clusterHandlers: Handlers<ClusterStep> = {
       }
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
     },
+  },
+  'mirror.prepare': {
+    describe: () => `make this server a mirror, with its settings in ${paths.mirror}`,
+    apply: (_step, { ports }) => ports.becomeMirror(),
   },
   'cluster.renew': {
     describe: ({ cluster }) =>

@@ -49,6 +49,10 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'krill.certify' },
     'issue another certificate for the connections between NGINX and Krill',
   ],
+  'mirror.prepare': [
+    { kind: 'mirror.prepare' },
+    'make this server a mirror, with its settings in /var/lib/krillmanager/mirror',
+  ],
   'names.assign': [{ kind: 'names.assign', nodes }, 'name 3 nodes in /etc/hosts'],
   'glusterd.speak': [
     { kind: 'glusterd.speak', node: h2, family: 'ipv6' },

@@ -49,7 +49,9 @@ async function serve({ node, hash, stopped }: Served, context: StepContext): Pro
   await assign(node, hash, context);
   const isReady = async (): Promise<boolean> => {
     const status = await agents.status(node);
-    progress(status?.doing);
+    // A mirror waits for its origin, which may be wrong.
+    const idle = status?.origins && status.faults?.find(({ code }) => code === 'nothing-new');
+    progress(idle ? idle.what : status?.doing);
     return status !== null && serves(status, hash);
   };
   await until(isReady, {

@@ -1,0 +1,30 @@
+import { type Containers, mebibyte } from '@krillmanager/core';
+import type { ContainerMemory } from '@krillmanager/docker';
+import { periodic } from './periodic.ts';
+
+const everyMs = 60_000;
+/** One large call can take the rest. */
+const warningShare = 0.7;
+
+interface MemoryPorts {
+  readonly containers: Pick<Containers, 'singletons'>;
+  readonly memoryOf: ContainerMemory;
+  readonly clock: { now(): number };
+}
+
+/** Warns before the kernel ends a Krill that has reached its limit. */
+export function krillMemoryWatch({ containers, memoryOf, clock }: MemoryPorts) {
+  const found = { faults: [], note: null as string | null };
+  const look = async (): Promise<void> => {
+    const all = await containers.singletons().catch(() => []);
+    const krill = all.find(({ name, running }) => name === 'krill' && running);
+    const memory = krill && (await memoryOf(krill.id).catch(() => null));
+    found.note = null;
+    if (!memory || memory.usedBytes < warningShare * memory.limitBytes) return;
+    const [used, limit] = [memory.usedBytes, memory.limitBytes].map((bytes) =>
+      Math.round(bytes / mebibyte),
+    );
+    found.note = `Krill uses ${used} of its ${limit} MiB, and is killed if it needs more: raise limits.krillMiB`;
+  };
+  return Object.assign(found, { look: periodic(() => everyMs, clock.now, look) });
+}

@@ -1,0 +1,74 @@
+import {
+  type ClusterSettings,
+  type Desired,
+  notificationUri,
+  originsOf,
+  paths,
+  repositoryUris,
+  type ServiceSettings,
+  UserError,
+  usageError,
+} from '@krillmanager/core';
+import { readCertificates } from '@krillmanager/host';
+import type { CommandMachine } from '../run/machine.ts';
+
+const leaveFirst = 'correct publication.mode, or run "krillmanager leave" first';
+
+/** @throws UserError unless this server can be what the settings say: a mirror, or a node */
+export function requireSameKind(
+  { publication }: ServiceSettings,
+  present: ClusterSettings | null,
+  nodes: number,
+  machine: Pick<CommandMachine, 'isMirror'>,
+): void {
+  if (publication === undefined) {
+    if (machine.isMirror()) throw usageError('this server is a mirror', leaveFirst);
+  } else if (present !== null && present.publication === undefined) {
+    throw usageError('this server is a node of a cluster, and cannot be a mirror', leaveFirst);
+  } else if (nodes > 1) {
+    throw usageError(
+      'a mirror is one server, and has no slaves',
+      'leave out --slave-ips and "nodes", and run "krillmanager init" on each mirror',
+    );
+  }
+}
+
+/** What a mirror's settings keep of its files. @throws UserError if it would copy itself */
+export async function mirrorFiles(
+  settings: ServiceSettings,
+  { network, addresses }: CommandMachine,
+): Promise<Pick<ClusterSettings, 'originAuthorities'>> {
+  const { publication, ports } = settings;
+  if (publication === undefined) return {};
+  const isHere = (ip: string) => /^(127\.|::1$)/.test(ip) || addresses().some((own) => own === ip);
+  for (const { uri, host, port } of originsOf(settings)) {
+    const found = await network.resolve(host).catch(() => []);
+    if (port !== ports.https || found.length === 0 || !found.every(isHere)) continue;
+    throw new UserError(`publication.origin: ${uri} is this server itself`, {
+      hint: 'name the publication server by its addresses, or by a name that leads to it',
+      exitCode: 2,
+    });
+  }
+  const file = publication.originAuthority;
+  const text = await readCertificates('publication.originAuthority', file);
+  return file === paths.authorities ? {} : { originAuthorities: text };
+}
+
+export const mirrorSummary = ({ settings }: Desired, done: number): string =>
+  [
+    done === 0 ? 'Nothing to do: the mirror is as wanted.' : 'The mirror is ready.',
+    ...(settings.stopped ? ['  It is stopped: "krillmanager start" starts it.'] : []),
+    `  RRDP    ${notificationUri(settings)}`,
+    `  rsync   ${repositoryUris(settings).rsync}`,
+    '  look    krillmanager status',
+    '',
+  ].join('\n');
+
+/** @throws UserError (usage) on a mirror, for what only a cluster has */
+export function refuseMirror(
+  machine: Pick<CommandMachine, 'isMirror'>,
+  what: string,
+  hint = 'run it on a node of the cluster',
+): void {
+  if (machine.isMirror()) throw usageError(`"${what}" is not for a mirror`, hint);
+}

@@ -1,0 +1,33 @@
+import { finding } from '../model/user-error.ts';
+import { checkDocker, checkPorts } from './check-node.ts';
+import type { CommandScope } from './command-scope.ts';
+import { planCluster } from './plan-init.ts';
+import { planServingTrial } from './plan-own-settings.ts';
+import { planServing } from './plan-serving.ts';
+
+/** All that any command changes on a mirror: the steps of `init` that need no Swarm, volume or Krill. */
+export const mirrorOnly: CommandScope = {
+  plan: (observed, desired) => ({
+    version: 1,
+    steps: [
+      ...(observed.contents === null ? [{ kind: 'mirror.prepare' } as const] : []),
+      ...(observed.agentEnabled ? [] : [{ kind: 'agent.enable', node: desired.self } as const]),
+      ...planServingTrial(observed, desired),
+      ...planCluster(observed, desired),
+      ...planServing(observed, desired, () => false),
+    ],
+  }),
+  check: (observed, desired) => {
+    const { self, facts, peers, volume } = observed;
+    const own = facts.get(self);
+    if (peers.length > 0 || volume !== null) {
+      return finding(`this server, ${self}, is a part of a cluster`, {
+        hint: 'a mirror has no keys of a cluster: choose another server, or run "krillmanager leave" first',
+      });
+    }
+    return [checkDocker, checkPorts].flatMap((check) =>
+      own ? check(self, own, observed, desired) : [],
+    );
+  },
+  asks: ['docker'],
+};

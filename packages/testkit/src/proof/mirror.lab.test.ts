@@ -1,0 +1,135 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs, paths } from '@krillmanager/core';
+import { addMirror } from './add-mirror.ts';
+import { Cluster } from './cluster.ts';
+import { smallTestbed } from './small-testbed.ts';
+import { eventually } from './until.ts';
+
+const place = { dir: '/var/tmp/krillmanager-lab-mirror', net: '10.94.0', net6: 'fd94::' };
+const cluster = new Cluster(place);
+const { lab } = cluster;
+const [node, mirror] = ['h1', 'h2'] as const;
+const allRoas = smallTestbed.cas * smallTestbed.roas;
+
+jest.setTimeout(10 * minuteMs);
+
+beforeAll(async () => {
+  await cluster.prepare([node], smallTestbed.configuration);
+  await lab.up(2);
+  await cluster.initWith([]);
+  await cluster.trust(node);
+});
+afterAll(() => lab.down());
+
+const onMirror = (script: string) => lab.sh(mirror, script);
+const codeOf = (url: string) => onMirror(`curl -sk -o /dev/null -w '%{http_code}' ${url}`);
+const serialOn = async (host: 'h1' | 'h2') => (await cluster.status(host)).nodes[0]?.serial;
+
+let asn = 64_900;
+async function publish(): Promise<void> {
+  const before = await serialOn(node);
+  asn += 1;
+  await cluster.krillc(node, 'roas', 'update', '--ca=benchmark-0', `--add=10.0.0.0/24 => ${asn}`);
+  await eventually(
+    () => serialOn(node),
+    (serial) => serial !== before,
+    minuteMs,
+  );
+}
+
+test('init makes a mirror, although one origin is dead, and then has nothing to do', async () => {
+  const said = await addMirror(cluster, mirror, [`${place.net}.9`, cluster.ip(node)]);
+  expect(said).toContain('The mirror is ready');
+  expect(await onMirror('krillmanager init --dry-run')).toBe('nothing to do\n');
+  expect(await cluster.wellAgain(mirror)).toMatchObject({
+    nodes: [{ role: 'mirror', serial: await serialOn(node) }],
+    services: ['nginx', 'rsyncd', 'krillsync'].map((name) => ({ name, running: 1 })),
+  });
+});
+
+test.each(['rrdp', 'rsync'] as const)('a validator gets all ROAs from it over %s', async (way) => {
+  expect((await cluster.validate(mirror, 'rpki-client', way)).vrps).toHaveLength(allRoas);
+  expect((await cluster.served(mirror, '1h'))[way]).toBeGreaterThan(0);
+});
+
+test('it is no member, and has no key of the cluster', async () => {
+  expect(
+    await onMirror(
+      `docker info -f '{{.Swarm.LocalNodeState}}'; grep -c glusterfs /proc/mounts || true`,
+    ),
+  ).toBe('inactive\n0\n');
+  const lines = await lab.sh(node, `sed -sn 3p ${paths.volume}/tls/*.key`);
+  const search = 'grep -rlsFf - /var/lib/krillmanager /etc || true';
+  expect(await lab.sh(mirror, search, { stdin: lines })).toBe('');
+  expect(await lab.tryExec(mirror, ['krillmanager', 'backup'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('not for a mirror'),
+  });
+});
+
+test('it has /ready, metrics and the status page, and no Krill', async () => {
+  const agent = 'http://127.0.0.1:9655';
+  const urls = [`${agent}/ready`, `${agent}/health`, `${agent}/`, 'https://rrdp.lab/api/v1/cas'];
+  expect(await Promise.all(urls.map(codeOf))).toEqual(['200', '200', '200', '404']);
+  expect(await onMirror(`curl -s ${agent}/metrics`)).toContain('krillmanager_ready 1');
+});
+
+test("a client with a node's newer notification gets its files from the mirror", async () => {
+  await onMirror('docker pause krillmanager-krillsync');
+  await publish();
+  const notification = await lab.sh(node, `cat ${paths.publish}/rrdp/notification.xml`);
+  const [, snapshot = ''] = /<snapshot uri="([^"]+)"/.exec(notification) ?? [];
+  const codes = [await codeOf(snapshot), await codeOf(snapshot.replace(/\/\d+\//, '/999/'))];
+  await onMirror('docker unpause krillmanager-krillsync');
+  expect(codes).toEqual(['200', '404']);
+  const serial = await serialOn(node);
+  await eventually(
+    () => serialOn(mirror),
+    (its) => its === serial,
+    minuteMs,
+  );
+});
+
+test('probe judges the mirror beside the node', async () => {
+  await eventually(
+    async () => {
+      const hosts = [node, mirror].map((host) => `${cluster.ip(host)} rrdp.lab rsync.lab\n`);
+      const probe = `cat >/root/hosts; unshare -m sh -c 'mount --bind /root/hosts /etc/hosts
+        cat /etc/krillmanager/origin.pem ${paths.serving}/tls/authority.pem >/root/both.pem
+        krillmanager probe --json --ca-file=/root/both.pem https://rrdp.lab/rrdp/notification.xml' || true`;
+      return JSON.parse(await lab.sh(mirror, probe, { stdin: hosts.join('') }));
+    },
+    ({ ok, addresses }) => ok && addresses.length === 4,
+    2 * minuteMs,
+  );
+});
+
+test('it serves after a power cut while its origin is away, and follows a long, bad cable', async () => {
+  const serial = await serialOn(mirror);
+  await lab.cut(node);
+  await lab.delay(mirror, 150);
+  await lab.loss(mirror, 1);
+  await lab.kill(mirror);
+  await lab.boot(mirror);
+  await eventually(
+    () => codeOf('http://127.0.0.1:9655/ready'),
+    (code) => code === '200',
+    minuteMs,
+  );
+  expect(await serialOn(mirror)).toBe(serial);
+  await lab.join(node);
+  await cluster.wellAgain(node);
+  const connect = `curl -so /dev/null -w '%{time_connect}' http://${cluster.ip(node)}:9655/live`;
+  expect(Number(await onMirror(connect))).toBeGreaterThan(0.14);
+  await publish();
+  await eventually(
+    () => serialOn(mirror),
+    (its) => Number(its) > Number(serial),
+    2 * minuteMs,
+  );
+});
+
+test('leave ends it', async () => {
+  await onMirror('krillmanager leave --yes');
+  expect(await onMirror(`docker ps -q; ls ${paths.mirror} 2>/dev/null || true`)).toBe('');
+});
