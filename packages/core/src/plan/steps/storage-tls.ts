@@ -191,7 +191,7 @@ async function awaitAll(
 async function awaitSwitch(nodes: readonly Ip[], context: StepContext): Promise<void> {
   const { agents, mount, files, clock } = context.ports;
   // This gives up the lock on the volume, which would be lost with the mount.
-  await mount.unmount();
+  if (nodes.includes(context.desired.self)) await mount.unmount();
   const { tlsSwitch: withinMs } = patienceMs;
   const ask = (ip: Ip) => agents.facts(ip);
   await awaitAll(nodes, 'to change to TLS', ask, ({ isOn }) => isOn, context, withinMs);
