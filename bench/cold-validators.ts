@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 /**
  * How many validators without a cache one node serves in a minute, as after a new session. Each opens a
  * connection, and fetches the notification and the snapshot, or the whole tree. The clients share the
@@ -7,6 +6,7 @@ import { randomBytes } from 'node:crypto';
  * Usage, as root after scripts/build: node bench/cold-validators.ts [OBJECTS …]   (default: 1000 10000)
  */
 import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { promisify } from 'node:util';

@@ -21,6 +21,7 @@ function scene(problem?: string, spare: Spare | null = null) {
     swarm: { membership: nothing },
     pool: { peers: none, version: nothing },
     glusterd: { family: nothing, uuid: nothing, hasFailed: nothing },
+    storageTls: { facts: nothing },
     local: { read: nothing },
     names: { named: none },
   };

@@ -46,6 +46,7 @@ async function factsOf({ running = [], swarm = 'inactive', cluster, terms, servi
       containers: { list, singletons: async () => [], info: absent },
       swarm: { membership: async () => ({ clusterId: null, state: swarm }) },
       pool: { peers: async () => [], version: absent },
+      storageTls: { facts: async () => null },
       glusterd: { family: absent, uuid: absent, hasFailed: absent },
       local: { read },
       seal: (secret: Secret, text: string) => `${secret.reveal()} sealed ${text}`,

@@ -23,6 +23,7 @@ function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStat
     mount: { mounted: true, answering: true },
     volumeProblem: null,
     swarm: inNoSwarm,
+    storageTls: null,
     ...seen,
   } as unknown as View;
   const known = { release: 'r', krillAnswers: false, held: null, krillRefusal: null };

@@ -27,6 +27,8 @@ const ports = {
   swarm: { membership: async () => settled.swarm },
   names: { named: async () => settled.named },
   glusterd: { family: async () => 'ipv4' },
+  storageTls: { facts: async () => null },
+  isMirror: () => false,
   containers: { list: async () => [], missingImages: async () => [] },
   local: { read: async () => 'the old one' },
   volume: {

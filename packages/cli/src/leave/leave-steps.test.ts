@@ -48,7 +48,10 @@ test('a member that leaves keeps only its copy of the volume, and can leave agai
 
 test('servers with their own storage pool can join a cluster after they have left', async () => {
   const world = freshWorld({ nodes: 3 });
-  for (const ip of [h2, h3]) await world.at(ip).names.assign([h2, h3]);
+  for (const ip of [h2, h3]) {
+    await world.at(ip).names.assign([h2, h3]);
+    await world.at(ip).glusterd.setTls(false);
+  }
   await world.at(h2).machine.pool.probe(hostName(h3));
   await world.pass(5000);
   await expect(formCluster(world)).rejects.toMatchObject({

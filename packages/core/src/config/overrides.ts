@@ -71,7 +71,8 @@ function readAs(text: string, path: KeyPath): unknown {
   if (numbers && /\d/.test(text) && !Number.isNaN(Number(text))) return Number(text);
   if (types.includes('boolean') && /^(true|yes|on)$/i.test(text)) return true;
   if (types.includes('boolean') && /^(false|no|off)$/i.test(text)) return false;
-  if (types.includes('array')) return listOf(text);
+  const isOne = types.includes('string') && listOf(text).length <= 1;
+  if (types.includes('array') && !isOne) return listOf(text);
   return text;
 }
 

@@ -27,6 +27,7 @@ async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
     mount: { state: async () => ({ mounted: false, answering: false, sinceMs: 0 }) },
     units: { isActive: async () => true },
     names: { named: async () => [] },
+    storageTls: { trust: async () => null },
     pool: {
       peers: async () => [h2, h3].map(peer),
       volume: async () => formed.volume,
@@ -70,6 +71,7 @@ function lookAtSwarm(memberships: SwarmMembership[], services: () => Promise<rea
     mount: { state: async () => ({ mounted: false, answering: false, sinceMs: 0 }) },
     units: { isActive: async () => true },
     names: { named: async () => [] },
+    storageTls: { trust: async () => null },
     pool: { peers: async () => [], volume: async () => null },
     agents: { facts: async () => null, status: async () => null },
     clock: { now: () => 0 },

@@ -64,6 +64,12 @@ function certificatesOf(observed: Observed, nodes: readonly Ip[]): NodeCertifica
 const answering = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
   nodes.filter((ip) => facts.has(ip));
 
+/** Leaving nodes that are up. Their copies may be in use until they have left. */
+const partingNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
+  leavingNodes(observed, desired).filter(
+    (ip) => observed.facts.has(ip) || isMember(observed.peers, ip),
+  );
+
 /** The steps after which the GlusterFS of each node, old or new, accepts that of each other. */
 export function planTrust(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes, joinSecret } = desired;
@@ -75,10 +81,10 @@ export function planTrust(observed: Observed, desired: Desired): readonly Step[]
   }
   const held = heldTrust(observed);
   const isUnreadable = isVolumeUnreadable(observed);
-  // A leaving node may have data to hand over. While the volume is unreadable, none is known to leave.
+  // While the volume is unreadable, no node is known to leave.
   const parting = isUnreadable
     ? (Object.keys(held?.certificates ?? {}) as Ip[])
-    : answering(observed, leavingNodes(observed, desired));
+    : partingNodes(observed, desired);
   const certificates = certificatesOf(observed, [...new Set([...nodes, ...parting])]);
   const awaited = isUnreadable ? fresh : answering(observed, nodes).filter((ip) => ip !== self);
   const plain = answering(observed, nodes).filter((ip) => tlsOf(observed, ip)?.isOn === false);
@@ -99,7 +105,7 @@ export function planTrust(observed: Observed, desired: Desired): readonly Step[]
 /** After the leaving nodes have left. */
 export function planDistrust(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
-  const parting = answering(observed, leavingNodes(observed, desired));
+  const parting = partingNodes(observed, desired);
   if (parting.length === 0 || !usesTls(observed, desired)) return [];
   const awaited = answering(observed, nodes).filter((ip) => ip !== self);
   const certificates = certificatesOf(observed, nodes);

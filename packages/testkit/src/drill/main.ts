@@ -12,7 +12,8 @@ import { describeDrill, runDrill } from './run-drill.ts';
 const usage = `Usage: scripts/drill [--nodes 1|3|5] [--minutes N] [--seed N] [--json] [--only FAULT,…] [--release FILE]
 
 Forms a cluster in a lab of its own, and strikes it with random faults. Exit code 1: a rule was broken.
-Then the lab stays up, for a look. LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
+Then the lab stays up, for a look. SIGTERM ends the drill after its round, with all checks.
+LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
 
   --nodes N       default: 3
   --minutes N     no fault begins after this time (default: 10)
@@ -63,7 +64,11 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   await cluster.initWith(hosts.slice(1));
   const history = new History(`${seed}-on-${nodes}`);
   const drill = await Drill.open(cluster, hosts, seed, history);
-  const result = await runDrill(drill, { ...options, say }).finally(() => drill.close());
+  const early = new AbortController();
+  process.once('SIGTERM', () => early.abort());
+  const result = await runDrill(drill, { ...options, say, stop: early.signal }).finally(() =>
+    drill.close(),
+  );
   process.stdout.write(options.json ? `${JSON.stringify(result)}\n` : describeDrill(result));
   if (result.ok) await cluster.lab.down();
   else say(`  The lab is up: LAB_DIR=${dir} scripts/lab status`);

@@ -11,16 +11,18 @@ export interface DrillPlan {
   readonly minutes: number;
   readonly among: readonly Fault[];
   readonly say: (line: string) => void;
+  /** No round begins after it, and the last checks follow. */
+  readonly stop?: AbortSignal;
 }
 
 export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
 /** Runs rounds until the time is over, or until a rule is broken. */
-export async function runDrill(drill: Drill, { seed, minutes, among, say }: DrillPlan) {
+export async function runDrill(drill: Drill, { seed, minutes, among, say, stop }: DrillPlan) {
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
   for (const faults of dealFaults(among, seeded(`faults ${seed}`))) {
-    if (Date.now() > endMs || drill.violations.length > 0) break;
+    if (Date.now() > endMs || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);
     const cured = round.cures.map((line) => `, by "${line}"`).join('');

@@ -25,7 +25,8 @@ export class Publication {
   /** Replaces this many objects and copies the new serial to all nodes, with the same times. */
   async next(objects: number, contentOf?: () => Buffer): Promise<void> {
     for (let at = 0; at < objects; at += 1) {
-      const content = contentOf?.() ?? `object ${at} of serial ${this.repository.serial} `.repeat(60);
+      const content =
+        contentOf?.() ?? `object ${at} of serial ${this.repository.serial} `.repeat(60);
       this.repository.publish(`rsync://rsync.lab/repo/ca/${at}.roa`, content);
     }
     this.repository.commit();

@@ -72,8 +72,8 @@ const preparation: Ask = ({ members, addressTowards, isReady, joinSecret }) => (
     const [first = parseIp('127.0.0.1')] = answers.others;
     const own = await addressTowards(first);
     const file = paths.joinSecret;
-    say(`\nInstall the same package on ${added.join(', ')}, and run this line there as root.`);
-    say('Its secret lets the servers recognise each other.\n');
+    say(`\nInstall the same package on ${added.join(', ')}, and run this there as root.`);
+    say('The secret in it lets the servers recognise each other.\n');
     // echo is built into the shell, so the secret is in no process's arguments.
     say(
       `  echo ${quoted(joinSecret.reveal())} | install -D -m 600 /dev/stdin ${file} && krillmanager --slave=1 --master=${own} --join-secret-file=${file} init\n`,
