@@ -147,7 +147,7 @@ export function checkStorageTls(observed: Observed, desired: Desired): readonly 
     }
     if (tls === undefined) {
       return finding(`GlusterFS on ${ip} has certificates that are not from Krill Manager`, {
-        hint: 'move /usr/lib/ssl/glusterfs.* away there, and run "systemctl restart krillmanager-agent"',
+        hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent"',
       });
     }
     if (tls.certificate !== null || ip === self) return [];

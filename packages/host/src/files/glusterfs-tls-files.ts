@@ -3,11 +3,11 @@ import { paths } from '@krillmanager/core';
 import { syncFileSystem } from './host-files.ts';
 import { errorCode } from './read-text.ts';
 
-/** OpenSSL's directory on Debian. GlusterFS reads these files for each new connection. */
-const directory = '/usr/lib/ssl';
-const [certificate, key, authorities] = ['pem', 'key', 'ca'].map(
-  (ending) => `${directory}/glusterfs.${ending}`,
-) as [string, string, string];
+/** GlusterFS of Debian 12 looks in the first, that of Debian 13 in the second, for each new connection. */
+const directories = ['/usr/lib/ssl', '/etc/ssl'];
+
+const filesWith = (...endings: readonly string[]): readonly string[] =>
+  directories.flatMap((directory) => endings.map((ending) => `${directory}/glusterfs.${ending}`));
 
 async function originOf(link: string): Promise<'ours' | 'foreign' | 'none'> {
   try {
@@ -18,16 +18,19 @@ async function originOf(link: string): Promise<'ours' | 'foreign' | 'none'> {
 }
 
 export const hasForeignTlsFiles = async (): Promise<boolean> =>
-  (await Promise.all([certificate, key, authorities].map(originOf))).includes('foreign');
+  (await Promise.all(filesWith('pem', 'key', 'ca').map(originOf))).includes('foreign');
 
 /** Key and certificate are one file, so that they change together. */
 export async function linkTlsFiles(identity: string, trusted: string): Promise<void> {
-  const links = { [certificate]: identity, [key]: identity, [authorities]: trusted };
+  const links = [
+    ...filesWith('pem', 'key').map((link) => [link, identity] as const),
+    ...filesWith('ca').map((link) => [link, trusted] as const),
+  ];
   let isChanged = false;
-  for (const [link, target] of Object.entries(links)) {
+  for (const [link, target] of links) {
     if ((await originOf(link)) !== 'none') continue;
     await symlink(target, link);
     isChanged = true;
   }
-  if (isChanged) await syncFileSystem(directory);
+  if (isChanged) for (const directory of directories) await syncFileSystem(directory);
 }

@@ -95,7 +95,10 @@ describe('over IPv6 alone', () => {
   test('a machine that is not one of the nodes may not mount the volume, whatever the firewalls', async () => {
     expect(await mountAsStranger()).not.toContain('connected to');
     for (const host of hosts) await lab.sh(host, 'open-cluster-ports --world');
-    expect(await mountAsStranger()).toContain('Server authentication failed');
+    // glusterd ends the connection, because the client has no key.
+    const log = await mountAsStranger();
+    expect(log).toMatch(/disconnected from remote-host|failed to fetch volume file/i);
+    expect(log).not.toMatch(/Connected, attached/);
   });
 });
 
