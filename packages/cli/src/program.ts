@@ -152,7 +152,6 @@ const ofClusterOnly = [
   'backup',
   'compare-copies',
   'drain',
-  'krillc',
   'recover',
   'replace-keys',
   'restore',

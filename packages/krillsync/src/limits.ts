@@ -75,7 +75,7 @@ export const originsLimits = {
   resolveEveryMs: 60_000,
   /** How long the others may take after the first one has answered. */
   graceMs: 250,
-  /** After this time, an older notification counts, if no origin has the newer one any more. */
+  /** After this time it is a fault that no origin has the newest notification any more. */
   keptMs: 60_000,
 } as const;
 export const httpsPollMs = 30_000;

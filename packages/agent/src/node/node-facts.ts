@@ -61,6 +61,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     docker,
     gluster,
     ...silent,
+    ...(storageTls === null && { hasOwnGlusterTls: true }),
     swarm: { clusterId: membership?.clusterId ?? null, state },
     cluster: memory.cluster,
     ...(memory.left !== null && { leaving: true }),

@@ -7,6 +7,7 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
+import { refuseMirror } from '../init/mirror.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
@@ -31,6 +32,7 @@ export const stopCommand = (context: Context): Promise<number> =>
 
 /** Restarts one service or all, one node after the other, and waits for each. */
 export function restartCommand(context: Context, name?: string): Promise<number> {
+  if (name === 'krill') refuseMirror(context.machine, 'restart krill');
   const services = serviceNames.filter((each) => name === undefined || each === name);
   if (services.length === 0) {
     throw usageError(

@@ -16,6 +16,7 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
+import { refuseMirror } from '../init/mirror.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { asksForUser, configUser } from './hash-password.ts';
@@ -28,6 +29,7 @@ import { krillNode, openKrillProxy } from './krill-proxy.ts';
 export async function krillcCommand(context: Context, ...argv: readonly string[]): Promise<number> {
   if (asksForUser(argv)) return configUser(context, argv);
   const { machine, say } = context;
+  refuseMirror(machine, 'krillc');
   machine.requireRoot('krillmanager krillc');
   refuseShownCalls(argv);
   const release = await machine.release();

@@ -95,8 +95,9 @@ const mirrored = z
   .regex(/^https:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_.~-]+)*\/$/)
   .meta({ title: 'an https URI that ends in /' });
 
+/** NGINX asks one after the other, by internal redirects, of which it allows ten. */
 export const origins = z
-  .union([mirrored, z.array(mirrored).min(1).max(16).meta({ title: 'a list of them' })])
+  .union([mirrored, z.array(mirrored).min(1).max(8).meta({ title: 'a list of up to 8' })])
   .describe('where the publication server has its notification');
 
 export const notificationPath = z

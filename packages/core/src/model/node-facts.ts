@@ -12,7 +12,9 @@ export interface NodeFacts {
   readonly clockMs: number;
   readonly docker: DockerFacts | null;
   readonly gluster: GlusterFacts | null;
-  /** Absent if the operator has given GlusterFS certificates of their own, and in older releases. */
+  /** The operator has given GlusterFS certificates of their own. */
+  readonly hasOwnGlusterTls?: true;
+  /** Absent then, and in older releases. */
   readonly storageTls?: StorageTlsFacts;
   /** The identity of a glusterd that does not answer. */
   readonly glusterUuid?: string;

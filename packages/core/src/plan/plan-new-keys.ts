@@ -17,6 +17,14 @@ export const newKeys: CommandScope = {
   },
   check: (observed, desired) => [
     ...checkRunning(observed, desired, touched),
+    ...(usesTls(observed, desired) || desired.nodes.length === 1
+      ? []
+      : finding(
+          'GlusterFS has no TLS, so a thief with a disk of the cluster could read the new keys, too',
+          {
+            hint: 'set storage.tls to true, and run "krillmanager init" first',
+          },
+        )),
     ...desired.nodes
       .filter((ip) => !observed.facts.has(ip))
       .flatMap((ip) =>

@@ -137,20 +137,23 @@ export function checkStorageTls(observed: Observed, desired: Desired): readonly 
       hint: 'it cannot be switched off: remove the key',
     });
   }
-  if (!switches && !usesTls(observed, desired)) return [];
-  return (switches ? nodes : newcomers(observed, desired)).flatMap((ip) => {
+  const founds = !isInUse(observed) && settings.storage.tls !== false;
+  if (!switches && !founds && !usesTls(observed, desired)) return [];
+  const asked = founds ? answering(observed, nodes) : newcomers(observed, desired);
+  return (switches ? nodes : asked).flatMap((ip) => {
     const tls = tlsOf(observed, ip);
     if (!observed.facts.has(ip)) {
       return finding(`${ip} does not answer, and all nodes have to change to TLS together`, {
         hint: 'start it, or remove it from the cluster before you set storage.tls',
       });
     }
-    if (tls === undefined) {
+    if (observed.facts.get(ip)?.hasOwnGlusterTls) {
       return finding(`GlusterFS on ${ip} has certificates that are not from Krill Manager`, {
-        hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent"',
+        hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent". To use them instead, set storage.tls to false',
       });
     }
-    if (tls.certificate !== null || ip === self) return [];
+    // Another check reports an agent of an earlier release.
+    if (tls?.certificate !== null || ip === self) return [];
     return finding(`${ip} has no key for GlusterFS`, {
       hint: 'see "journalctl -u krillmanager-agent" there',
     });

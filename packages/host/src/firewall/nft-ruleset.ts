@@ -34,17 +34,35 @@ export function nftRuleset(
   }
   chain output {
     type filter hook output priority filter - 5; policy accept;
-    ${onlyRoot(ports).join('\n    ')}
+    ${onlyRoot(scope, ports).join('\n    ')}
   }
 }
 `;
 }
 
 /** Without TLS, GlusterFS gives the volume to every program on a node, of whichever user. */
-const onlyRoot = (ports: ServedPorts): readonly string[] =>
-  matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS')).map(
-    ({ match }) => `meta skuid != 0 ${match} ${opening} reject with tcp reset`,
+function onlyRoot(scope: Scope, ports: ServedPorts): readonly string[] {
+  const peers = (family: 'ip' | 'ip6', ips: readonly Ip[]) =>
+    ips.length === 0 ? [] : [`${family} daddr ${set(ips)} `];
+  const targets =
+    scope === 'world'
+      ? ['']
+      : [
+          'oifname "lo" ',
+          ...peers(
+            'ip',
+            scope.filter((ip) => !ip.includes(':')),
+          ),
+          ...peers(
+            'ip6',
+            scope.filter((ip) => ip.includes(':')),
+          ),
+        ];
+  const glusters = matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS'));
+  return targets.flatMap((to) =>
+    glusters.map(({ match }) => `meta skuid != 0 ${to}${match} ${opening} reject with tcp reset`),
   );
+}
 
 const opening = 'tcp flags & (fin | syn | rst | ack) == syn';
 

@@ -81,14 +81,25 @@ test('of two sessions the later one counts, and a login page never does', async 
   expect(await stamp()).toBe('new 1');
 });
 
-test('an origin that is behind counts only after the newer one has been away for a minute', async () => {
+test('an origin that is behind never counts, and is a fault after a minute', async () => {
   const states: Record<string, State> = { one: { serial: 5 }, two: { serial: 4 } };
   const { world, stamp } = scene(states);
   await stamp();
   states['one'] = 'down';
   expect(await stamp()).toBe('a 5');
   world.nowMs += 60_000;
-  expect(await stamp()).toBe('a 4');
+  await expect(stamp()).rejects.toThrow('two is behind');
+});
+
+test('without dates, a new session counts, and the old one never again', async () => {
+  const states: Record<string, State> = { one: { serial: 5 }, two: { serial: 5 } };
+  const { world, stamp } = scene(states);
+  await stamp();
+  states['two'] = { session: 'new', serial: 1 };
+  expect([await stamp(), await stamp()]).toEqual(['new 1', 'new 1']);
+  states['two'] = 'down';
+  world.nowMs += 60_000;
+  await expect(stamp()).rejects.toThrow('one is behind');
 });
 
 test('a name keeps its addresses while the DNS fails', async () => {

@@ -1,6 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { refuse } from '../krillsync-error.ts';
 import { originsLimits } from '../limits.ts';
 import { headBytes, type Source } from './source.ts';
 
@@ -19,15 +21,23 @@ interface Offer {
   readonly source: Source;
   readonly stamp: string;
   readonly session: string;
+  /** -1 if it is something else, such as a login page. */
   readonly serial: number;
   readonly mtime: number | undefined;
   readonly body: Buffer;
   readonly place: string;
 }
 
-/** Serials can be compared only within a session. */
-const isNewer = (one: Offer, other: Offer): boolean =>
-  one.session === other.session ? one.serial > other.serial : (one.mtime ?? 0) > (other.mtime ?? 0);
+/**
+ * Serials can be compared only within a session. Without dates, the session that came later counts.
+ * @param sessions in the order in which they were first seen
+ */
+function isNewer(one: Offer, other: Offer, sessions: readonly string[]): boolean {
+  if (one.session === other.session || one.serial < 0 || other.serial < 0)
+    return one.serial > other.serial;
+  const later = (one.mtime ?? Number.NaN) - (other.mtime ?? Number.NaN);
+  return (later || sessions.indexOf(one.session) - sessions.indexOf(other.session)) > 0;
+}
 
 async function ask(source: Source, notification: string): Promise<Offer> {
   const stamp = await source.stamp(notification);
@@ -39,13 +49,16 @@ async function ask(source: Source, notification: string): Promise<Offer> {
   const head = body.toString('latin1', 0, headBytes);
   const session = /session_id\s*=\s*["']([^"']*)/.exec(head)?.[1] ?? '';
   const serial = Number(/\sserial\s*=\s*["'](\d+)/.exec(head)?.[1] ?? -1);
-  // Something else, such as a login page, must not look like a new session.
-  const mtime = serial < 0 ? -1 : file.mtime;
-  return { source, stamp, session, serial, mtime, body, place: file.place };
+  return { source, stamp, session, serial, mtime: file.mtime, body, place: file.place };
 }
 
-const addressesOf = async (host: string): Promise<readonly string[]> =>
-  (await lookup(host, { all: true })).map(({ address }) => address);
+/** The name may lead to this server too, which would always seem to be up to date. */
+async function addressesOf(host: string): Promise<readonly string[]> {
+  const all = (await lookup(host, { all: true })).map(({ address }) => address);
+  const own = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  const others = all.filter((address) => !own.some((each) => each.address === address));
+  return others.length > 0 ? others : all;
+}
 
 /** One source for each address of each origin. A name keeps its addresses while the DNS fails. */
 function endpoints({ origins, open, resolve = addressesOf, now = Date.now }: OriginsOptions) {
@@ -81,6 +94,7 @@ export function severalOrigins(options: OriginsOptions): Source {
   let answers: Offer[] = [];
   let best: { readonly offer: Offer; readonly atMs: number } | undefined;
   let isUnread = false;
+  const sessions: string[] = [];
 
   const question = (source: Source): Promise<Offer> => {
     const asked =
@@ -88,6 +102,7 @@ export function severalOrigins(options: OriginsOptions): Source {
       ask(source, notification)
         .then((offer) => {
           answers.push(offer);
+          if (!sessions.includes(offer.session)) sessions.push(offer.session);
           return offer;
         })
         .finally(() => open.delete(source));
@@ -101,12 +116,17 @@ export function severalOrigins(options: OriginsOptions): Source {
       throw errors[0];
     });
     await Promise.race([Promise.allSettled(asked), sleep(originsLimits.graceMs)]);
-    const offer = answers.reduce((one, other) => (isNewer(other, one) ? other : one), first);
+    const offer = answers.reduce(
+      (one, other) => (isNewer(other, one, sessions) ? other : one),
+      first,
+    );
     answers = [];
-    // The origin with the newest one may only have missed this round.
-    const isKept = best && isNewer(best.offer, offer) && now() - best.atMs < originsLimits.keptMs;
-    best = best && isKept ? best : { offer, atMs: now() };
-    return best.offer;
+    if (best === undefined || !isNewer(best.offer, offer, sessions)) best = { offer, atMs: now() };
+    // The origin with the newest one may only have missed some rounds.
+    if (now() - best.atMs < originsLimits.keptMs) return best.offer;
+    throw refuse(
+      `${offer.place} is behind, and no origin has serial ${best.offer.serial} of session ${best.offer.session} any more`,
+    );
   };
 
   return {
@@ -126,7 +146,7 @@ export function severalOrigins(options: OriginsOptions): Source {
       isUnread = false;
       return {
         place,
-        mtime: mtime === -1 ? undefined : mtime,
+        mtime,
         async *chunks() {
           yield body;
         },

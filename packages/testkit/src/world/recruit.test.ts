@@ -94,3 +94,19 @@ test('a slave without a join secret obeys the first master only', async () => {
   await world.at(h2).storageTls.close();
   expect(await offer(h3, 2)).toBe(2);
 });
+
+test.each([
+  [
+    'a text that is no certificate',
+    (own: string) => ({ [h1]: ['-----BEGIN PRIVATE KEY-----'], [h2]: [own] }),
+  ],
+  ['a name for an address', (own: string) => ({ '../etc': [], [h2]: [own] })],
+  ['no certificate of the slave', () => ({ [h1]: [] })],
+])('a slave takes no list with %s', async (_what, listOf) => {
+  const world = freshWorld({ nodes: 3 });
+  const certificates = listOf(String((await world.factsAt(h2)).storageTls?.certificate));
+  const facts = await world
+    .at(h2)
+    .offerTrust({ trust: { serial: 1, tls: false, certificates } }, h1);
+  expect(facts.storageTls).toMatchObject({ isOn: true, serial: null });
+});

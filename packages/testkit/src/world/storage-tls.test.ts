@@ -90,6 +90,18 @@ describe('a new cluster', () => {
     expect(await initWith(world, three, { replace })).toBe(0);
   });
 
+  test('is not formed in clear because the master has certificates of its operator', async () => {
+    const replace: Init['replace'] = ({ facts }) => ({
+      facts: async (release) => {
+        const { storageTls: _, ...others } = await facts(release);
+        return { ...others, hasOwnGlusterTls: true };
+      },
+    });
+    await expect(initWith(freshWorld({ nodes: 3 }), three, { replace })).rejects.toMatchObject({
+      findings: [{ message: expect.stringContaining(`GlusterFS on ${h1} has certificates`) }],
+    });
+  });
+
   test('cannot switch TLS off', async () => {
     await expect(initWith(await formedWorld(3), three, tls(false))).rejects.toMatchObject({
       findings: [{ message: 'storage.tls is false, but the volume has TLS' }],
@@ -114,6 +126,12 @@ describe('a cluster without TLS', () => {
       findings: [{ message: expect.stringContaining('all nodes have to change to TLS together') }],
     });
     expect(areOn(world)).toEqual([false, false, false]);
+  });
+
+  test('gets no new keys, because a thief could read them', async () => {
+    await expect(krillmanager(await plainWorld(), h1, 'replace-keys --yes')).rejects.toMatchObject({
+      findings: [{ hint: expect.stringContaining('set storage.tls to true') }],
+    });
   });
 
   test('changes to TLS wherever the command dies', async () => {
