@@ -36,6 +36,13 @@ export function swarmFault(swarm: SwarmMembership | null): Fault | null {
       'an election takes up to a minute. If it stays so, see whether most managers are up and reach each other',
     );
   }
+  if (/swarm-node\.crt.*not valid after/.test(swarm.problem)) {
+    return fault(
+      'swarm-expired',
+      "this node's certificate for Docker Swarm has expired",
+      'if other nodes are in the Swarm, wait for the agent. If all nodes have this fault, run "krillmanager recover"',
+    );
+  }
   return fault(
     'swarm-fails',
     `Docker Swarm: ${swarm.problem.replaceAll(/rpc error: code = \w+ desc = /g, '')}`,

@@ -127,6 +127,13 @@ test.each([
     'swarm-fails',
     /^Docker Swarm: bad log$/,
   ],
+  [
+    'a manager',
+    true,
+    'error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: certificate (1 - ptt) not valid after Sat, 26 Dec 2026 09:34:00 UTC',
+    'swarm-expired',
+    /has expired$/,
+  ],
   ['a worker', false, 'context deadline exceeded', 'swarm-fails', /deadline exceeded$/],
 ])('%s (%s) to which Docker says "%s" has the fault %s', (_who, manager, problem, code, what) => {
   const swarm = { ...inNoSwarm, state: 'active', manager, problem } as const;

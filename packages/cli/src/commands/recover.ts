@@ -97,10 +97,10 @@ function severity({ living, lost }: Survivors): SevereAct {
   };
 }
 
-const summaryText = ({ living, epoch }: Survivors): string =>
+const summaryText = ({ living, lost, epoch }: Survivors): string =>
   [
     `Recovered: the cluster goes on as epoch ${epoch}, with ${living.join(', ')}.`,
     'Back up Krill now: krillmanager backup',
-    'Then add new servers: krillmanager --slave-ips=IP,IP init',
+    ...(lost.length === 0 ? [] : ['Then add new servers: krillmanager --slave-ips=IP,IP init']),
     '',
   ].join('\n');

@@ -125,6 +125,10 @@ const table = {
     means: 'Docker reports another error of the Swarm',
     manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',
   },
+  'swarm-expired': {
+    means: "A node's certificate for Docker Swarm has expired",
+    manual: 'troubleshooting.md#all-servers-were-off-for-more-than-90-days',
+  },
   'swarm-drained': {
     means: '`docker node update --availability` keeps Krill away from a node',
     manual: 'troubleshooting.md#a-node-was-drained-in-docker',
