@@ -168,7 +168,7 @@ describe('a new cluster', () => {
     const ask = `curl -sk -o /dev/null -w '%{http_code}' -H @- https://krill.lab/api/v1/authorized`;
     const asked = (given: string) => lab.sh('h2', ask, { stdin: `Authorization: Bearer ${given}` });
     await cluster.wellAgain();
-    expect([await asked(token), await asked(await cluster.adminToken())]).toEqual(['401', '200']);
+    expect([await asked(token), await asked(await cluster.adminToken())]).toEqual(['403', '200']);
     // New connections use the new keys.
     await lab.reboot('h2');
     await cluster.wellAgain();
