@@ -63,7 +63,11 @@ lab_loops() {
 }
 
 remove_files() {
-  [[ -e $LAB_DIR/lab ]] || return 0
+  if [[ ! -e $LAB_DIR/lab ]]; then
+    # An "up" may have been killed between making the directory and marking it.
+    rmdir "$LAB_DIR" 2>/dev/null || true
+    return
+  fi
   rm -rf --one-file-system "$LAB_DIR"/h[0-9]* "$LAB_DIR/shared"
   rm -f "$LAB_DIR/lab"
   rmdir "$LAB_DIR" 2>/dev/null || say "left in $LAB_DIR what is not the lab's"
