@@ -60,6 +60,8 @@ test('status says that the remote is away', async () => {
 
 test('each request reaches the remote once, after a power cut', async () => {
   await ask('second-client');
+  // NGINX does not sync its log, and a power cut takes what is not on the disk.
+  await stored('grep -rl second-client /var/log/krillmanager/access && sync');
   await lab.kill('h1');
   await lab.boot('h1');
   await serveStore();
