@@ -47,9 +47,19 @@ test('init makes a mirror, although one origin is dead, and then has nothing to 
   });
 });
 
-test.each(['rrdp', 'rsync'] as const)('a validator gets all ROAs from it over %s', async (way) => {
-  expect((await cluster.validate(mirror, 'rpki-client', way)).vrps).toHaveLength(allRoas);
-  expect((await cluster.served(mirror, '1h'))[way]).toBeGreaterThan(0);
+test('a validator gets all ROAs from it over RRDP', async () => {
+  expect((await cluster.validate(mirror, 'rpki-client', 'rrdp')).vrps).toHaveLength(allRoas);
+  expect((await cluster.served(mirror, '1h')).rrdp).toBeGreaterThan(0);
+});
+
+// No validator, because a mirror has a test bed's trust anchor over HTTPS only.
+test('it has the same files as the node over rsync', async () => {
+  const filesOf = (host: 'h1' | 'h2') =>
+    onMirror(`cd "$(mktemp -d)"; rsync -r rsync://${cluster.ip(host)}/repo/ .
+      find . -type f -exec sha256sum {} + | sort`);
+  const files = await filesOf(mirror);
+  expect(files.match(/\.roa$/gm)).toHaveLength(allRoas);
+  expect(files).toBe(await filesOf(node));
 });
 
 test('it is no member, and has no key of the cluster', async () => {
