@@ -33,7 +33,7 @@ export class SwitchedModule {
   /** Runs on the second node, beside its normal services. */
   static async start(scene: Scene, maxConnections: number): Promise<SwitchedModule> {
     const { h2 } = scene;
-    await h2.sh(`install -d ${at}/source ${at}/publish ${at}/serving/ta`);
+    await h2.sh(`install -d ${at}/source ${at}/publish ${at}/serving/ta ${at}/serving/tls`);
     const module = new SwitchedModule(scene, await h2.fromHere(`${at}/source`));
     await module.next();
     await runRsyncd(scene, h2, maxConnections);
