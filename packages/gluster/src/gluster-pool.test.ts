@@ -202,7 +202,7 @@ describe('a change', () => {
   test('fails with a hint when gluster gives no answer', async () => {
     const failing = saying('timed-out-10.3.txt').pool.probe('km-a');
     await expect(failing).rejects.toMatchObject({
-      message: expect.stringContaining('no answer within 120 s'),
+      message: expect.stringContaining('has ended without an answer'),
       hint: expect.stringContaining('glusterd'),
       exitCode: 5,
     });

@@ -162,7 +162,7 @@ function missingKrill(answers: Answers): Fault {
     'krill-not-running',
     'Krill runs on no node',
     starting === undefined
-      ? 'if it stays so for more than a minute, see "krillmanager logs krill", and "docker service ps krillmanager-krill --no-trunc" on a manager'
+      ? 'if it stays so for more than a minute, see "krillmanager logs krill", and "docker service ps krillmanager-krill --no-trunc" on a manager. If a command was interrupted, run it again'
       : `wait: it is starting on ${starting}`,
   );
 }

@@ -134,6 +134,18 @@ describe('a cluster without TLS', () => {
     });
   });
 
+  test("changes to TLS, though an agent restarts glusterd before glusterd's answer", async () => {
+    const world = await plainWorld();
+    const { pool } = world.at(h1).machine;
+    const setOptions = pool.setOptions.bind(pool);
+    pool.setOptions = async (...given) => {
+      await setOptions(...given);
+      throw new Error('gluster has ended without an answer');
+    };
+    await initWith(world, three, tls(true));
+    await expectEncrypted(world);
+  });
+
   test('changes to TLS wherever the command dies', async () => {
     const changes = await crashAnywhere({
       prepare: plainWorld,

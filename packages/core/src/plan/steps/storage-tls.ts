@@ -3,6 +3,7 @@ import { count } from '../../model/count.ts';
 import type { Ip } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import {
+  hasTlsOptions,
   type KeyOffer,
   type NodeCertificateList,
   newerTrust,
@@ -72,12 +73,12 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       'change GlusterFS to TLS: Krill is away for up to two minutes, and RRDP and rsync go on',
     ask: () => ({ title: 'Changing GlusterFS to TLS', word: 'encrypt' }),
     apply: async ({ nodes, krill }, context) => {
-      const { swarm, holdKrill, pool } = context.ports;
+      const { swarm, holdKrill } = context.ports;
       try {
         if (krill !== null) await swarm.removeService(krill.name);
         await (await holdKrill(patienceMs.krillEnded)).release();
         // From here on the agents complete the switch, whatever happens to this command.
-        await pool.setOptions(volumeName, tlsOptions);
+        await setTlsOptions(context);
         await awaitSwitch(nodes, context);
       } finally {
         // Also after Ctrl-C. It starts as soon as the volume is back.
@@ -184,6 +185,22 @@ async function awaitAll(
     withinMs,
     what: `all servers ${what}`,
     hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again`,
+    failing: progress,
+  });
+}
+
+/** An agent restarts its glusterd as soon as it sees the options. That may cut off the answer. */
+async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext): Promise<void> {
+  const areSet = async (): Promise<boolean> => {
+    const volume = await pool.volume(volumeName);
+    if (!hasTlsOptions(volume?.options)) await pool.setOptions(volumeName, tlsOptions);
+    return true;
+  };
+  await until(areSet, {
+    clock,
+    withinMs: patienceMs.trust,
+    everyMs: 1000,
+    what: 'glusterd to take the options for TLS',
     failing: progress,
   });
 }
