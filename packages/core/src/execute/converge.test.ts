@@ -58,15 +58,31 @@ describe('convergence', () => {
     expect({ done, left: left.steps }).toEqual({ done: 2, left: [] });
   });
 
-  test('waits once if only waiting steps are left', async () => {
+  test('waits a few times if only waiting steps are left', async () => {
     const moving: Observed = { ...formed, services: [{ ...krillService, running: 0 }] };
     expect((await run([unnamed, moving, formed])).plans).toEqual([
       ['names.assign'],
       ['krill.await'],
     ]);
     const { plans, left } = await run([unnamed, moving]);
-    expect(plans).toEqual([['names.assign'], ['krill.await']]);
+    expect(plans).toEqual([['names.assign'], ...Array(4).fill(['krill.await'])]);
     expect(left.steps).toMatchObject([{ kind: 'krill.await' }]);
+  });
+
+  test('runs a new step, also if its plan waits for the same as the last one', async () => {
+    const moving: Observed = { ...formed, services: [{ ...krillService, running: 0 }] };
+    const { plans, left } = await run([moving, { ...moving, named: [] }, formed]);
+    expect(plans).toEqual([['krill.await'], ['names.assign', 'krill.await']]);
+    expect(left.steps).toEqual([]);
+  });
+
+  test('waits for one thing after another', async () => {
+    const moving: Observed = { ...formed, services: [{ ...krillService, running: 0 }] };
+    const serving = { hash: 'old', healthy: true, ready: true };
+    const booted = { ...formed, status: except(formed.status, h3, statusOf(h3, { serving })) };
+    const { plans, left } = await run([unnamed, moving, booted, formed]);
+    expect(plans).toEqual([['names.assign'], ['krill.await'], ['serving.await']]);
+    expect(left.steps).toEqual([]);
   });
 
   test('waits once for a node that came back during the run', async () => {

@@ -28,8 +28,9 @@ const waiting: readonly Step['kind'][] = [
   'volume.restartBricks',
 ];
 
-const onlyWaits = ({ steps }: Plan): boolean =>
-  steps.length > 0 && steps.every(({ kind }) => waiting.includes(kind));
+/** A wait may be needed again, although it has helped. */
+const changesOf = ({ steps }: Plan): readonly string[] =>
+  steps.filter(({ kind }) => !waiting.includes(kind)).map(canonicalJson);
 
 /** More plans than a cluster needs. It ends a run whose steps change each time. */
 const mostPlans = 5;
@@ -37,28 +38,25 @@ const mostPlans = 5;
 /**
  * Observes, plans, executes and observes again, until no steps are left or some did not help. Steps
  * may be new after a run: the contents of an unmounted volume are unknown, and a server whose
- * daemons restart shows its needs late. If only waiting steps remain, they run once. This happens
- * if Swarm moves Krill at that moment, or if a node has just booted.
+ * daemons restart shows its needs late. Waits come back if Swarm moves Krill at that moment, or if a node
+ * has just booted.
  */
 export async function converge(convergence: Convergence): Promise<Converged> {
   const { desired, look, check, run, scope } = convergence;
   const tried = new Set<string>();
   let done = 0;
-  let waited = false;
   let observed = await look();
   check(observed);
   let plan = scope.plan(observed, desired);
   for (let plans = 1; plan.steps.length > 0 && plans <= mostPlans; plans += 1) {
     await run(plan);
-    for (const step of plan.steps) tried.add(canonicalJson(step));
+    for (const change of changesOf(plan)) tried.add(change);
     done += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);
     observed = requireAnswers(await look(), scope);
     if (wasUnreadable) check(observed);
     plan = scope.plan(observed, desired);
-    const waits = onlyWaits(plan);
-    if (waits ? waited : plan.steps.some((step) => tried.has(canonicalJson(step)))) break;
-    waited ||= waits;
+    if (changesOf(plan).some((change) => tried.has(change))) break;
   }
   return { done, left: plan };
 }
