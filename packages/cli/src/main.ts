@@ -25,6 +25,8 @@ async function main(name: string, argv: readonly string[]): Promise<number> {
 const openMachine = async () => (await import('./run/machine.ts')).openCommandMachine();
 
 async function krillmanager(argv: readonly string[]): Promise<number> {
+  // Node reads this before its first access to a file. With its four threads, the copy mostly waits.
+  if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
   return runProgram(argv, await openMachine(), () => import('@krillmanager/krillsync'));
 }

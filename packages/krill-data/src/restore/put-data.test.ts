@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { data } from '../testing/sample-data.ts';
 import { put, root } from '../testing/test-directory.ts';
-import { putData } from './put-data.ts';
+import { putData, spreadOverDirectories } from './put-data.ts';
 
 const krill = { uid: 1012, gid: 1012 };
 const asRoot = process.getuid?.() === 0 ? test : test.skip;
@@ -44,4 +44,9 @@ asRoot('a failure ends the copying, and leaves nothing on the volume', async () 
   await expect(failing).rejects.toThrow('no space');
   expect(copied).toBeLessThan(100);
   expect(await readdir(root)).not.toContain('volume');
+});
+
+test('files that are copied together are in different directories', () => {
+  const files = ['a/1', 'a/2', 'a/3', 'a/4', 'b/1', 'b/2'];
+  expect(spreadOverDirectories(files)).toEqual(['a/1', 'b/1', 'a/2', 'a/3', 'b/2', 'a/4']);
 });

@@ -4,8 +4,8 @@ import { allEnded } from '@krillmanager/core';
 import { confinedFiles, copyDurably, filesBelow } from '@krillmanager/host';
 import { isRestored, layout } from '../layout.ts';
 
-/** Many files at a time, because the volume needs some milliseconds for each. */
-const atATime = 16;
+/** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
+const filesAtATime = 32;
 
 export interface Owner {
   readonly uid: number;
@@ -58,12 +58,13 @@ const filesToRestore = async (data: string) => (await filesBelow(data)).filter(i
 async function copyFiles(data: string, to: string, owner: Owner, progress: Progress) {
   const files = await filesToRestore(data);
   // krillsync runs as another user. It must reach the repository and nothing else.
-  await makeDirectory(to, 0o711, owner);
+  await makeDirectory(to, owner);
+  await chmod(to, 0o711);
   const haveDirectory = directoryMaker(to, owner);
   let done = 0;
   // If one loop fails, it ends the generator for all.
   const left = (function* () {
-    yield* files;
+    yield* spreadOverDirectories(files);
   })();
   const work = async (): Promise<void> => {
     for (const file of left) {
@@ -74,7 +75,18 @@ async function copyFiles(data: string, to: string, owner: Owner, progress: Progr
     }
   };
   // After a failure the caller removes the directory, so no copy may still be under way.
-  await allEnded(Array.from({ length: atATime }, work));
+  await allEnded(Array.from({ length: filesAtATime }, work));
+}
+
+/**
+ * The kernel makes the files of a directory one after the other. So each directory's files are spread
+ * over the whole copy, and the largest one is busy from the beginning to the end.
+ */
+export function spreadOverDirectories(files: readonly string[]): readonly string[] {
+  return [...Map.groupBy(files, dirname).values()]
+    .flatMap((names) => names.map((file, at) => ({ file, share: at / names.length })))
+    .toSorted((a, b) => a.share - b.share)
+    .map(({ file }) => file);
 }
 
 /** Makes each directory below `root` once, when its first file needs it. So progress shows at once. */
@@ -83,15 +95,14 @@ function directoryMaker(root: string, owner: Owner): (directory: string) => Prom
   const have = (directory: string): Promise<void> => {
     const making =
       made.get(directory) ??
-      have(dirname(directory)).then(() => makeDirectory(join(root, directory), 0o700, owner));
+      have(dirname(directory)).then(() => makeDirectory(join(root, directory), owner));
     made.set(directory, making);
     return making;
   };
   return have;
 }
 
-async function makeDirectory(path: string, mode: number, { uid, gid }: Owner): Promise<void> {
-  await mkdir(path);
+async function makeDirectory(path: string, { uid, gid }: Owner): Promise<void> {
+  await mkdir(path, 0o700);
   await chown(path, uid, gid);
-  await chmod(path, mode);
 }
