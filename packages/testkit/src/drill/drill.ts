@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabHost } from '../lab.ts';
+import { addMirror } from '../proof/add-mirror.ts';
 import type { Cluster } from '../proof/cluster.ts';
 import { eventually } from '../proof/until.ts';
 import { awaitWell } from './await-well.ts';
@@ -12,6 +13,8 @@ import { type Random, seeded } from './random.ts';
 import { Reader } from './reader.ts';
 import { Validators } from './validators.ts';
 import { Writer } from './writer.ts';
+
+const mirrorsRoundTripMs = 150;
 
 export interface Round {
   readonly faults: readonly string[];
@@ -33,14 +36,30 @@ export class Drill {
   readonly #validators: Validators;
   #payloads: readonly string[] = [];
 
-  static async open(cluster: Cluster, hosts: readonly LabHost[], seed: number, history: History) {
+  /** @param mirrors running hosts that become distant mirrors. They are read, and never struck */
+  static async open(
+    cluster: Cluster,
+    hosts: readonly LabHost[],
+    seed: number,
+    history: History,
+    mirrors: readonly LabHost[] = [],
+  ) {
     await cluster.trust('h1');
-    return new Drill(cluster, hosts, { seed, history, token: await cluster.adminToken() });
+    for (const mirror of mirrors) {
+      await addMirror(
+        cluster,
+        mirror,
+        hosts.map((host) => cluster.ip(host)),
+      );
+      await cluster.lab.delay(mirror, mirrorsRoundTripMs);
+    }
+    return new Drill(cluster, hosts, mirrors, { seed, history, token: await cluster.adminToken() });
   }
 
   private constructor(
     cluster: Cluster,
     hosts: readonly LabHost[],
+    mirrors: readonly LabHost[],
     { seed, history, token }: { seed: number; history: History; token: string },
   ) {
     this.history = history;
@@ -48,9 +67,10 @@ export class Drill {
     this.#hosts = hosts;
     this.#random = seeded(`scenes ${seed}`);
     this.#apis = hosts.map((host) => krillApi(cluster, host, token));
-    this.#readers = new Map(hosts.map((host) => [host, new Reader(cluster, host, history)]));
+    const serving = [...hosts, ...mirrors];
+    this.#readers = new Map(serving.map((host) => [host, new Reader(cluster, host, history)]));
     this.#writer = new Writer(this.#apis, history, seeded(`writer ${seed}`));
-    this.#validators = new Validators(cluster, hosts, history);
+    this.#validators = new Validators(cluster, serving, history);
   }
 
   /** The requests to nodes that were up. */
@@ -90,7 +110,7 @@ export class Drill {
 
   /** Validators over rsync, and the one that keeps running, have to follow, too. */
   async finish(): Promise<void> {
-    await this.#validators.compareSlowly(this.#payloads);
+    await this.#validators.compareSlowly(this.#payloads, this.#hosts);
   }
 
   async close(): Promise<void> {

@@ -9,7 +9,8 @@ import { Drill } from './drill.ts';
 import { History } from './history.ts';
 import { describeDrill, runDrill } from './run-drill.ts';
 
-const usage = `Usage: scripts/drill [--nodes 1|3|5] [--minutes N] [--seed N] [--json] [--only FAULT,…] [--release FILE]
+const usage = `Usage: scripts/drill [--nodes 1|3|5] [--minutes N] [--seed N] [--json] [--only FAULT,…]
+                     [--mirror] [--release FILE]
 
 Forms a cluster in a lab of its own, and strikes it with random faults. Exit code 1: a rule was broken.
 Then the lab stays up, for a look. SIGTERM ends the drill after its round, with all checks.
@@ -19,6 +20,7 @@ LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
   --minutes N     no fault begins after this time (default: 10)
   --seed N        the same seed gives the same faults (default: a random one)
   --only FAULT,…  these faults only: ${allFaults.map(({ name }) => name).join(' ')}
+  --mirror        also read a mirror that is 150 ms away
   --release FILE  the archive of another release
 
 Example: scripts/drill --nodes 1 --minutes 5 --only power-all,full-disks
@@ -34,6 +36,7 @@ function readOptions() {
       seed: text,
       only: text,
       release: text,
+      mirror: flag,
       json: flag,
       help: flag,
     },
@@ -63,7 +66,9 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   await cluster.prepare(hosts, smallTestbed.configuration);
   await cluster.initWith(hosts.slice(1));
   const history = new History(`${seed}-on-${nodes}`);
-  const drill = await Drill.open(cluster, hosts, seed, history);
+  const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
+  await cluster.lab.up(nodes + mirrors.length);
+  const drill = await Drill.open(cluster, hosts, seed, history, mirrors);
   const early = new AbortController();
   process.once('SIGTERM', () => early.abort());
   const result = await runDrill(drill, { ...options, say, stop: early.signal }).finally(() =>

@@ -15,6 +15,7 @@ export class Validators {
   readonly #kept: ReadonlyMap<LabHost, RelyingParty>;
   readonly #fort: ReturnType<typeof runningFort>;
 
+  /** @param hosts nodes and mirrors */
   constructor(cluster: Cluster, hosts: readonly LabHost[], history: History) {
     this.#cluster = cluster;
     this.#history = history;
@@ -57,11 +58,14 @@ export class Validators {
     await Promise.all(all);
   }
 
-  /** These take up to a minute, so they are for the end of a drill. */
-  async compareSlowly(wanted: readonly string[]): Promise<void> {
+  /**
+   * These take up to a minute, so they are for the end of a drill.
+   * @param nodes no mirror, because it has no trust anchor for rsync
+   */
+  async compareSlowly(wanted: readonly string[], nodes: readonly LabHost[]): Promise<void> {
     await Promise.all([
       this.#compare('the running FORT', wanted, this.#fort.vrps),
-      ...[...this.#kept.keys()].map((host) => this.#compareNew(host, 'rsync', wanted)),
+      ...nodes.map((host) => this.#compareNew(host, 'rsync', wanted)),
     ]);
   }
 
