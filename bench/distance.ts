@@ -1,88 +1,121 @@
 /**
- * What distance costs: a ROA, Krill's start and a backup on three nodes, by the round trip between
- * them. Then how long a mirror is behind, over 150 ms with 1 % loss. The first row is the floor.
+ * What size and distance cost on three nodes: a ROA's way to the last node, Krill's start, a backup, and
+ * the copy of a restore. The columns are this release, 85a6ef85, and a plain Krill on a local disk.
  *
- * Usage, as root after scripts/build: node bench/distance.ts [MS …]   (default: 0 10 20)
+ * Usage, as root after scripts/build: node bench/distance.ts [CASxROAS:MS …]   (default: 10x27:20 1000x7:0)
  */
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { minuteMs, paths } from '../packages/core/src/index.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
-import { addMirror } from '../packages/testkit/src/proof/add-mirror.ts';
 import { Cluster } from '../packages/testkit/src/proof/cluster.ts';
+import { earlierRelease } from '../packages/testkit/src/proof/earlier-releases.ts';
 import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
 import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
-import { smallTestbed } from '../packages/testkit/src/proof/small-testbed.ts';
-import { percentile } from './formed-cluster.ts';
+import { eventually } from '../packages/testkit/src/proof/until.ts';
+import { objectsOf, putRegistry } from '../packages/testkit/src/registry/put-registry.ts';
+import { krillsStart, percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 
-const roundTrips = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [0, 10, 20];
-const calls = 6;
+interface Case {
+  readonly cas: number;
+  readonly roas: number;
+  readonly roundTripMs: number;
+}
+
+const rows = ['ROA → last node', "Krill's start", 'backup', 'copy of a restore'];
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
+const patient = { deadlineMs: 30 * minuteMs };
+/** Krill makes a test bed of this size within a minute. A larger one is put in its place. */
+const mostMade = 500;
 const cluster = new Cluster({
   dir: '/var/tmp/krillmanager-lab-95',
   net: '10.95.0',
   net6: 'fd95::',
 });
 const { lab } = cluster;
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-await cluster.prepare(hosts, smallTestbed.configuration);
-await cluster.init();
-await cluster.trust('h1');
-const ips = hosts.map((host) => cluster.ip(host));
-const ca = readFileSync(cluster.authority);
-const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
-const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 120_000 };
-
-async function timeOf(...argv: readonly string[]): Promise<string> {
-  const beganMs = performance.now();
-  await lab.exec('h1', ['krillmanager', ...argv], { deadlineMs: 600_000 });
-  return seconds(performance.now() - beganMs);
+function parseCase(text: string): Case {
+  const [cas, roas, roundTripMs = Number.NaN] = text.split(/[x:]/).map(Number);
+  if (cas && roas && roundTripMs >= 0) return { cas, roas, roundTripMs };
+  throw new Error(`${text}: wanted CASxROAS:MS, such as 10x27:20`);
 }
 
-/** @param then runs after each ROA. @returns the times until the last node served */
-async function publishSome(then: () => Promise<unknown> = async () => null) {
-  const times: number[] = [];
-  for (let call = 0; call < calls; call += 1) {
-    await sleep(2000);
-    times.push((await timeOfRoa(asked, call % 2 === 0)).servedMs);
-    await then();
-  }
-  return times;
-}
+/** Krill leaves a second between two serials for each 2 MB of the snapshot. */
+const pauseMs = (size: Case): number => 3000 + 1.5 * objectsOf(size);
 
-for (const ms of roundTrips) {
+async function form(release: string | null, size: Case): Promise<void> {
+  const isLarge = objectsOf(size) > mostMade;
+  const { cas, roas } = isLarge ? { cas: 1, roas: 1 } : size;
+  const configuration = {
+    domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
+    krill: { mode: 'testbed', cas, roas },
+    tls: { mode: 'private' },
+  };
+  cluster.release = release;
+  await cluster.prepare(hosts, JSON.stringify(configuration));
+  await cluster.init();
+  if (isLarge) await putRegistry(lab, size);
+  await cluster.trust('h1');
   // A round trip passes the cables of two hosts.
-  for (const host of hosts) await lab.delay(host, ms / 2);
-  const roa = seconds(percentile(await publishSome(), 50));
-  const [restart, backup] = [await timeOf('restart', 'krill'), await timeOf('backup', '--yes')];
-  const note = (await cluster.status('h1')).nodes[0]?.notes.find((each) =>
-    each.includes('round trip'),
-  );
-  console.log(
-    `${ms} ms: ROA at the last node ${roa}, restart krill ${restart}, backup ${backup}, load ${loadavg()[0]?.toFixed(1)}`,
-  );
-  if (note !== undefined) console.log(`  status: ${note}`);
+  for (const host of hosts) await lab.delay(host, size.roundTripMs / 2);
 }
-for (const host of hosts) await lab.delay(host, 0);
 
-await lab.up(4);
-await addMirror(cluster, 'h4', ips);
-await lab.delay('h4', 150);
-await lab.loss('h4', 1);
-const notification = '/var/lib/krillmanager/publish/rrdp/notification.xml';
-const behind: number[] = [];
-await publishSome(async () => {
-  const beganMs = performance.now();
-  // On the hosts' disks, because a client would have the long cable, too.
-  const served = await lab.sh('h1', `grep -o ' serial="[0-9]*"' ${notification} | head -1`);
-  await lab.sh('h4', `until grep -qF '${served.trim()}' ${notification}; do sleep 0.05; done`);
-  behind.push(performance.now() - beganMs);
-});
-console.log(
-  `a mirror at 150 ms with 1 % loss: behind by ${seconds(percentile(behind, 50))}, at most ${seconds(Math.max(...behind))}, load ${loadavg()[0]?.toFixed(1)}`,
-);
-publisher.close();
-asked.fetcher.close();
+async function medianOfRoas(size: Case): Promise<number> {
+  const [ips, ca] = [hosts.map((host) => cluster.ip(host)), readFileSync(cluster.authority)];
+  const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
+  const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 5 * minuteMs };
+  const times: number[] = [];
+  for (const isThere of [true, false, true, false]) {
+    await sleep(pauseMs(size));
+    times.push((await timeOfRoa(asked, isThere)).servedMs / 1000);
+  }
+  publisher.close();
+  asked.fetcher.close();
+  // The first call may wait for the tasks of Krill's start.
+  return percentile(times.slice(1), 50);
+}
+
+async function timeOfBackup(): Promise<number> {
+  let beganMs = 0;
+  const backUp = () => {
+    beganMs = performance.now();
+    return lab.exec('h1', ['krillmanager', 'backup', '/root/backup.tar.gz'], patient);
+  };
+  // The cluster's first daily backup may be under way.
+  await eventually(backUp, Boolean, patient.deadlineMs);
+  return (performance.now() - beganMs) / 1000;
+}
+
+/** @returns the numbers that a script of distance.d prints on h1 */
+async function script(name: string, size: Case, before: readonly string[] = []) {
+  const text = readFileSync(new URL(`distance.d/${name}.sh`, import.meta.url), 'utf8');
+  const variables = ['env', `BRICK=${paths.brick}`, `PAUSE=${pauseMs(size) / 4000}`];
+  const said = await lab.exec('h1', [...variables, ...before, 'bash', '-euc', text], patient);
+  return said.trim().split(' ').map(Number);
+}
+
+async function measure(release: string | null, size: Case): Promise<readonly number[]> {
+  await form(release, size);
+  const roa = await medianOfRoas(size);
+  const backup = await timeOfBackup();
+  return [roa, await krillsStart(lab), backup, ...(await script('restore-copy', size))];
+}
+
+const given = process.argv.slice(2);
+for (const size of (given.length > 0 ? given : ['10x27:20', '1000x7:0']).map(parseCase)) {
+  const now = await measure(null, size);
+  const earlier = await measure(await earlierRelease('85a6ef85'), size);
+  // The Krill of 85a6ef85 has no patches.
+  const plain = await script('plain-krill', size, ['unshare', '--net']);
+  console.log(
+    `${objectsOf(size)} objects, ${size.roundTripMs} ms, load ${loadavg()[1]?.toFixed(1)}: this release | 85a6ef85 | plain Krill`,
+  );
+  rows.forEach((row, at) => {
+    console.log(
+      `  ${row}: ${[now, earlier, plain].map((each) => `${each[at]?.toFixed(1)} s`).join(' | ')}`,
+    );
+  });
+}
 await lab.down();

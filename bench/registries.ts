@@ -22,7 +22,7 @@ import {
   type RegistrySize,
 } from '../packages/testkit/src/registry/put-registry.ts';
 import { fetched } from '../packages/testkit/src/web/fetched.ts';
-import { formedCluster, percentile } from './formed-cluster.ts';
+import { formedCluster, krillsStart, percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 
 const calls = 5;
@@ -41,7 +41,8 @@ for (const size of sizes.length > 0 ? sizes : usual) {
   console.log(`${objectsOf(size)} objects, ${size.cas} CAs, ${size.roas} ROAs each`);
   await putRegistry(lab, size);
   await wellAgain();
-  await told("Krill's start", krillsStart);
+  await told("Krill's start", async () => `${await krillsStart(lab)} s`);
+  await wellAgain();
   await told('ROA → last node, median', () => medianOfRoas(size));
   await told('disk of a serial on a node', diskOfSerial);
   await told("Krill's host dies: answers / publishes", hostsDeath);
@@ -73,27 +74,6 @@ async function krillAnswers(ip = ''): Promise<void> {
   const asked = { ip, authority: `${place.dir}/shared/ca.pem`, curl: ['--max-time', '3'] };
   const health = () => fetched('https://krill.lab/health', asked);
   await eventually(health, (answer) => answer.status === 200, 10 * minuteMs);
-}
-
-/**
- * The times from the start of Krill's process to its first answer. Krill's supervisors log one line
- * per start.
- */
-async function starts(): Promise<readonly string[]> {
-  // The command fails if a node's log is missing for a moment. The other logs are there.
-  const argv = ['docker', 'service', 'logs', '--raw', '--timestamps', 'krillmanager-krill'];
-  const { stdout, stderr } = await lab.tryExec('h1', argv);
-  // Docker sorts the lines by container, so they are sorted by time here.
-  const lines = `${stdout}\n${stderr}`.split('\n').toSorted();
-  return lines.flatMap((line) => /Krill answers after ([\d.]+ s)/.exec(line)?.[1] ?? []);
-}
-
-async function krillsStart(): Promise<string> {
-  const before = (await starts()).length;
-  await lab.exec('h1', ['krillmanager', 'restart', 'krill'], { deadlineMs: 10 * minuteMs });
-  const all = await eventually(starts, ({ length }) => length > before, 10 * minuteMs);
-  await wellAgain();
-  return all.at(-1) ?? '';
 }
 
 async function medianOfRoas(size: RegistrySize): Promise<string> {
