@@ -67,14 +67,13 @@ async function medianOfRoas(size: Case): Promise<number> {
   const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
   const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 5 * minuteMs };
   const times: number[] = [];
-  for (const isThere of [true, false, true, false]) {
-    await sleep(pauseMs(size));
+  for (const isThere of [true, false, true]) {
+    await Promise.all([sleep(pauseMs(size)), script('await-rest', size)]);
     times.push((await timeOfRoa(asked, isThere)).servedMs / 1000);
   }
   publisher.close();
   asked.fetcher.close();
-  // The first call may wait for the tasks of Krill's start.
-  return percentile(times.slice(1), 50);
+  return percentile(times, 50);
 }
 
 async function timeOfBackup(): Promise<number> {
@@ -100,7 +99,11 @@ async function measure(release: string | null, size: Case): Promise<readonly num
   await form(release, size);
   const roa = await medianOfRoas(size);
   const backup = await timeOfBackup();
-  return [roa, await krillsStart(lab), backup, ...(await script('restore-copy', size))];
+  const all = [roa, await krillsStart(lab), backup, ...(await script('restore-copy', size))];
+  console.error(
+    `${release === null ? 'this release' : '85a6ef85'} is measured: ${all.map((each) => each.toFixed(1)).join(' ')}`,
+  );
+  return all;
 }
 
 const given = process.argv.slice(2);

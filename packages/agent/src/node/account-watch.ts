@@ -1,6 +1,6 @@
 import { hourMs, krillsyncUid, krillUid } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
-import { periodic } from './periodic.ts';
+import { watchForNote } from './periodic.ts';
 
 const users = { [krillUid]: 'Krill', [krillsyncUid]: 'krillsync' } as Record<string, string>;
 
@@ -10,14 +10,12 @@ const askAccounts = async (): Promise<string> =>
 
 /** The kernel knows numbers only: an account with Krill's user id can do all that Krill can. */
 export function accountWatch(nowMs: () => number, ask: () => Promise<string> = askAccounts) {
-  const found = { faults: [], note: null as string | null };
-  const look = async (): Promise<void> => {
+  return watchForNote(hourMs, nowMs, async () => {
     const lines = (await ask().catch(() => '')).split('\n').filter((line) => line !== '');
     const notes = lines.map((line) => {
       const [name, , id = ''] = line.split(':');
       return `the account ${name} has the user id ${id} of ${users[id]}, and all its rights: give it another id`;
     });
-    found.note = notes.join('; ') || null;
-  };
-  return Object.assign(found, { look: periodic(() => hourMs, nowMs, look) });
+    return notes.join('; ') || null;
+  });
 }

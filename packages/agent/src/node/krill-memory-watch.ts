@@ -1,6 +1,6 @@
 import { type Containers, mebibyte } from '@krillmanager/core';
 import type { ContainerMemory } from '@krillmanager/docker';
-import { periodic } from './periodic.ts';
+import { watchForNote } from './periodic.ts';
 
 const everyMs = 60_000;
 /** One large call can take the rest. */
@@ -14,17 +14,14 @@ interface MemoryPorts {
 
 /** Warns before the kernel ends a Krill that has reached its limit. */
 export function krillMemoryWatch({ containers, memoryOf, clock }: MemoryPorts) {
-  const found = { faults: [], note: null as string | null };
-  const look = async (): Promise<void> => {
+  return watchForNote(everyMs, clock.now, async () => {
     const all = await containers.singletons().catch(() => []);
     const krill = all.find(({ name, running }) => name === 'krill' && running);
     const memory = krill && (await memoryOf(krill.id).catch(() => null));
-    found.note = null;
-    if (!memory || memory.usedBytes < warningShare * memory.limitBytes) return;
+    if (!memory || memory.usedBytes < warningShare * memory.limitBytes) return null;
     const [used, limit] = [memory.usedBytes, memory.limitBytes].map((bytes) =>
       Math.round(bytes / mebibyte),
     );
-    found.note = `Krill uses ${used} of its ${limit} MiB, and is killed if it needs more: raise limits.krillMiB`;
-  };
-  return Object.assign(found, { look: periodic(() => everyMs, clock.now, look) });
+    return `Krill uses ${used} of its ${limit} MiB, and is killed if it needs more: raise limits.krillMiB`;
+  });
 }

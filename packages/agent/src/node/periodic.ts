@@ -47,3 +47,19 @@ export function watch<Seen extends unknown[]>(
   });
   return Object.assign(found, { look });
 }
+
+/**
+ * The same for something that is no fault.
+ * @param find never fails
+ */
+export function watchForNote(
+  restMs: number,
+  nowMs: () => number,
+  find: () => Promise<string | null>,
+) {
+  const found = { faults: [], note: null as string | null };
+  const look = periodic(restMs, nowMs, async () => {
+    found.note = await find();
+  });
+  return Object.assign(found, { look });
+}

@@ -76,3 +76,10 @@ test.each([
 test('nothing is known of a node without krillsync', async () => {
   expect(await readAgeing(nowMs, dir)).toEqual({ behind: null, expired: null });
 });
+
+test('a mirror that has never reached its origin says so at once, and a new node does not', async () => {
+  const health = { ...refused, serial: null, errorSince: ago(5) };
+  writeFileSync(join(dir, 'health.json'), JSON.stringify(health));
+  expect((await readAgeing(nowMs, dir, undefined, true)).behind?.code).toBe('nothing-new');
+  expect((await readAgeing(nowMs, dir)).behind).toBeNull();
+});

@@ -30,11 +30,12 @@ export async function readAgeing(
   nowMs: number,
   directory: string = join(paths.publish, 'state'),
   warningMs = usualWarningMs,
+  isMirror = false,
 ): Promise<Ageing> {
   const health = await readReport(join(directory, 'health.json'));
   const { validUntil } = health;
   return {
-    behind: behind(health, nowMs),
+    behind: behind(health, nowMs, isMirror),
     expired: expired(health, nowMs),
     ...(timeOf(validUntil) > nowMs && { validUntil: isoTime(validUntil) }),
     ...endsSoon(health, nowMs, warningMs),
@@ -47,12 +48,12 @@ type Health = Readonly<Record<string, unknown>>;
 function behind(
   { at, fault: where, error, errorSince, serial }: Health,
   nowMs: number,
+  isMirror: boolean,
 ): Fault | null {
   // If the fault is local, krillsync is unhealthy, which is reported with its reason.
   if (where !== 'source' || typeof error !== 'string') return null;
   // A new mirror has nothing to serve until it reaches its origin.
-  const isFirstFetch =
-    serial === null && error.includes('https://') && !error.includes('/krill/data');
+  const isFirstFetch = isMirror && serial === null;
   const lasts = isFirstFetch || nowMs - timeOf(errorSince) >= lastingMs;
   if (!lasts || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
   const said = printable(error).slice(0, errorMaxLength);

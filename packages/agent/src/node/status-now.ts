@@ -61,7 +61,14 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
       readKrillTroubles(now),
       readCaReport(now),
       serves ? readHeldUpdate() : null,
-      serves ? readAgeing(now, undefined, manifestWarningMs(settings)) : undefined,
+      serves
+        ? readAgeing(
+            now,
+            undefined,
+            manifestWarningMs(settings),
+            settings?.publication !== undefined,
+          )
+        : undefined,
       allContainers(machine),
       answers ? machine.mount.copies() : undefined,
       serves ? readRsyncVersion() : null,
