@@ -74,13 +74,26 @@ test('a backup is made every day, after an hour at first, and the newest stay', 
   expect(await after(24)).toMatchObject({ made: 2, last: '2026-12-25T01:00:00Z' });
 });
 
+test('a backup that a short fault has ended is repeated within minutes', async () => {
+  const { after, state } = keeper();
+  state.fails = true;
+  expect((await after(1)).problem).toContain('there is no backup');
+  await after(1 / 60);
+  state.fails = false;
+  expect(await after(1 / 60)).toMatchObject({ made: 0 });
+  expect(await after(1 / 60)).toMatchObject({ made: 1, problem: null });
+});
+
 test('a failure is repeated each hour, and becomes a problem after two days', async () => {
   const { state, after } = keeper();
   await after(1);
   state.fails = true;
   expect(await after(24)).toMatchObject({ problem: null });
   const problem =
-    'the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup" on this node [backup-fails]';
+    'the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup DIRECTORY" on this node [backup-fails]'.replace(
+      'DIRECTORY',
+      directory,
+    );
   expect(await after(24)).toMatchObject({ made: 1, problem });
   state.fails = false;
   expect(await after(1)).toMatchObject({ made: 2, problem: null });

@@ -10,6 +10,7 @@ import {
   type Ip,
   messageOf,
   minuteMs,
+  paths,
   until,
 } from '@krillmanager/core';
 import { watch } from '../node/periodic.ts';
@@ -17,7 +18,7 @@ import { ownAddress } from '../node/view.ts';
 import { type MadeBackup, type OffSitePorts, offSiteKeeper } from './off-site-keeper.ts';
 
 const lookEveryMs = 60_000;
-/** A new cluster is left alone at first. After a failure the next attempt waits as long. */
+/** A new cluster is left alone at first. After failures, the pause doubles from a minute up to this. */
 const restMs = hourMs;
 /** Backups after a new key: the least time since the last attempt, and how many in one interval. */
 const extra = { restMs: 5 * minuteMs, most: 3 };
@@ -59,18 +60,21 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
   const copy = offSiteKeeper(ports, say);
   let triedAtMs = startedAtMs;
   let failure = '';
+  let failures = 0;
+  const pauseMs = () =>
+    failures === 0 ? restMs : Math.min(restMs, minuteMs * 2 ** (failures - 1));
 
   const backUpNow = async (directory: string, keep: number): Promise<void> => {
     triedAtMs = clock.now();
     try {
       await local.directory(directory, { mode: 0o700, uid: 0, gid: 0 });
       await backUpInTurn(ports, directory);
-      failure = '';
+      [failure, failures] = ['', 0];
       const made = await backupsIn(ports, directory);
       for (const { name } of made.slice(0, -keep)) await rm(join(directory, name));
       say(`backup made in ${directory}`);
     } catch (error) {
-      failure = `: ${messageOf(error)}`;
+      [failure, failures] = [`: ${messageOf(error)}`, failures + 1];
       say(`no backup${failure}`);
     }
   };
@@ -106,7 +110,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
       at === null || clock.now() - Date.parse(at) >= hours * hourMs;
     const newest = async () => (await backupsIn(ports, directory)).at(-1)?.at ?? null;
     const before = await newest();
-    const isDue = isOlder(before, everyHours) && clock.now() - triedAtMs >= restMs;
+    const isDue = isOlder(before, everyHours) && clock.now() - triedAtMs >= pauseMs();
     if (isDue || takesExtra(before, everyHours)) await backUpNow(directory, keep);
     const made = await backupsIn(ports, directory);
     const last = made.at(-1)?.at ?? null;
@@ -117,7 +121,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const faults: Fault[] = [];
     if (failure !== '' && isOlder(last, 2 * everyHours)) {
       const which = last === null ? 'there is no backup' : `the last backup was made at ${last}`;
-      faults.push(backupFails(`${which}${failure}`));
+      faults.push(backupFails(`${which}${failure}`, directory));
     }
     found.note = copied?.isInClear ? inClear(remote) : null;
     if (copied !== null && copied.failure !== null) {
@@ -144,8 +148,12 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
 const inClear = (remote = ''): string =>
   `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;
 
-const backupFails = (what: string): Fault =>
-  fault('backup-fails', what, 'run "krillmanager backup" on this node');
+const backupFails = (what: string, directory: string = paths.backups): Fault =>
+  fault(
+    'backup-fails',
+    what,
+    `run "krillmanager backup${directory === paths.backups ? '' : ` ${directory}`}" on this node`,
+  );
 
 /** Agents that started together want their backups at the same time. */
 const backUpInTurn = ({ backUp, clock }: BackupPorts, directory: string): Promise<void> =>

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { UserError } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
 import { changedFiles } from './changed-files.ts';
 
@@ -103,7 +104,10 @@ async function readLastChanges(
   })();
   const stoodStillMs = Math.round(performance.now() - startedAt);
   if (!stoodStill) {
-    throw new Error(`the volume is slow: the last changes were not read in ${stoodStillMs} ms`);
+    throw new UserError(
+      `the volume is slow: the last changes were not read in ${stoodStillMs} ms`,
+      { hint: 'see "krillmanager status", then run the command again' },
+    );
   }
   return { last, files, stoodStillMs };
 }
