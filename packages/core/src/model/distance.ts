@@ -1,9 +1,9 @@
 import type { Ip } from './ip.ts';
 
-/** At this round trip, a ROA takes about twice as long as in one room (docs/performance.md). */
+/** At this round trip, a ROA takes about three times as long as in one room (docs/performance.md). */
 const farMs = 10;
 /** Krill and krillsync wait for so many, one after the other, until the last node serves a ROA. */
-const roundTripsOfRoa = 350;
+const roundTripsOfRoa = 400;
 
 /** What it costs that these servers are far away; null if none is. @param roundTrips in ms */
 export function describeDistance(roundTrips: ReadonlyMap<Ip, number>): string | null {
