@@ -115,7 +115,12 @@ function furnish(scratch: string, { ip, names, authority, tal }: Repository): vo
   chmodSync(scratch, 0o755);
   writeFileSync(join(scratch, 'hosts'), `127.0.0.1 localhost\n${ip} ${names.join(' ')}\n`);
   writeFileSync(join(scratch, 'tals/test.tal'), readFileSync(tal));
-  writeFileSync(join(scratch, 'cas/ca.pem'), readFileSync(authority));
+  // `openssl rehash` skips a file with several certificates, and a mirror has its own authority.
+  readFileSync(authority, 'utf8')
+    .split(/(?=-----BEGIN CERTIFICATE)/)
+    .forEach((certificate, at) => {
+      writeFileSync(join(scratch, `cas/${at}.pem`), certificate);
+    });
 }
 
 /** A separate mount namespace in which the public names resolve to the host. */
