@@ -115,6 +115,7 @@ function furnish(scratch: string, { ip, names, authority, tal }: Repository): vo
   chmodSync(scratch, 0o755);
   writeFileSync(join(scratch, 'hosts'), `127.0.0.1 localhost\n${ip} ${names.join(' ')}\n`);
   writeFileSync(join(scratch, 'tals/test.tal'), readFileSync(tal));
+  writeFileSync(join(scratch, 'ca.pem'), readFileSync(authority));
   // `openssl rehash` skips a file with several certificates, and a mirror has its own authority.
   readFileSync(authority, 'utf8')
     .split(/(?=-----BEGIN CERTIFICATE)/)
@@ -144,7 +145,7 @@ function command(name: RelyingPartyName, transport: Transport, at: string): stri
         --output.roa=${at}/out/csv --validation-log.enabled --http.ca-path=${at}/cas --${rsync ? 'http' : 'rsync'}.enabled=false`;
     case 'routinator':
       return `exec routinator --no-rir-tals --extra-tals-dir=${at}/tals --repository-dir=${at}/cache \
-        --allow-dubious-hosts --rrdp-root-cert=${at}/cas/ca.pem --rrdp-fallback=never -v \
+        --allow-dubious-hosts --rrdp-root-cert=${at}/ca.pem --rrdp-fallback=never -v \
         --disable-${rsync ? 'rrdp' : 'rsync'} vrps --format=csv --output=${at}/out/csv`;
   }
 }
