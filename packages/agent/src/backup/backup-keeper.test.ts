@@ -89,11 +89,7 @@ test('a failure is repeated each hour, and becomes a problem after two days', as
   await after(1);
   state.fails = true;
   expect(await after(24)).toMatchObject({ problem: null });
-  const problem =
-    'the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup DIRECTORY" on this node [backup-fails]'.replace(
-      'DIRECTORY',
-      directory,
-    );
+  const problem = `the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup ${directory}" on this node [backup-fails]`;
   expect(await after(24)).toMatchObject({ made: 1, problem });
   state.fails = false;
   expect(await after(1)).toMatchObject({ made: 2, problem: null });
