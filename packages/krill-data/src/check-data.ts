@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '@krillmanager/core';
 import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
@@ -9,6 +10,7 @@ import { parseStored } from './stored-json.ts';
 
 /**
  * Reads data of this release's Krill: every file parses, and each CA has its keys.
+ * @param data a copy on a local disk. Its many small files are read without the thread pool
  * @param hasHsm keys may be in an HSM, where nothing sees them
  * @returns the CAs whose keys are not among the files, if they may be in an HSM
  * @throws UserError that names the file or the key
@@ -17,7 +19,7 @@ export async function checkData(data: string, hasHsm: boolean): Promise<readonly
   for (const file of await filesBelow(data)) {
     // `readRepository` parses the repository, which may be too large for one string.
     const isRead = isState(file) && file.endsWith('.json') && !file.startsWith(layout.repository);
-    if (isRead) parseStored(await readText(join(data, file)), z.unknown(), file);
+    if (isRead) parseStored(readFileSync(join(data, file), 'utf8'), z.unknown(), file);
   }
   const untried: string[] = [];
   for (const ca of await listCas(data)) {

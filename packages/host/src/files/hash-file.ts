@@ -1,10 +1,14 @@
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createHash, hash } from 'node:crypto';
+import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 
-/** SHA-256, in hex. */
+/** A backup has tens of thousands of smaller files, and a stream costs far more than their hash. */
+const mostAtOnceBytes = 1024 * 1024;
+
+/** SHA-256, in hex. It may block the process, so it is not for files on the volume. */
 export async function hashFile(file: string): Promise<string> {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(file), hash);
-  return hash.digest('hex');
+  if (statSync(file).size <= mostAtOnceBytes) return hash('sha256', readFileSync(file));
+  const streamed = createHash('sha256');
+  await pipeline(createReadStream(file), streamed);
+  return streamed.digest('hex');
 }
