@@ -21,6 +21,8 @@ import type { Context } from '../run/context.ts';
 /** Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too. */
 export async function runAudit({ machine, say }: Context) {
   const { files, clock } = machine;
+  // The cost decides when the next audit runs. `restore` has done much other work in this process.
+  const usedBefore = process.cpuUsage();
   const { settings } = await localStore(machine.local).recall();
   if (settings === null) {
     throw new UserError('this server is not a member of a cluster', {
@@ -30,7 +32,7 @@ export async function runAudit({ machine, say }: Context) {
   const [triedAtMs, state] = [clock.now(), await auditState((await machine.release()).release)];
   const before = (await readJson<AuditRecord>(files, onVolume.audit).catch(() => null)) ?? noAudit;
   const record = (change: Partial<AuditRecord>): Promise<void> => {
-    const { user, system } = process.cpuUsage();
+    const { user, system } = process.cpuUsage(usedBefore);
     const whole = {
       ...before,
       ...change,

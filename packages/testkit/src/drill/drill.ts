@@ -110,6 +110,12 @@ export class Drill {
 
   /** Validators over rsync, and the one that keeps running, have to follow, too. */
   async finish(): Promise<void> {
+    // FORT 1.5 may have skipped serials (docs/serving.md). A later one mends that.
+    if (!(await this.#validators.fortFinds(this.#payloads))) {
+      const api = this.#apis[0] as KrillApi;
+      await this.#writer.changeRoa(api, await api.get('cas/benchmark-0'));
+      await this.#compare();
+    }
     await this.#validators.compareSlowly(this.#payloads, this.#hosts);
   }
 

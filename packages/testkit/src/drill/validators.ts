@@ -7,6 +7,8 @@ import type { History } from './history.ts';
 
 /** Krill repeats a task that has failed after five minutes. */
 const agreeWithinMs = 7 * 60_000;
+/** FORT validates once a minute. */
+const twoRunsOfFortMs = 130_000;
 
 /** Real validators: for each node one that keeps its cache and new ones, and a FORT that keeps running. */
 export class Validators {
@@ -56,6 +58,12 @@ export class Validators {
       this.#compareNew(host, 'rrdp', wanted),
     ]);
     await Promise.all(all);
+  }
+
+  /** Whether the running FORT comes to these payloads by itself. It records nothing. */
+  fortFinds(wanted: readonly string[]): Promise<boolean> {
+    const finds = async () => String(await this.#fort.vrps()) === String(wanted.toSorted());
+    return eventually(finds, Boolean, twoRunsOfFortMs).catch(() => false);
   }
 
   /**

@@ -58,6 +58,14 @@ test('restore brings a backup back, and can do so twice', async () => {
   expect(await listFormerData(world.portsAt(h1))).toHaveLength(2);
 });
 
+test('its audit does not count the work before it, which would put off the next audit', async () => {
+  const world = await changedWorld();
+  const { user, system } = process.cpuUsage();
+  await krillmanager(world, h1, `restore --yes ${file}`);
+  const record = treeOf(world)?.json<{ cpuMs: number }>(onVolume.audit);
+  expect(record?.cpuMs).toBeLessThan((user + system) / 1000);
+});
+
 test('its dry run has the plan and the change, and changes nothing', async () => {
   const world = await changedWorld();
   const before = await snapshot(world, h1);
