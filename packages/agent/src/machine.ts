@@ -44,7 +44,8 @@ const uploadMs = 12 * hourMs;
 export const openMachine = () => {
   const adapters = openAdapters();
   const { selfSigned } = adapters.nodeCertificates;
-  return { ...adapters, storageTls: storageTls({ ...adapters, selfSigned }) };
+  const tls = storageTls({ ...adapters, selfSigned });
+  return { ...adapters, storageTls: tls, becomeMirror: () => becomeMirror(tls) };
 };
 
 const openAdapters = () => ({
@@ -56,7 +57,6 @@ const openAdapters = () => ({
   glusterd: glusterd(hostFiles(), systemdUnits()),
   ...volumeOrMirror(volumeFiles(volume), volumeMount()),
   isMirror,
-  becomeMirror,
   brick: ownBrick(),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),

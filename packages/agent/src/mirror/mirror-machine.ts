@@ -1,12 +1,16 @@
 import { existsSync } from 'node:fs';
 import { paths, rootOnly, type VolumeFiles, type VolumeMount } from '@krillmanager/core';
 import { confinedFiles, hostFiles } from '@krillmanager/host';
+import type { OwnStorageTls } from '../storage/storage-tls.ts';
 
 /** It is asked at each use, because `init` makes a mirror of a server whose agent may run. */
 export const isMirror = (): boolean => existsSync(paths.mirror);
 
-export const becomeMirror = (): Promise<void> =>
-  hostFiles().directory(paths.mirror, { ...rootOnly, mode: 0o700 });
+/** A glusterd without peers would join the pool of anybody who asks. A mirror need not have one. */
+export async function becomeMirror(storageTls: Pick<OwnStorageTls, 'close'>): Promise<void> {
+  if (existsSync('/usr/sbin/glusterd')) await storageTls.close();
+  await hostFiles().directory(paths.mirror, { ...rootOnly, mode: 0o700 });
+}
 
 /** Each call goes to the first on a mirror, and to the second on any other server. */
 const either = <Port extends object>(ofMirror: Port, ofCluster: Port): Port =>

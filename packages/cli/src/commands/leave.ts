@@ -1,6 +1,13 @@
 import { localStore } from '@krillmanager/agent';
 import { type Agents, type Ip, statusOfAll, UserError } from '@krillmanager/core';
-import { copyLeft, leaveSteps, poolExit, severity, staysInPool } from '../leave/leave-steps.ts';
+import {
+  copyLeft,
+  leaveSteps,
+  poolExit,
+  severity,
+  severityOnMirror,
+  staysInPool,
+} from '../leave/leave-steps.ts';
 import type { Context } from '../run/context.ts';
 import { takeLocalLock } from '../run/take-lock.ts';
 
@@ -25,7 +32,7 @@ export async function leaveCommand(context: Context): Promise<number> {
     tellPool();
     return 0;
   }
-  await context.confirm(severity(self, exit, hasCopy));
+  await context.confirm(machine.isMirror() ? severityOnMirror : severity(self, exit, hasCopy));
   const lock = await takeLocalLock('krillmanager leave', machine);
   try {
     for (const { what, run } of steps) {

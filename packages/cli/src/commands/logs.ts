@@ -11,6 +11,7 @@ import {
 } from '@krillmanager/agent';
 import { type Ip, messageOf, UserError, usageError } from '@krillmanager/core';
 import type { Options } from '../given-options.ts';
+import { refuseMirror } from '../init/mirror.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
@@ -29,6 +30,7 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
       `one of ${logSources.join(', ')}: krillmanager logs nginx`,
     );
   }
+  if (source === 'krill') refuseMirror(machine, 'logs krill');
   const query = queryOf(source, options);
   machine.requireRoot('krillmanager logs');
   const logs = await clusterLogs(machine, query, new AbortController().signal);

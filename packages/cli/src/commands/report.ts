@@ -4,7 +4,7 @@ import { timeInName } from '@krillmanager/host';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { knownSecrets } from '../report/known-secrets.ts';
 import { makeReport } from '../report/make-report.ts';
-import { reportParts } from '../report/report-parts.ts';
+import { mirrorsReportParts, reportParts } from '../report/report-parts.ts';
 import type { Context } from '../run/context.ts';
 
 /** Collects what support needs to know. It works on any server, also if nothing answers. */
@@ -14,10 +14,11 @@ export async function reportCommand(context: Context, given?: string): Promise<n
   const name = `report-${hostname()}-${timeInName(new Date())}`;
   const file = await archiveFile(given, `${name}.tar.gz`);
   await confirmReplacing(file, context);
-  say(`Collecting ${reportParts.length} parts …`);
+  const parts = machine.isMirror() ? mirrorsReportParts : reportParts;
+  say(`Collecting ${parts.length} parts …`);
   const report = await makeReport(file, {
     name,
-    parts: reportParts,
+    parts,
     secrets: await knownSecrets(machine),
     collected: ({ file: part, problem }) =>
       say(problem === null ? `  ✓ ${part}` : `  ! ${part}: ${problem}`),

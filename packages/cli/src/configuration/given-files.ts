@@ -24,7 +24,7 @@ const shortestToken = 16;
  * @throws UserError (usage) with all their faults
  */
 export async function readGivenFiles(
-  { krill, tls, domains }: Configuration,
+  { krill, tls, domains, publication }: Configuration,
   { pair = true, token = true }: { readonly pair?: boolean; readonly token?: boolean } = {},
 ): Promise<GivenFiles> {
   const names = [...new Set(Object.values(domains))];
@@ -33,6 +33,7 @@ export async function readGivenFiles(
     ...(file === undefined ? [] : [tokenIn(file).then((adminToken) => ({ adminToken }))]),
     ...(tls.mode === 'own' && pair ? [pairOf(tls, names)] : []),
     ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls)] : []),
+    ...(publication.mode === 'mirror' ? [originAuthorities(publication).then(() => ({}))] : []),
   ]);
   return Object.assign({}, ...given);
 }
@@ -49,6 +50,9 @@ async function acmeFilesOf(tls: Extract<TlsSettings, { mode: 'acme' }>): Promise
   ]);
   return { acmeFiles: { authority, eabKey } };
 }
+
+export const originAuthorities = ({ originAuthority }: { readonly originAuthority: string }) =>
+  readCertificates('publication.originAuthority', originAuthority);
 
 const none = Promise.resolve(null);
 

@@ -41,6 +41,7 @@ import {
 } from './parse-options.ts';
 import { readCa, readRequests, summaryText } from './print-summary.ts';
 import { tryPublicCertificate } from './public-certificate.ts';
+import { tryOrigins } from './try-origins.ts';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
 /**
@@ -52,12 +53,15 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   const isUsual = given === undefined && options.config === undefined;
   const draft = isUsual ? await newerThanFile(context) : given;
   let text: string | null = null;
+  let tried: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'init',
     scope: everything,
     desired: async () => {
       const requested = await requestedCluster(context, draft);
       text = requested.text;
+      tried ??= tryOrigins(context, requested.desired.settings);
+      await tried;
       return requested.desired;
     },
     before: async (desired, look) => {

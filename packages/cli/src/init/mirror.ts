@@ -9,7 +9,7 @@ import {
   UserError,
   usageError,
 } from '@krillmanager/core';
-import { readCertificates } from '@krillmanager/host';
+import { originAuthorities } from '../configuration/given-files.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
 const leaveFirst = 'correct publication.mode, or run "krillmanager leave" first';
@@ -49,9 +49,8 @@ export async function mirrorFiles(
       exitCode: 2,
     });
   }
-  const file = publication.originAuthority;
-  const text = await readCertificates('publication.originAuthority', file);
-  return file === paths.authorities ? {} : { originAuthorities: text };
+  if (publication.originAuthority === paths.authorities) return {};
+  return { originAuthorities: await originAuthorities(publication) };
 }
 
 export const mirrorSummary = ({ settings }: Desired, done: number): string =>

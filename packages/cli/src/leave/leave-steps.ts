@@ -122,5 +122,14 @@ export const severity = (self: Ip | null, { told }: PoolExit, hasCopy: boolean):
   word: 'leave',
 });
 
+export const severityOnMirror: SevereAct = {
+  what: 'Ending the mirror',
+  lost: [
+    'this server stops serving RRDP and rsync',
+    'the files that it serves, its settings and its certificate are deleted',
+  ],
+  word: 'leave',
+};
+
 /** Printed at the end if a copy of the volume is left. */
 export const copyLeft = `  Its copy of the volume is left in ${paths.brick}: move it away before this server joins another cluster.\n`;

@@ -32,6 +32,24 @@ const gluster = (...argv: readonly string[]): Argv => [
   ...argv,
 ];
 
+const machine = (shown: readonly string[]): ReportPart => ({
+  file: 'machine.txt',
+  commands: [
+    ['uptime'],
+    ['free', '--mebi'],
+    // A volume that hangs would stop df.
+    ['df', '--human-readable', '--exclude-type=fuse.glusterfs'],
+    ['timedatectl'],
+    ['systemctl', 'list-units', '--failed', '--no-pager'],
+    ['systemctl', 'status', '--no-pager', '--full', '--lines=20', ...shown],
+  ],
+});
+
+const docker: readonly Argv[] = [
+  ['docker', 'info'],
+  ['docker', 'ps', '--all'],
+];
+
 /** Daemons that may hang come last. */
 export const reportParts: readonly ReportPart[] = [
   { file: 'status.json', commands: [own('status', '--json')] },
@@ -63,25 +81,13 @@ export const reportParts: readonly ReportPart[] = [
   {
     file: 'swarm.txt',
     commands: [
-      ['docker', 'info'],
-      ['docker', 'ps', '--all'],
+      ...docker,
       ['docker', 'node', 'ls'],
       ['docker', 'service', 'ls'],
       ['docker', 'service', 'ps', '--no-trunc', krillService],
     ],
   },
-  {
-    file: 'machine.txt',
-    commands: [
-      ['uptime'],
-      ['free', '--mebi'],
-      // A volume that hangs would stop df.
-      ['df', '--human-readable', '--exclude-type=fuse.glusterfs'],
-      ['timedatectl'],
-      ['systemctl', 'list-units', '--failed', '--no-pager'],
-      ['systemctl', 'status', '--no-pager', '--full', '--lines=20', ...units],
-    ],
-  },
+  machine(units),
   {
     file: 'log-glusterfs.txt',
     commands: ['glusterd', 'var-lib-krillmanager-volume'].map((name) => [
@@ -95,4 +101,11 @@ export const reportParts: readonly ReportPart[] = [
     file: `log-${source}.txt`,
     commands: [own('logs', source, `--tail=${logLines}`)],
   })),
+];
+
+/** A mirror has no volume, Swarm or Krill. */
+export const mirrorsReportParts: readonly ReportPart[] = [
+  ...reportParts.filter(({ file }) => !/gluster|swarm|machine|log-krill\./.test(file)),
+  machine([agentUnit, 'docker.service']),
+  { file: 'docker.txt', commands: docker },
 ];

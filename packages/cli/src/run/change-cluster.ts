@@ -102,7 +102,7 @@ async function lookAt(
     if (machine.stderr.isTTY) say('looking at the servers …');
   }, silentMs);
   try {
-    await awaitLeader(machine, say);
+    if (!settings.publication) await awaitLeader(machine, say);
     return await observe({
       ports: machine,
       self,

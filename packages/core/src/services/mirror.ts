@@ -49,13 +49,18 @@ export function originAuthority({ originAuthorities }: ClusterSettings) {
   return { file, mount };
 }
 
-/** A mirror holds no update: its origin has decided what is published. */
-export const mirrorOptions = (
-  { origin, originName, pollSeconds }: MirrorSettings,
-  settings: ClusterSettings,
-): readonly string[] => [
+/** Tells krillsync whom to ask. */
+export const originOptions = ({ origin, originName }: MirrorSettings): readonly string[] => [
   ...[origin].flat().map((uri) => `--origin=${uri}`),
   ...(originName === undefined ? [] : [`--origin-name=${originName}`]),
+];
+
+/** A mirror holds no update: its origin has decided what is published. */
+export const mirrorOptions = (
+  publication: MirrorSettings,
+  settings: ClusterSettings,
+): readonly string[] => [
+  ...originOptions(publication),
   `--ca-file=${originAuthority(settings).file}`,
-  `--poll-interval=${pollSeconds}`,
+  `--poll-interval=${publication.pollSeconds}`,
 ];

@@ -47,6 +47,20 @@ test('init makes a mirror, although one origin is dead, and then has nothing to 
   });
 });
 
+test.each([
+  ['s,/rrdp/,/typo/,g', /answers 404.*check publication.origin/s],
+  ['s,/etc/krillmanager/origin.pem,/etc/ssl/certs/ca-certificates.crt,', /name that file in/],
+  ['s,rrdp.lab,wrong.lab,', /correct domains.rrdp/],
+  ['s,^{,{"uris":{"rrdpPath":"/other/"}\\,,', /those in the origin's files/],
+])('init refuses settings with which no origin answers: %s', async (mistake, cure) => {
+  // Without the dead origin, whose silence would take long.
+  const script = `sed 's,"https://${place.net}.9/rrdp/"\\,,,; ${mistake}' ${paths.configuration} >/root/wrong.yaml
+    krillmanager --config=/root/wrong.yaml init`;
+  const { code, stderr } = await lab.tryExec(mirror, ['sh', '-c', script]);
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringMatching(cure) });
+  expect(await onMirror('krillmanager init --dry-run')).toBe('nothing to do\n');
+});
+
 test('a validator gets all ROAs from it over RRDP', async () => {
   expect((await cluster.validate(mirror, 'rpki-client', 'rrdp')).vrps).toHaveLength(allRoas);
   expect((await cluster.served(mirror, '1h')).rrdp).toBeGreaterThan(0);
@@ -71,16 +85,28 @@ test('it is no member, and has no key of the cluster', async () => {
   const lines = await lab.sh(node, `sed -sn 3p ${paths.volume}/tls/*.key`);
   const search = 'grep -rlsFf - /var/lib/krillmanager /etc || true';
   expect(await lab.sh(mirror, search, { stdin: lines })).toBe('');
-  expect(await lab.tryExec(mirror, ['krillmanager', 'backup'])).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining('not for a mirror'),
-  });
+  for (const line of ['backup', 'logs krill', '--slave=1 init']) {
+    expect(await lab.tryExec(mirror, ['krillmanager', ...line.split(' ')])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('not for a mirror'),
+    });
+  }
+  // With this file, glusterd accepts only the certificates that it knows.
+  expect(await onMirror('ls /var/lib/glusterd')).toContain('secure-access');
+});
+
+test('its report has every part, and config check reads the authority', async () => {
+  expect(await onMirror('krillmanager report /root/report.tar.gz 2>&1')).not.toContain(' ! ');
+  const check = `sed s,origin.pem,none.pem, ${paths.configuration} >/root/wrong.yaml
+    krillmanager --config=/root/wrong.yaml config check 2>&1 || true`;
+  expect(await onMirror(check)).toMatch(/publication.originAuthority.*none.pem/);
 });
 
 test('it has /ready, metrics and the status page, and no Krill', async () => {
   const agent = 'http://127.0.0.1:9655';
   const urls = [`${agent}/ready`, `${agent}/health`, `${agent}/`, 'https://rrdp.lab/api/v1/cas'];
   expect(await Promise.all(urls.map(codeOf))).toEqual(['200', '200', '200', '404']);
+  expect(await codeOf('https://rrdp.lab/ta/ta.tal')).toBe('200');
   expect(await onMirror(`curl -s ${agent}/metrics`)).toContain('krillmanager_ready 1');
 });
 
@@ -127,6 +153,7 @@ test('it serves after a power cut while its origin is away, and follows a long, 
     minuteMs,
   );
   expect(await serialOn(mirror)).toBe(serial);
+  expect(await onMirror('krillmanager init 2>&1')).toContain('! no origin gives the notification');
   await lab.join(node);
   await cluster.wellAgain(node);
   const connect = `curl -so /dev/null -w '%{time_connect}' http://${cluster.ip(node)}:9655/live`;
