@@ -59,7 +59,16 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
 
 /** A connection that ends early must not look like the end of the export. */
 async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
-  yield* answer as AsyncIterable<Buffer>;
-  if (!answer.complete) throw new Error('the connection was lost');
+  const lost = (cause?: unknown) =>
+    new UserError("the copy of Krill's data broke off", {
+      hint: 'Krill may have moved: see "krillmanager status", then run the command again',
+      cause,
+    });
+  try {
+    yield* answer as AsyncIterable<Buffer>;
+  } catch (cause) {
+    throw lost(cause);
+  }
+  if (!answer.complete) throw lost();
 }
-const completely = (answer: IncomingMessage): Readable => Readable.from(completed(answer));
+export const completely = (answer: IncomingMessage): Readable => Readable.from(completed(answer));

@@ -56,8 +56,13 @@ const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fau
   does: 'boot',
   ...more,
   strike: async ({ cluster: { lab }, hosts }) => {
-    await lab.kill(...(strikes === 'all' ? hosts : hosts.slice(0, strikes)));
-    return () => lab.up(hosts.length);
+    const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
+    await lab.kill(...struck);
+    // `up` waits for the daemons of every host, and another fault may have frozen one.
+    if (strikes === 'all') return () => lab.up(hosts.length);
+    return async () => {
+      for (const host of struck) await lab.boot(host);
+    };
   },
 });
 

@@ -1,0 +1,19 @@
+import { once } from 'node:events';
+import { createServer, get } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from '@jest/globals';
+import { completely } from './fetch-export.ts';
+
+test('an export that breaks off says so, and what to do', async () => {
+  const server = createServer((_request, response) => {
+    response.write('the beginning', () => response.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const [answer] = await once(get({ host: '127.0.0.1', port }), 'response');
+  server.close();
+  await expect(completely(answer).toArray()).rejects.toMatchObject({
+    message: "the copy of Krill's data broke off",
+    hint: expect.stringContaining('run the command again'),
+  });
+});
