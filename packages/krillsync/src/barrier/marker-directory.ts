@@ -61,11 +61,19 @@ export interface Look {
   readonly sharedName?: string;
 }
 
+/**
+ * When GlusterFS mends a directory, a file may get its earlier names back. Each name takes an extended
+ * attribute. On ext4, about 30 leave no room for those of the mending, which then never ends.
+ */
+const namesOfOneFile = 10;
+
 /** The shared directory as one node sees it. Times are in ms, by a monotonic clock of this node. */
 export class MarkerDirectory {
   readonly #dir: string;
   /** Our marker's file. */
   #own: string | undefined;
+  /** The names that it has had. Those of an earlier process are not known. */
+  #names = namesOfOneFile;
   readonly #namesakes = new NamesakeWatch();
   readonly #seenAt = new Map<string, number>();
 
@@ -77,10 +85,11 @@ export class MarkerDirectory {
   write(marker: Marker): void {
     const file = markerFile(marker);
     this.#own ??= this.#adopt(marker.name);
-    if (this.#own === undefined || !this.#rename(this.#own, file)) {
-      writeFileSync(join(this.#dir, file), '');
-    }
+    const before = this.#own;
+    if (before === undefined) this.#create(file);
+    else if (!this.#renew(before, file) && !this.#rename(before, file)) this.#create(file);
     this.#own = file;
+    this.#names += 1;
   }
 
   /**
@@ -129,6 +138,21 @@ export class MarkerDirectory {
     );
     for (const file of others) this.#remove(file);
     return first;
+  }
+
+  #create(file: string): void {
+    writeFileSync(join(this.#dir, file), '');
+    this.#names = 0;
+  }
+
+  /** @returns whether a new file has taken the place of one with too many names */
+  #renew(from: string, to: string): boolean {
+    if (this.#names < namesOfOneFile || from === to) return false;
+    // A full disk may still allow a rename.
+    unlessCode(['ENOSPC'], () => this.#create(to));
+    if (this.#names > 0) return false;
+    this.#remove(from);
+    return true;
   }
 
   /** @returns whether the file existed. Another node removes it if it takes us for dead. */

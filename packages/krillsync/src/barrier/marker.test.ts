@@ -1,4 +1,12 @@
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -66,6 +74,18 @@ describe('the shared directory', () => {
     writeFileSync(join(dir, markerFile(marker('a', 99))), '');
     new MarkerDirectory(dir).write(marker('a', 7));
     expect(readdirSync(dir)).toEqual([markerFile(marker('a', 7))]);
+  });
+
+  test('gives no file more than ten names, because GlusterFS may bring all of them back', () => {
+    const a = new MarkerDirectory(dir);
+    const names = Array.from({ length: 35 }, (_, counter) => {
+      a.write(marker('a', counter));
+      expect(a.read(counter).markers).toEqual([marker('a', counter)]);
+      const file = join(dir, markerFile(marker('a', counter)));
+      linkSync(file, join(dir, `.former-${counter}`));
+      return statSync(file).nlink - 1;
+    });
+    expect(Math.max(...names)).toBe(10);
   });
 
   test('gets a removed marker back', () => {

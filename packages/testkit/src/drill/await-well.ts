@@ -4,7 +4,7 @@ import type { LabHost } from '../lab.ts';
 import type { Cluster, StatusJson } from '../proof/cluster.ts';
 import type { Fault } from './faults.ts';
 
-const wellWithinMs = 8 * 60_000;
+const usualMinutes = 8;
 /** The cluster gets this long to mend a fault itself, before the command is run that `status` names. */
 const patienceMs = 45_000;
 
@@ -22,7 +22,8 @@ export async function awaitWell(
   struck: readonly Fault[],
   cure: (host: LabHost, line: string) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const endMs = Date.now() + wellWithinMs;
+  const minutes = Math.max(usualMinutes, ...struck.map(({ takesMinutes = 0 }) => takesMinutes));
+  const endMs = Date.now() + minutes * 60_000;
   let namedSinceMs = new Map<string, number>();
   for (let look = 0; ; look += 1) {
     const host = hosts[look % hosts.length] ?? 'h1';

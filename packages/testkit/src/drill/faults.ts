@@ -36,6 +36,8 @@ export interface Fault {
   readonly destroys?: true;
   /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
   readonly isAlone?: true;
+  /** How long the cluster may take to become well, if that is longer than after other faults. */
+  readonly takesMinutes?: number;
   /** How often it is in a deck of faults; once if absent. */
   readonly weight?: number;
   /** What is left of it, if `status` cannot see that. */

@@ -19,6 +19,8 @@ export const tasks: readonly Fault[] = [
     needs: 3,
     endsServing: true,
     destroys: true,
+    // GlusterFS fills the new copy one file after the other, and the writer has made a thousand.
+    takesMinutes: 20,
     strike: async ({ cluster, hosts: [host, ...others], command }) => {
       const { lab } = cluster;
       await lab.kill(host);
