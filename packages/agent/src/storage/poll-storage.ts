@@ -84,6 +84,8 @@ export async function pollStorage(
   const whole = online.length === volume.bricks.length && healPending === 0;
   const isFilled = brick?.complete === false && whole && isHolder(report, view);
   if (isFilled) await ports.brick.markComplete();
+  // The next poll tries it again.
+  if (answering && healPending) void ports.brick.lookUpUnfinished().catch(() => undefined);
   const isComplete = isFilled || brick?.complete === true;
   const health = healthOf(report, view, isComplete);
   // The question starts a process. So a node whose copy runs leaves it to the agent that polls.

@@ -212,7 +212,11 @@ test.each([
     const volume = { bricks, options: {} };
     let complete = false;
     const ports = {
-      brick: { report: async () => ({ complete }), markComplete: async () => (complete = true) },
+      brick: {
+        lookUpUnfinished: async () => undefined,
+        report: async () => ({ complete }),
+        markComplete: async () => (complete = true),
+      },
       clock: { now: () => 0 },
       pool: {
         volume: async () => volume,

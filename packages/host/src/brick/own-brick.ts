@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -51,8 +52,33 @@ export function ownBrick(
         aheadOf: await orWhenMissing([], aheadOf()).catch(() => null),
       };
     },
+    /**
+     * After a power cut, one copy alone may have a file that was being made. GlusterFS counts it as
+     * unhealed, but gives it to the others only when somebody looks it up through the volume.
+     */
+    lookUpUnfinished: async (volume: string = paths.volume): Promise<void> => {
+      const files = (await unfinishedFiles(brick)).map((file) => join(volume, file));
+      // In another process, because the volume may hang. 1: a file is gone meanwhile.
+      if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
+    },
     markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),
   };
+}
+
+/** A power cut interrupts only a few writes. */
+const mostUnfinished = 50;
+
+/** The files with a write that has begun and not ended, by their paths below the brick. */
+async function unfinishedFiles(brick: string): Promise<readonly string[]> {
+  const marked = await orWhenMissing([], readdir(join(recordsOf(brick), 'indices/dirty')));
+  const links = marked.map((gfid) => linkOf(brick, gfid)).filter((link) => existsSync(link));
+  if (links.length === 0) return [];
+  const same = links.slice(0, mostUnfinished).flatMap((link) => ['-o', '-samefile', link]);
+  const search = ['-path', recordsOf(brick), '-prune', '-o', '(', '-false', ...same, ')'];
+  const { stdout } = await runCommand(['find', brick, ...search, '-printf', '%P\\0'], {
+    accept: [1],
+  });
+  return stdout.split('\0').filter((path) => path !== '');
 }
 
 /** Each attribute counts the changes of one file that one other copy lacks. */

@@ -234,6 +234,21 @@ export const faults: readonly Fault[] = [
     'setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $file',
   ),
   {
+    // What a power cut leaves of a file that Krill was making: one copy has it, with a write begun.
+    name: 'lone-file',
+    needs: 3,
+    destroys: true,
+    strike: (scene) =>
+      run(
+        scene,
+        scene.hosts.find((each) => holders.includes(each)) ?? 'h1',
+        `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
+        link=$(echo $id | sed -E 's,(..)(..).*,\\1/\\2/&,'); mkdir -p $(dirname $link); touch $file
+        setfattr -n trusted.gfid -v 0x$(echo $id | tr -d -) $file; ln $file $link
+        setfattr -n trusted.afr.dirty -v 0x000000010000000000000000 $file; touch indices/dirty/$id`,
+      ),
+  },
+  {
     name: 'empty-peer-files',
     needs: 3,
     destroys: true,
