@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
 import type { Logger } from 'pino';
 import type { NodePorts } from '../node/node-ports.ts';
@@ -8,7 +8,8 @@ import { storagePollMs } from './poll-storage.ts';
 import { storageWatch } from './storage-watch.ts';
 
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;
-const brick = { report: async () => ({ complete: true, aheadOf: [] }) };
+const lookUpUnfinished = jest.fn(async () => undefined);
+const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnfinished };
 const log = { info: () => undefined, warn: () => undefined } as unknown as Logger;
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -198,6 +199,7 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
     now += storagePollMs;
   }
   expect(notes).toEqual(['a copy of the volume is being filled: 12 known files to go', null]);
+  expect(lookUpUnfinished).toHaveBeenCalledTimes(1);
 });
 
 test.each([
@@ -213,7 +215,7 @@ test.each([
     let complete = false;
     const ports = {
       brick: {
-        lookUpUnfinished: async () => undefined,
+        lookUpUnfinished,
         report: async () => ({ complete }),
         markComplete: async () => (complete = true),
       },
