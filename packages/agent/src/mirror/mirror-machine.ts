@@ -6,7 +6,7 @@ import type { OwnStorageTls } from '../storage/storage-tls.ts';
 /** It is asked at each use, because `init` makes a mirror of a server whose agent may run. */
 export const isMirror = (): boolean => existsSync(paths.mirror);
 
-/** A glusterd without peers would join the pool of anybody who asks. A mirror need not have one. */
+/** A glusterd without peers joins any pool that probes it. A mirror need not have one. */
 export async function becomeMirror(storageTls: Pick<OwnStorageTls, 'close'>): Promise<void> {
   if (existsSync('/usr/sbin/glusterd')) await storageTls.close();
   await hostFiles().directory(paths.mirror, { ...rootOnly, mode: 0o700 });

@@ -49,7 +49,7 @@ export function originAuthority({ originAuthorities }: ClusterSettings) {
   return { file, mount };
 }
 
-/** Tells krillsync whom to ask. */
+/** krillsync's options for the origins. */
 export const originOptions = ({ origin, originName }: MirrorSettings): readonly string[] => [
   ...[origin].flat().map((uri) => `--origin=${uri}`),
   ...(originName === undefined ? [] : [`--origin-name=${originName}`]),

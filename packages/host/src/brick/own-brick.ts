@@ -54,10 +54,10 @@ export function ownBrick(
     },
     /**
      * After a power cut, one copy alone may have a file that was being made. GlusterFS counts it as
-     * unhealed, but gives it to the others only when somebody looks it up through the volume.
+     * unhealed, but gives it to the others only after a lookup through the volume.
      */
-    lookUpUnfinished: async (volume: string = paths.volume): Promise<void> => {
-      const files = (await unfinishedFiles(brick)).map((file) => join(volume, file));
+    lookUpUnfinished: async (): Promise<void> => {
+      const files = (await unfinishedFiles(brick)).map((file) => join(paths.volume, file));
       // In another process, because the volume may hang. 1: a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
