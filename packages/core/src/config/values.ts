@@ -93,7 +93,7 @@ const mirrored = z
   .string()
   .max(2000)
   .regex(/^https:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_.~-]+)*\/$/)
-  .meta({ title: 'the https URI of a directory, which ends in /' });
+  .meta({ title: 'an https URI that ends in /' });
 
 /** NGINX asks one after the other, by internal redirects, of which it allows ten. */
 export const origins = z
