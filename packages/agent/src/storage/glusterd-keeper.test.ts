@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type NodeFacts, parseIp } from '@krillmanager/core';
+import { hostName, type NodeFacts, parseIp } from '@krillmanager/core';
 import type { View } from '../node/view.ts';
 import { glusterdKeeper } from './glusterd-keeper.ts';
 
@@ -8,6 +8,7 @@ const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);
 function keeperOf(given: object) {
   const state = { failed: false, idle: false, damaged: false, silent: null, drained: [], ...given };
   const done: string[] = [];
+  const online: { host: string; path: string }[] = [];
   let now = 0;
   const glusterd = {
     hasFailed: async () => state.failed,
@@ -19,7 +20,13 @@ function keeperOf(given: object) {
   const facts = async (ip: string) =>
     ip === state.silent ? null : ({ glusterUuid: `id of ${ip}` } as NodeFacts);
   const keeper = glusterdKeeper(
-    { glusterd, agents: { facts }, clock: { now: () => now }, isCopyIdle: () => state.idle },
+    {
+      glusterd,
+      pool: { onlineBricks: async () => online },
+      agents: { facts },
+      clock: { now: () => now },
+      isCopyIdle: () => state.idle,
+    },
     () => undefined,
   );
   const pass = async (seconds: number) => {
@@ -28,7 +35,7 @@ function keeperOf(given: object) {
       await keeper.look({ memory, addresses: [nodes[0]] } as unknown as View);
     }
   };
-  return { state, done, pass, keeper };
+  return { state, online, done, pass, keeper };
 }
 
 test('a failed glusterd is started at once, and less often if it goes on failing', async () => {
@@ -45,6 +52,14 @@ test('a copy gets time to start, before its glusterd is restarted', async () => 
   state.idle = true;
   await pass(16);
   expect(done).toEqual(['restart at 26']);
+});
+
+test('a copy that runs again is not ended because of an older report', async () => {
+  const { online, done, pass } = keeperOf({ idle: true });
+  await pass(20);
+  online.push({ host: hostName(parseIp('10.55.0.1')), path: '/brick' });
+  await pass(60);
+  expect(done).toEqual(['restart at 15']);
 });
 
 test('nothing is started on a drained node', async () => {

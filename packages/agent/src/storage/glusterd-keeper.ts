@@ -4,19 +4,23 @@ import {
   type Fault,
   fault,
   type Glusterd,
+  hostName,
   type Ip,
   messageOf,
   minuteMs,
   type PoolRecord,
+  type StoragePool,
+  volumeName,
 } from '@krillmanager/core';
 import { isFresh, watch } from '../node/periodic.ts';
 import { isDrained, ownAddress, type View } from '../node/view.ts';
 
 interface KeeperPorts {
   readonly glusterd: Pick<Glusterd, 'hasFailed' | 'restart' | 'hasDamagedPeers' | 'writePeers'>;
+  readonly pool: Pick<StoragePool, 'onlineBricks'>;
   readonly agents: Pick<Agents, 'facts'>;
   readonly clock: Pick<Clock, 'now'>;
-  /** glusterd says that this node's copy does not run, although it is complete. */
+  /** The last report says that this node's copy does not run, although it is complete. */
   readonly isCopyIdle: () => boolean;
 }
 
@@ -32,6 +36,13 @@ export function glusterdKeeper(ports: KeeperPorts, say: (line: string) => void) 
   let idleSinceMs: number | null = null;
   let [triedAtMs, tries] = [Number.NEGATIVE_INFINITY, 0];
   let failure: readonly Fault[] = [];
+
+  /** The report may be half a minute old, and a restart would end a copy that runs again. */
+  const isStillIdle = (self: Ip): Promise<boolean> =>
+    ports.pool.onlineBricks(volumeName).then(
+      (online) => !online.some(({ host }) => host === hostName(self)),
+      () => false,
+    );
 
   const mend = async (nodes: readonly Ip[], self: Ip): Promise<void> => {
     if (await glusterd.hasDamagedPeers()) {
@@ -61,7 +72,9 @@ export function glusterdKeeper(ports: KeeperPorts, say: (line: string) => void) 
       return failure;
     }
     if (isFresh(nowMs - triedAtMs, Math.min(10 * minuteMs, 5000 * 2 ** tries))) return failure;
-    [triedAtMs, idleSinceMs] = [nowMs, idleSinceMs && nowMs];
+    idleSinceMs &&= nowMs;
+    if (isIdle && !(await isStillIdle(self))) return failure;
+    triedAtMs = nowMs;
     tries += 1;
     failure = await mend(nodes, self).then(
       () => [],
