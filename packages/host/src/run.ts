@@ -86,7 +86,10 @@ function failure([program]: Argv, result: Finished): UserError {
   }
   const end =
     result.exitCode === undefined ? `was ended by ${result.signal}` : `exit ${result.exitCode}`;
-  const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');
+  // Our own commands write their progress there too, and begin an error with this sign.
+  const lines = result.stderr.trimEnd().split('\n').slice(-quotedLines);
+  const errorAt = lines.findIndex((line) => line.startsWith('✗ '));
+  const said = lines.slice(Math.max(0, errorAt)).join('\n');
   return new UserError(`${program}: ${end}${said === '' ? '' : `: ${said}`}`, { cause: result });
 }
 

@@ -21,6 +21,7 @@ function keeper(own = nodes[1], change: object = {}) {
     isAway: false,
     busyUntil: 0,
     keysSinceMs: 0,
+    complete: true,
   };
   const others: Record<string, { seenMs: number } | null> = {};
   const copies: string[] = [];
@@ -48,6 +49,7 @@ function keeper(own = nodes[1], change: object = {}) {
       local,
       clock,
       backUp,
+      brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
       uploadBackups,
       others: () => others,
       keysSinceMs: () => state.keysSinceMs,
@@ -176,4 +178,12 @@ test('a new key causes a backup within minutes, but not more than three a day', 
     counts.push((await after(0.1)).made);
   }
   expect(counts).toEqual([2, 3, 4, 4]);
+});
+
+test('a new server makes no extra backup until its copy of the volume is filled', async () => {
+  const { after, state } = keeper();
+  Object.assign(state, { keysSinceMs: 1, complete: false });
+  expect(await after(0.2)).toMatchObject({ made: 0, problem: null });
+  state.complete = true;
+  expect(await after(0.1)).toMatchObject({ made: 1 });
 });

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  type BrickReport,
   type Clock,
   type ClusterSettings,
   type Fault,
@@ -32,6 +33,7 @@ interface BackupPorts extends OffSitePorts {
   readonly local: Pick<HostFiles, 'directory' | 'list'>;
   /** Busy: Krill gives one copy at a time, and another backup has it. */
   readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
+  readonly brick: { readonly report: () => Promise<BrickReport | null> };
   /** When a CA last got a new key; 0 if that is not known. */
   readonly keysSinceMs: () => number;
   /** The other nodes, as their heartbeats show them. */
@@ -111,7 +113,9 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
     const newest = async () => (await backupsIn(ports, directory)).at(-1)?.at ?? null;
     const before = await newest();
     const isDue = isOlder(before, everyHours) && clock.now() - triedAtMs >= pauseMs();
-    if (isDue || takesExtra(before, everyHours)) await backUpNow(directory, keep);
+    // A new server would read from Krill, which stands still for that while the volume is busiest.
+    const isNew = before === null && (await ports.brick.report())?.complete === false;
+    if (isDue || (!isNew && takesExtra(before, everyHours))) await backUpNow(directory, keep);
     const made = await backupsIn(ports, directory);
     const last = made.at(-1)?.at ?? null;
     found.last = last;
