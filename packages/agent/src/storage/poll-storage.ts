@@ -81,11 +81,12 @@ export async function pollStorage(
   const write = () => files.write(onVolume.storage, told, readableToAll);
   const unwritten = tells ? await write().then(() => null, messageOf) : null;
   const { volume, online, healPending } = report;
-  const whole = online.length === volume.bricks.length && healPending === 0;
+  const allRun = online.length === volume.bricks.length;
+  const whole = allRun && healPending === 0;
   const isFilled = brick?.complete === false && whole && isHolder(report, view);
   if (isFilled) await ports.brick.markComplete();
-  // The next poll tries it again.
-  if (answering && healPending) void ports.brick.lookUpUnfinished().catch(() => undefined);
+  // A lookup gives nothing to a copy that is down. The next poll tries it again.
+  if (answering && allRun && healPending) void ports.brick.lookUpUnhealed().catch(() => undefined);
   const isComplete = isFilled || brick?.complete === true;
   const health = healthOf(report, view, isComplete);
   // The question starts a process. So a node whose copy runs leaves it to the agent that polls.

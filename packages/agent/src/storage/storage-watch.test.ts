@@ -8,8 +8,8 @@ import { storagePollMs } from './poll-storage.ts';
 import { storageWatch } from './storage-watch.ts';
 
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;
-const lookUpUnfinished = jest.fn(async () => undefined);
-const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnfinished };
+const lookUpUnhealed = jest.fn(async () => undefined);
+const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
 const log = { info: () => undefined, warn: () => undefined } as unknown as Logger;
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -199,7 +199,7 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
     now += storagePollMs;
   }
   expect(notes).toEqual(['a copy of the volume is being filled: 12 known files to go', null]);
-  expect(lookUpUnfinished).toHaveBeenCalledTimes(1);
+  expect(lookUpUnhealed).toHaveBeenCalledTimes(1);
 });
 
 test.each([
@@ -215,7 +215,7 @@ test.each([
     let complete = false;
     const ports = {
       brick: {
-        lookUpUnfinished,
+        lookUpUnhealed,
         report: async () => ({ complete }),
         markComplete: async () => (complete = true),
       },

@@ -53,11 +53,11 @@ export function ownBrick(
       };
     },
     /**
-     * After a power cut, one copy alone may have a file that was being made. GlusterFS counts it as
-     * unhealed, but gives it to the others only after a lookup through the volume.
+     * One copy alone may have a file: it was being made at a power cut, or a heal has left its former
+     * name. GlusterFS counts it as unhealed, but gives it to the others only after a lookup.
      */
-    lookUpUnfinished: async (): Promise<void> => {
-      const files = (await unfinishedFiles(brick)).map((file) => join(paths.volume, file));
+    lookUpUnhealed: async (): Promise<void> => {
+      const files = (await lastUnhealedFiles(brick)).map((file) => join(paths.volume, file));
       // In another process, because the volume may hang. 1: a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
@@ -65,15 +65,18 @@ export function ownBrick(
   };
 }
 
-/** A power cut interrupts only a few writes. */
-const mostUnfinished = 50;
+/** While more files wait, GlusterFS is still at work. */
+const few = 200;
 
-/** The files with a write that has begun and not ended, by their paths below the brick. */
-async function unfinishedFiles(brick: string): Promise<readonly string[]> {
-  const marked = await orWhenMissing([], readdir(join(recordsOf(brick), 'indices/dirty')));
+/** The files that this copy's indexes list, by their paths below the brick. None if they are many. */
+export async function lastUnhealedFiles(brick: string): Promise<readonly string[]> {
+  const listed = (index: string) =>
+    orWhenMissing([], readdir(join(recordsOf(brick), 'indices', index)));
+  const marked = [...(await listed('dirty')), ...(await listed('xattrop'))];
+  if (marked.length > few) return [];
   const links = marked.map((gfid) => linkOf(brick, gfid)).filter((link) => existsSync(link));
   if (links.length === 0) return [];
-  const same = links.slice(0, mostUnfinished).flatMap((link) => ['-o', '-samefile', link]);
+  const same = links.flatMap((link) => ['-o', '-samefile', link]);
   const search = ['-path', recordsOf(brick), '-prune', '-o', '(', '-false', ...same, ')'];
   const { stdout } = await runCommand(['find', brick, ...search, '-printf', '%P\\0'], {
     accept: [1],

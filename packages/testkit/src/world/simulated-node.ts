@@ -176,7 +176,7 @@ export class SimulatedNode {
         this.#isComplete &&= this.#brick() === 'used';
         return this.#brick() === 'used' ? { complete: this.#isComplete, aheadOf: [] } : null;
       },
-      lookUpUnfinished: async () => undefined,
+      lookUpUnhealed: async () => undefined,
       markComplete: async () => {
         this.#isComplete = true;
       },

@@ -1,0 +1,36 @@
+import { randomUUID } from 'node:crypto';
+import { link, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { lastUnhealedFiles, linkOf, recordsOf } from './own-brick.ts';
+
+let brick: string;
+beforeEach(async () => {
+  brick = await mkdtemp(join(tmpdir(), 'brick-'));
+});
+afterEach(() => rm(brick, { recursive: true }));
+
+/** A file as GlusterFS stores it, and its entry in an index. */
+async function store(name: string, index: 'dirty' | 'xattrop' | null): Promise<void> {
+  const gfid = randomUUID();
+  await writeFile(join(brick, name), '');
+  await mkdir(dirname(linkOf(brick, gfid)), { recursive: true });
+  await link(join(brick, name), linkOf(brick, gfid));
+  if (index === null) return;
+  await mkdir(join(recordsOf(brick), 'indices', index), { recursive: true });
+  await writeFile(join(recordsOf(brick), 'indices', index, gfid), '');
+}
+
+test('files with an open write, and files that another copy lacks, are found by name', async () => {
+  await store('well', null);
+  expect(await lastUnhealedFiles(brick)).toEqual([]);
+  await store('half made', 'dirty');
+  await store('former name', 'xattrop');
+  expect((await lastUnhealedFiles(brick)).toSorted()).toEqual(['former name', 'half made']);
+});
+
+test('the brick is not searched while many files are being healed', async () => {
+  for (let file = 0; file < 210; file += 1) await store(`${file}`, 'xattrop');
+  expect(await lastUnhealedFiles(brick)).toEqual([]);
+});
