@@ -31,6 +31,7 @@ import { releaseKeeper } from './release/release-keeper.ts';
 import { comparisonKeeper } from './storage/comparison-keeper.ts';
 import { copyRoutes } from './storage/copy-routes.ts';
 import { glusterdKeeper } from './storage/glusterd-keeper.ts';
+import { healingKeeper } from './storage/healing-keeper.ts';
 import { storagePreparation } from './storage/prepare-storage.ts';
 import { storageWatch } from './storage/storage-watch.ts';
 import { trialPath, trialRoute } from './trial/trial-route.ts';
@@ -67,6 +68,7 @@ export function openParts(
       { ...machine, agents: httpAgents(), isCopyIdle: () => storage.isIdle },
       say,
     ),
+    healing: healingKeeper({ ...machine, copies: () => storage.copies }, say),
     comparison: comparisonKeeper(machine),
     accounts: accountWatch(monotonicMs),
     krillMemory: krillMemoryWatch(machine),

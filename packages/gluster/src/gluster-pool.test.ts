@@ -69,6 +69,19 @@ describe('a volume', () => {
     ]);
   });
 
+  const daemonDown = fixture('status-daemon-down-10.3.xml');
+
+  test.each([
+    ['one has ended', daemonDown, ['volume start gv0 force']],
+    ['all run', daemonDown.replace('<status>0<', '<status>1<'), []],
+    ['a brick is down, too', daemonDown.replace('<status>1<', '<status>0<'), []],
+  ])('starts its self-heal daemons only if it has to and may: %s', async (_, status, changes) => {
+    const info = fixture('volume-started-10.3.xml');
+    const { pool, asked } = glusterSaying(info, status, info);
+    expect(await pool.startHealing('gv0')).toBe(changes.length > 0);
+    expect(asked.slice(2)).toEqual(changes);
+  });
+
   test('is asked for its bricks again when a peer has just died', async () => {
     const info = 'volume-started-10.3.xml';
     const { pool } = saying(info, 'peer-just-died-10.3.xml', 'status-daemon-down-10.3.xml');

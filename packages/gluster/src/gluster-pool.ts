@@ -9,7 +9,9 @@ import {
 } from '@krillmanager/core';
 import { askGluster, type RunGluster, runGluster, runXml } from './ask-gluster.ts';
 import {
+  type Element,
   errnos,
+  hasEndedHealer,
   parseCliOutput,
   parseHealCount,
   parseHealPending,
@@ -50,6 +52,12 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
     if (words.length === 0) return;
     await change(`setting options of the volume ${name}`, ['volume', 'set', name, ...words]);
   };
+
+  const status = (name: string) =>
+    question(`asking for the bricks of ${name}`, ['volume', 'status', name]);
+
+  const restartBricks = (name: string) =>
+    change(`starting the bricks of the volume ${name}`, ['volume', 'start', name, 'force']);
 
   /** @param replica the new number of copies */
   const changeBricks =
@@ -112,21 +120,26 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       const argv = ['volume', 'replace-brick', name, from, to, 'commit', 'force'];
       return change(`replacing ${from} by ${to} in the volume ${name}`, argv);
     },
-    restartBricks: (name) =>
-      change(`starting the bricks of the volume ${name}`, ['volume', 'start', name, 'force']),
+    restartBricks,
     resetBrick: (name, brick) => {
       const path = formatBrick(brick);
       const argv = ['volume', 'reset-brick', name, path, path, 'commit', 'force'];
       return change(`resetting ${path} of the volume ${name}`, argv);
     },
     onlineBricks: async (name) => {
-      const asking = () => question(`asking for the bricks of ${name}`, ['volume', 'status', name]);
-      const [found, answer] = await Promise.all([volume(name), asking().catch(() => null)]);
+      const [found, answer] = await Promise.all([volume(name), status(name).catch(() => null)]);
       if (found?.status !== 'started') return [];
       // The first question fails if a peer has just died. The next one leaves that peer out.
-      const body = answer ?? (await asking());
-      const online = new Set((body ? parseOnline(body) : []).map(formatBrick));
-      return found.bricks.filter((brick) => online.has(formatBrick(brick)));
+      const body = answer ?? (await status(name));
+      return body ? onlineOf(found, body) : [];
+    },
+    startHealing: async (name) => {
+      const [found, body] = await Promise.all([volume(name), status(name)]);
+      if (found === null || body === null || !hasEndedHealer(body)) return false;
+      // GlusterFS has no command for these daemons alone. This one would start an empty brick, too.
+      if (onlineOf(found, body).length < found.bricks.length) return false;
+      await restartBricks(name);
+      return true;
     },
     healPending: async (name) => {
       const heal = ['volume', 'heal', name];
@@ -144,4 +157,9 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       return body ? parseHealPending(body) : null;
     },
   };
+}
+
+function onlineOf({ bricks }: VolumeState, status: Element): readonly Brick[] {
+  const online = new Set(parseOnline(status).map(formatBrick));
+  return bricks.filter((brick) => online.has(formatBrick(brick)));
 }

@@ -111,6 +111,12 @@ export const parseOnline = (body: Element): readonly Brick[] =>
     .filter((node) => text(node, 'status') === '1')
     .map((node) => ({ host: text(node, 'hostname'), path: text(node, 'path') }));
 
+/** The same answer has one self-heal daemon for each server whose glusterd answers. */
+export const hasEndedHealer = (body: Element): boolean =>
+  elements(body, 'volStatus', 'volumes', 'volume', 'node').some(
+    (node) => text(node, 'hostname') === 'Self-heal Daemon' && text(node, 'status') !== '1',
+  );
+
 /** Parses `heal statistics heal-count` and adds up all bricks. Null if no brick was counted. */
 export function parseHealCount(stdout: string): number | null {
   const counts = [...stdout.matchAll(/^Number of entries: (\d+)$/gm)];

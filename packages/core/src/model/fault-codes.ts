@@ -201,6 +201,11 @@ const table = {
     manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
     ofCluster: true,
   },
+  'copies-not-healing': {
+    means: 'All copies run, and their healing has stood still for 15 minutes',
+    manual: 'troubleshooting.md#a-copy-does-not-heal',
+    ofCluster: true,
+  },
   'glusterd-fails': {
     means: 'glusterd does not start',
     manual: 'troubleshooting.md#the-process-of-a-copy-ends',

@@ -93,6 +93,11 @@ export interface StoragePool {
   onlineBricks(name: string): Promise<readonly Brick[]>;
   /** Entries that wait for healing, as a sum over the bricks. Null: none is known, but a brick is silent. */
   healPending(name: string): Promise<number | null>;
+  /**
+   * Starts the self-heal daemons that have ended. It does nothing while a brick is down.
+   * @returns whether it has started one
+   */
+  startHealing(name: string): Promise<boolean>;
 }
 
 /** Whether all peers that answer count this server as a connected member. */

@@ -9,7 +9,8 @@ const usualMinutes = 8;
 const patienceMs = 45_000;
 
 /** Commands that lose nothing. The drill's faults never need `restore` or `recover`. */
-const cures = /"(krillmanager (?:--slave-ips=\S+ )?(?:init|start|restart|accept|undrain)[^"]*)"/;
+const cures =
+  /"(krillmanager (?:--slave-ips=\S+ )?(?:init|start|restart|accept|undrain|backup(?=" on this))[^"]*)"/;
 
 /**
  * Waits until `status` is well on every node, with complete copies and no drained node.
@@ -43,7 +44,9 @@ export async function awaitWell(
         ({ swarm, storage }) => swarm === 'manager' && storage !== 'down',
       );
       if (due !== undefined) {
-        await cure(manager ? cluster.hostOf(manager.ip) : host, due);
+        const local = problems.find((problem) => problem.includes(`"${due}" on this node`));
+        const ip = local?.match(/^[\d.]+/)?.[0] ?? manager?.ip;
+        await cure(ip ? cluster.hostOf(ip) : host, due);
         namedSinceMs.delete(due);
       }
     }

@@ -142,6 +142,12 @@ const damage = (name: string, path: string, script: string): Fault => ({
 
 const holders: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
+const loneFile = (mark: string, index: string): string =>
+  `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
+  link=$(echo $id | sed -E 's,(..)(..).*,\\1/\\2/&,'); mkdir -p $(dirname $link); touch $file
+  setfattr -n trusted.gfid -v 0x$(echo $id | tr -d -) $file; ln $file $link
+  setfattr -n trusted.afr.${mark} -v 0x000000010000000000000000 $file; touch indices/${index}/$id`;
+
 export const faults: readonly Fault[] = [
   power('power-one', 1, { needs: 3, weight: 2 }),
   power('power-two', 2, { needs: 3 }),
@@ -190,6 +196,17 @@ export const faults: readonly Fault[] = [
     signalled('kill', each),
     signalled('freeze', each),
   ]),
+  {
+    // A copy falls behind while no self-heal daemon runs. A glusterd that reconnects would start them.
+    name: 'no-self-heal',
+    needs: 3,
+    strike: async (scene) => {
+      const [host] = scene.hosts;
+      for (const each of scene.hosts) await run(scene, each, `pkill -KILL ${daemons['self-heal']}`);
+      await run(scene, host, `pkill -STOP ${daemons.brick}; sleep 10`);
+      return () => run(scene, host, `pkill -CONT ${daemons.brick}`);
+    },
+  },
   fullDisk('full-disk', 1, 3),
   fullDisk('full-disks', 'all', 1),
   {
@@ -234,19 +251,15 @@ export const faults: readonly Fault[] = [
     'setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $file',
   ),
   {
-    // What a power cut leaves of a file that Krill was making: one copy has it, with a write begun.
+    // One copy alone has two files: one with a write begun, and one that it wants to give to another.
     name: 'lone-file',
     needs: 3,
     destroys: true,
-    strike: (scene) =>
-      run(
-        scene,
-        scene.hosts.find((each) => holders.includes(each)) ?? 'h1',
-        `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
-        link=$(echo $id | sed -E 's,(..)(..).*,\\1/\\2/&,'); mkdir -p $(dirname $link); touch $file
-        setfattr -n trusted.gfid -v 0x$(echo $id | tr -d -) $file; ln $file $link
-        setfattr -n trusted.afr.dirty -v 0x000000010000000000000000 $file; touch indices/dirty/$id`,
-      ),
+    strike: (scene) => {
+      const host = scene.hosts.find((each) => holders.includes(each)) ?? 'h1';
+      const other = `krillmanager-client-${(holders.indexOf(host) + 1) % holders.length}`;
+      return run(scene, host, `${loneFile('dirty', 'dirty')}\n${loneFile(other, 'xattrop')}`);
+    },
   },
   {
     name: 'empty-peer-files',

@@ -163,6 +163,12 @@ export class FakeStoragePool implements StoragePool {
     return now < pending.untilMs ? pending.entries : 0;
   }
 
+  /** No daemon of the simulated cluster ends. */
+  async startHealing(name: string): Promise<boolean> {
+    this.#existing(name, `asking for the bricks of ${name}`);
+    return false;
+  }
+
   #own(what: string) {
     this.#world.hosts.get(this.#ip)?.answer(what);
     return this.#world.poolOf(this.#ip);

@@ -1,0 +1,48 @@
+import {
+  type Clock,
+  fault,
+  minuteMs,
+  patienceMs,
+  type StoragePool,
+  volumeName,
+} from '@krillmanager/core';
+import { isFresh, watch } from '../node/periodic.ts';
+import type { VolumeCopies } from './poll-storage.ts';
+
+interface HealingPorts {
+  readonly pool: Pick<StoragePool, 'startHealing'>;
+  readonly clock: Pick<Clock, 'now'>;
+  /** Null on all agents but the one that asks glusterd, and after a question that failed. */
+  readonly copies: () => VolumeCopies | null;
+}
+
+/** A write of Krill changes the number for a moment. That is no progress. */
+const returnsWithinMs = 2 * minuteMs;
+
+const notHealing = fault(
+  'copies-not-healing',
+  `all copies of the volume run, but their healing has stood still for ${patienceMs.heal / minuteMs} minutes`,
+  `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
+);
+
+/** Starts self-heal daemons that have ended, which glusterd does not. Names a heal that stands still. */
+export function healingKeeper({ pool, clock, copies }: HealingPorts, say: (line: string) => void) {
+  let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
+
+  return watch(minuteMs / 4, clock.now, async () => {
+    const [found, nowMs] = [copies(), clock.now()];
+    const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnsWithinMs);
+    if (isOver || found?.healPending === 0) standstill = null;
+    // A copy that is down is a fault of its own.
+    if (found !== null && found.online === found.count && found.healPending !== 0) {
+      standstill ??= { entries: found.healPending, sinceMs: nowMs, seenMs: nowMs };
+      if (standstill.entries === found.healPending) standstill.seenMs = nowMs;
+      // If glusterd is busy, the next look tries again.
+      const hasStarted = await pool.startHealing(volumeName).catch(() => false);
+      if (hasStarted) say('started a self-heal daemon that had ended');
+    }
+    return standstill !== null && standstill.seenMs - standstill.sinceMs >= patienceMs.heal
+      ? [notHealing]
+      : [];
+  });
+}
