@@ -68,6 +68,8 @@ export const volumeOptions: Readonly<Record<string, string>> = {
   // A heal may find more entries deeper in the tree. They wait for the next scan, by default 10
   // minutes, while `init` waits for the new copy.
   'cluster.heal-timeout': '10',
+  // A heal waits for many round trips for each file, and a new copy protects nothing until it is full.
+  'cluster.shd-max-threads': '4',
   // close() returns once the bricks have the data, and a rename cannot overtake its file.
   'performance.flush-behind': 'off',
   'performance.strict-write-ordering': 'on',

@@ -19,7 +19,7 @@ export const tasks: readonly Fault[] = [
     needs: 3,
     endsServing: true,
     destroys: true,
-    // GlusterFS fills the new copy one file after the other, and the writer has made a thousand.
+    // GlusterFS fills a few files a second on a busy machine, and the writer makes thousands.
     takesMinutes: 20,
     strike: async ({ cluster, hosts: [host, ...others], command }) => {
       const { lab } = cluster;
