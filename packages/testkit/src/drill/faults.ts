@@ -40,7 +40,7 @@ export interface Fault {
   readonly takesMinutes?: number;
   /** How often it is in a deck of faults; once if absent. */
   readonly weight?: number;
-  /** What is left of it, if `status` cannot see that. */
+  /** What is left of it, if `status` cannot see that, or not at once. */
   readonly remains?: (cluster: Cluster) => Promise<readonly string[]>;
   /** @returns what an operator does to end it. Nothing, if the cluster has to mend it */
   readonly strike: (scene: Scene) => Promise<Mend | undefined>;
@@ -131,14 +131,19 @@ const damage = (name: string, path: string, script: string): Fault => ({
     await run(scene, host, `file=${data}/${path}; ${script}`);
     return () => Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
   },
-  remains: async ({ lab }) => {
-    const read = `sha256sum ${data}/${path}; getfattr -e hex -n trusted.gfid ${data}/${path}`;
-    const found = await Promise.all(holders.map((host) => lab.tryExec(host, ['sh', '-c', read])));
+  remains: copiesDiffer(path, 'sha256sum $file; getfattr -e hex -n trusted.gfid $file'),
+});
+
+/** @param script gets the path in a copy as $file */
+const copiesDiffer =
+  (path: string, script: string) =>
+  async ({ lab }: Cluster): Promise<readonly string[]> => {
+    const argv = ['sh', '-c', `file=${data}/${path}; ${script}`];
+    const found = await Promise.all(holders.map((host) => lab.tryExec(host, argv)));
     return new Set(found.map(({ stdout }) => stdout)).size > 1
       ? [`the copies differ in ${path}`]
       : [];
-  },
-});
+  };
 
 const holders: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
@@ -239,6 +244,10 @@ export const faults: readonly Fault[] = [
       const script = spare.map((host) => `docker node update --availability drain ${host}`);
       return run(scene, 'h1', script.join('; '));
     },
+    remains: async ({ lab }) => {
+      const { stdout } = await lab.tryExec('h1', ['docker', 'node', 'ls']);
+      return stdout.includes('Drain') ? ['a node is drained in Docker'] : [];
+    },
   },
   damage(
     'other-bytes',
@@ -260,6 +269,7 @@ export const faults: readonly Fault[] = [
       const other = `krillmanager-client-${(holders.indexOf(host) + 1) % holders.length}`;
       return run(scene, host, `${loneFile('dirty', 'dirty')}\n${loneFile(other, 'xattrop')}`);
     },
+    remains: copiesDiffer('.tmp', 'ls $file/.tmp*-*'),
   },
   {
     name: 'empty-peer-files',
