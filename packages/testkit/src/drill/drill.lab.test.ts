@@ -31,7 +31,7 @@ afterAll(() => lab.down(), minuteMs);
 test(
   'a drill with a fixed seed breaks no rule',
   async () => {
-    const seed = 3;
+    const seed = 10;
     const drill = await Drill.open(cluster, hosts, seed, new History('test'));
     // Each of the others takes longer than the short drill.
     const among = allFaults.filter(({ isAlone }) => isFull || !isAlone);
