@@ -68,8 +68,6 @@ export const volumeOptions: Readonly<Record<string, string>> = {
   // A heal may find more entries deeper in the tree. They wait for the next scan, by default 10
   // minutes, while `init` waits for the new copy.
   'cluster.heal-timeout': '10',
-  // A heal waits for many round trips for each file, and a new copy protects nothing until it is full.
-  'cluster.shd-max-threads': '4',
   // close() returns once the bricks have the data, and a rename cannot overtake its file.
   'performance.flush-behind': 'off',
   'performance.strict-write-ordering': 'on',
@@ -80,3 +78,9 @@ export const volumeOptions: Readonly<Record<string, string>> = {
   // it lists its tasks at every step. The mount has the same setting.
   'performance.force-readdirp': 'off',
 };
+
+/**
+ * A heal waits for many round trips for each file. Only a new volume gets these: GlusterFS refuses
+ * them for a single copy, and an upgrade must not change the traffic between the nodes.
+ */
+export const healOptions: Readonly<Record<string, string>> = { 'cluster.shd-max-threads': '4' };

@@ -24,3 +24,14 @@ test.each<readonly [string, readonly Ip[], { readonly lost: boolean }]>([
   expect(await world.at(h1).machine.pool.onlineBricks(volumeName)).toHaveLength(3);
   expect(await init(world)).toBe(0);
 });
+
+test.each([
+  [3, '4'],
+  // GlusterFS refuses the option there.
+  [1, undefined],
+])('a new volume with %i copies has %s threads for healing', async (count, threads) => {
+  const world = freshWorld({ nodes: count });
+  await initWith(world, addresses(count));
+  const volume = await world.at(h1).machine.pool.volume(volumeName);
+  expect(volume?.options['cluster.shd-max-threads']).toBe(threads);
+});

@@ -3,7 +3,7 @@ import { count } from '../../model/count.ts';
 import { type Ip, isIp } from '../../model/ip.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
 import { onVolume, paths } from '../../paths.ts';
-import { patienceMs } from '../../policy.ts';
+import { healOptions, patienceMs } from '../../policy.ts';
 import { readableToAll } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-pool.ts';
@@ -39,7 +39,10 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   'volume.create': {
     describe: ({ volume }) =>
       `create volume ${volume.name} with ${volume.replica === 1 ? 'one copy' : `${volume.replica} copies`} on ${volume.bricks.map(formatBrick).join(', ')}`,
-    apply: ({ volume }, { ports: { pool } }) => pool.createVolume(volume),
+    apply: ({ volume }, { ports: { pool } }) => {
+      const options = { ...volume.options, ...(volume.replica > 1 && healOptions) };
+      return pool.createVolume({ ...volume, options });
+    },
   },
   'volume.set': {
     describe: ({ volume, options }) =>
