@@ -19,13 +19,6 @@ describe('runCommand', () => {
     await expect(failed).rejects.not.toThrow('line 2');
   });
 
-  test('the progress of one of our commands is no part of its error', async () => {
-    const script = 'printf "  4 kB are copied\\n✗ it broke off\\n  try again\\n" >&2; exit 1';
-    await expect(runCommand(['sh', '-c', script])).rejects.toThrow(
-      'sh: exit 1: ✗ it broke off\n  try again',
-    );
-  });
-
   test('a program that is missing is named', async () => {
     await expect(runCommand(['no-such-program'])).rejects.toThrow(
       'no-such-program is not installed',

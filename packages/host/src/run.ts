@@ -86,10 +86,7 @@ function failure([program]: Argv, result: Finished): UserError {
   }
   const end =
     result.exitCode === undefined ? `was ended by ${result.signal}` : `exit ${result.exitCode}`;
-  // Our own commands write their progress there too, and begin an error with this sign.
-  const lines = result.stderr.trimEnd().split('\n').slice(-quotedLines);
-  const errorAt = lines.findIndex((line) => line.startsWith('✗ '));
-  const said = lines.slice(Math.max(0, errorAt)).join('\n');
+  const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');
   return new UserError(`${program}: ${end}${said === '' ? '' : `: ${said}`}`, { cause: result });
 }
 

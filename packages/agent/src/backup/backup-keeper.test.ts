@@ -32,7 +32,7 @@ function keeper(own = nodes[1], change: object = {}) {
     },
   };
   const backUp = async () => {
-    if (state.fails) throw new Error('the disk is full');
+    if (state.fails) throw new Error('exit 1:   4 kB are copied\n✗ the disk is full');
     if (state.now < state.busyUntil) return 'busy' as const;
     const stamp = new Date(state.now).toISOString().replaceAll(/[-:]/g, '').replace('T', '-');
     await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
@@ -79,7 +79,7 @@ test('a backup is made every day, after an hour at first, and the newest stay', 
 test('a backup that a short fault has ended is repeated within minutes', async () => {
   const { after, state } = keeper();
   state.fails = true;
-  expect((await after(1)).problem).toContain('there is no backup');
+  expect((await after(1)).problem).toContain('there is no backup: the disk is full');
   await after(1 / 60);
   state.fails = false;
   expect(await after(1 / 60)).toMatchObject({ made: 0 });

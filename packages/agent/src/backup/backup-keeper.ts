@@ -76,7 +76,9 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
       for (const { name } of made.slice(0, -keep)) await rm(join(directory, name));
       say(`backup made in ${directory}`);
     } catch (error) {
-      [failure, failures] = [`: ${messageOf(error)}`, failures + 1];
+      // The command's progress comes before its error.
+      const reason = messageOf(error).replace(/^.*?✗ /s, '');
+      [failure, failures] = [`: ${reason}`, failures + 1];
       say(`no backup${failure}`);
     }
   };
