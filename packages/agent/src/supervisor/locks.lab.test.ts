@@ -111,8 +111,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     await answering('h1');
     await start('h1');
     await said('h1', 'another Krill holds the locks');
-    await stopIdleClient('h2');
-    const atMs = now();
+    const atMs = await stopIdleClient('h2');
     const killedMs = await said('h2', 'Krill is killed');
     const isActive = ['systemctl', 'is-active', '--quiet', 'stage'];
     await until(async () => (await lab.tryExec('h2', isActive)).code !== 0);
@@ -248,16 +247,19 @@ const client = "$(pgrep --full '[p]rocess-name fuse')";
 /**
  * Stops the volume's client between two requests. The kernel does not end a process whose request
  * the client has taken. In a cluster the agent then ends the client, and here there is no agent.
+ * @returns the time just before the stop, as `lastBeatMs` reads it
  */
-const stopIdleClient = (host: LabHost) =>
-  lab.sh(
+async function stopIdleClient(host: LabHost): Promise<number> {
+  const seconds = await lab.sh(
     host,
     `mkdir -p /run/fusectl; mount -t fusectl none /run/fusectl
      id=$(awk '$5 == "${volume}" { sub(".*:", "", $3); print $3 }' /proc/self/mountinfo)
      pkill -STOP --uid 1012; sleep 0.05
      for _ in $(seq 100); do grep -qx 0 /run/fusectl/$id/waiting && break; sleep 0.01; done
-     kill -STOP ${client}; pkill -CONT --uid 1012`,
+     cut -d' ' -f1 /proc/uptime; kill -STOP ${client}; pkill -CONT --uid 1012`,
   );
+  return Math.round(Number(seconds) * 1000);
+}
 
 /** Waits until the volume answers on a host again. */
 async function answering(host: LabHost): Promise<void> {
