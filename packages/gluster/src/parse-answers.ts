@@ -105,15 +105,18 @@ export function parseVolume(body: Element): VolumeState | null {
   };
 }
 
-/** Parses `volume status`. It lists bricks, and daemons whose names are no paths. */
+/** `volume status` lists bricks, and daemons whose names are no paths. */
+const processesIn = (body: Element) => elements(body, 'volStatus', 'volumes', 'volume', 'node');
+
+/** Parses `volume status`. */
 export const parseOnline = (body: Element): readonly Brick[] =>
-  elements(body, 'volStatus', 'volumes', 'volume', 'node')
+  processesIn(body)
     .filter((node) => text(node, 'status') === '1')
     .map((node) => ({ host: text(node, 'hostname'), path: text(node, 'path') }));
 
 /** The same answer has one self-heal daemon for each server whose glusterd answers. */
 export const hasEndedHealer = (body: Element): boolean =>
-  elements(body, 'volStatus', 'volumes', 'volume', 'node').some(
+  processesIn(body).some(
     (node) => text(node, 'hostname') === 'Self-heal Daemon' && text(node, 'status') !== '1',
   );
 

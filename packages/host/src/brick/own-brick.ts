@@ -21,6 +21,10 @@ export const recordsOf = (brick: string): string => join(brick, '.glusterfs');
 export const linkOf = (brick: string, gfid: string): string =>
   join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
 
+/** Lists files by their ids: those with an open write, or those that another copy lacks. */
+const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
+  join(recordsOf(brick), 'indices', name);
+
 /** A file may be marked for one more copy without a change of the index. */
 const knownForMs = 30_000;
 
@@ -30,7 +34,7 @@ export function ownBrick(
   definitions = `/var/lib/glusterd/vols/${volumeName}/bricks`,
 ) {
   const completeFile = join(recordsOf(brick), 'krillmanager-complete');
-  const index = join(recordsOf(brick), 'indices/xattrop');
+  const index = indexOf(brick, 'xattrop');
   let known = { changedMs: Number.NaN, atMs: 0, aheadOf: [] as readonly Ip[] };
 
   const aheadOf = async (): Promise<readonly Ip[]> => {
@@ -70,9 +74,8 @@ const few = 200;
 
 /** The files that this copy's indexes list, by their paths below the brick. None if they are many. */
 export async function lastUnhealedFiles(brick: string): Promise<readonly string[]> {
-  const listed = (index: string) =>
-    orWhenMissing([], readdir(join(recordsOf(brick), 'indices', index)));
-  const marked = [...(await listed('dirty')), ...(await listed('xattrop'))];
+  const indexes = [indexOf(brick, 'dirty'), indexOf(brick, 'xattrop')];
+  const marked = (await Promise.all(indexes.map((dir) => orWhenMissing([], readdir(dir))))).flat();
   if (marked.length > few) return [];
   const links = marked.map((gfid) => linkOf(brick, gfid)).filter((link) => existsSync(link));
   if (links.length === 0) return [];

@@ -127,7 +127,7 @@ const damage = (name: string, path: string, script: string): Fault => ({
   needs: 3,
   destroys: true,
   strike: async (scene) => {
-    const host = scene.hosts.find((each) => holders.includes(each)) ?? 'h1';
+    const host = firstHolder(scene);
     await run(scene, host, `file=${data}/${path}; ${script}`);
     return () => Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
   },
@@ -146,6 +146,9 @@ const copiesDiffer =
   };
 
 const holders: readonly LabHost[] = ['h1', 'h2', 'h3'];
+
+const firstHolder = ({ hosts }: Scene): LabHost =>
+  hosts.find((each) => holders.includes(each)) ?? 'h1';
 
 const loneFile = (mark: string, index: string): string =>
   `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
@@ -265,7 +268,7 @@ export const faults: readonly Fault[] = [
     needs: 3,
     destroys: true,
     strike: (scene) => {
-      const host = scene.hosts.find((each) => holders.includes(each)) ?? 'h1';
+      const host = firstHolder(scene);
       const other = `krillmanager-client-${(holders.indexOf(host) + 1) % holders.length}`;
       return run(scene, host, `${loneFile('dirty', 'dirty')}\n${loneFile(other, 'xattrop')}`);
     },
