@@ -1,4 +1,4 @@
-import { type CaAudit, hourMs, minuteMs } from '@krillmanager/core';
+import { type CaAudit, hourMs, interruptedChange, minuteMs } from '@krillmanager/core';
 import {
   type CaConfiguration,
   type CertifiedKey,
@@ -85,9 +85,10 @@ function auditCa(ca: Ca, judge: Judge): CaAudit {
     }));
   const configured = new Set([...ca.roas].map(configuredRoa));
   // During a key roll, the ROAs move from one key to the other.
-  const valid = new Set(
-    ca.keys.map(follow).flatMap((each) => (each instanceof Error ? [] : [...each.roas])),
-  );
+  const taken = ca.keys.map(follow).flatMap((each) => (each instanceof Error ? [] : [each]));
+  const valid = new Set(taken.flatMap(({ roas }) => [...roas]));
+  const whyDiffers = (behind: string): string =>
+    taken.every(({ isLatest }) => isLatest) ? interruptedChange : behind;
   const changedAtMs = new Map([...ca.changedAtMs].map(([roa, atMs]) => [configuredRoa(roa), atMs]));
   const areKeysNew = ca.keys.some(({ certificateUri, manifestUri }) =>
     [certificateUri, manifestUri].some((uri) => nowMs - ca.keysChangedAtMs < patienceFor(uri)),
@@ -107,11 +108,11 @@ function auditCa(ca: Ca, judge: Judge): CaAudit {
     if (followed === undefined) missing.set(roa, 'no certificate of the CA has this prefix');
     else if (isOnItsWay(roa) && !isRevoked(followed)) pending.push(roa);
     else if (followed instanceof Rejected) missing.set(roa, followed.message);
-    else missing.set(roa, followed.rejected.get(roa) ?? 'it is not published');
+    else missing.set(roa, followed.rejected.get(roa) ?? whyDiffers('it is not published'));
   }
   for (const roa of valid.difference(configured)) {
     if (isOnItsWay(roa)) pending.push(roa);
-    else extra.set(roa, 'it is still published');
+    else extra.set(roa, whyDiffers('it is still published'));
   }
   const broken = current
     .map(({ followed }) => followed)

@@ -2,7 +2,15 @@ import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { type CaAudit, hourMs, isSound, minuteMs } from '@krillmanager/core';
+import {
+  auditFindings,
+  type CaAudit,
+  hourMs,
+  interruptedChange,
+  isSound,
+  minuteMs,
+  noAudit,
+} from '@krillmanager/core';
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import type { Audited } from './audit-cas.ts';
 import { configuredRoa } from './roa-text.ts';
@@ -75,7 +83,37 @@ test('a repository that is behind has missing and extra ROAs, after their time',
     missing: [added],
     reasons: [{ why: 'it is not published', roas: [added] }],
   });
-  expect(await agreed(data, bed.copyOf(bed.published))).toMatchObject({ extra: [added] });
+  expect(await agreed(data, bed.copyOf(bed.published))).toMatchObject({
+    extra: [added],
+    reasons: [{ why: 'it is still published', roas: [added] }],
+  });
+});
+
+/** Leaves what a Krill without our patches does if it is stopped: the objects, and no command. */
+async function interrupt(change: string, roa: string, valid: number): Promise<void> {
+  const before = bed.copyOf(join(bed.data, 'cas', ca));
+  bed.krillc(`roas update --ca ${ca} ${change}`, roa);
+  await settled(valid);
+  await bed.stop();
+  rmSync(join(bed.data, 'cas', ca), { recursive: true });
+  cpSync(before, join(bed.data, 'cas', ca), { recursive: true });
+  await bed.start();
+}
+
+test.each([
+  ['--add', 'extra', 4],
+  ['--remove', 'missing', 3],
+])('an interrupted %s leaves a ROA %s, and the named command mends it', async (how, as, valid) => {
+  const roa = '10.0.0.5/32 => 64990';
+  await interrupt(how, roa, valid);
+  bed.krillc('bulk sync');
+  await sleep(3000);
+  const found = await agreed(bed.data, bed.copyOf(bed.published));
+  expect(found).toMatchObject({ [as]: [roa], reasons: [{ why: interruptedChange, roas: [roa] }] });
+  const { faults } = auditFindings([found], '', noAudit, 0);
+  expect(faults[0]?.todo).toContain(`"krillc roas update --ca ${ca} ${how} '${roa}'"`);
+  bed.krillc(`roas update --ca ${ca} ${how}`, roa);
+  await settled(valid);
 });
 
 test('one damaged object spoils all that its manifest lists', async () => {

@@ -21,6 +21,8 @@ interface Taken {
   readonly rejected: ReadonlyMap<string, string>;
   readonly files: ReadonlySet<string>;
   readonly manifestEndsMs: number;
+  /** It is the manifest that Krill has made last, so nothing waits to be published. */
+  readonly isLatest: boolean;
 }
 
 /** Why relying parties take nothing. */
@@ -99,12 +101,12 @@ export function keyFollower(
 
   const take = (key: CertifiedKey): Taken => {
     const { der, resources } = takeCertificate(key);
-    const { files, endsMs } = takeManifest(key.manifestUri, der, published, nowMs);
+    const { files, endsMs, hash } = takeManifest(key.manifestUri, der, published, nowMs);
     const [roas, rejected] = [new Set<string>(), new Map<string, string>()];
-    for (const [name, hash] of files) {
+    for (const [name, listed] of files) {
       const uri = `${directoryOf(key.manifestUri)}${name}`;
       const object = published.read(uri);
-      if (object === null || createHash('sha256').update(object).digest('hex') !== hash) {
+      if (object === null || hashOf(object) !== listed) {
         throw new Rejected(`${uri} is not as its manifest lists it`);
       }
       if (!name.endsWith('.roa')) continue;
@@ -114,7 +116,15 @@ export function keyFollower(
         else rejected.set(roa, why);
       }
     }
-    return { resources, roas, rejected, files: new Set(files.keys()), manifestEndsMs: endsMs };
+    const isLatest = hash === key.manifestHash;
+    return {
+      resources,
+      roas,
+      rejected,
+      files: new Set(files.keys()),
+      manifestEndsMs: endsMs,
+      isLatest,
+    };
   };
 
   const follow = (key: CertifiedKey): Followed => {
@@ -132,6 +142,7 @@ export function keyFollower(
   return follow;
 }
 
+const hashOf = (object: Buffer): string => createHash('sha256').update(object).digest('hex');
 const iso = (ms: number): string => new Date(ms).toISOString();
 
 function requireIssuer(issuer: Followed, uri: string, { resources }: Certificate): void {
@@ -155,7 +166,7 @@ function takeManifest(uri: string, issuer: Buffer, published: PublishedFiles, no
   const [beginsMs, endsMs] = [times.thisUpdate * 1000, times.nextUpdate * 1000];
   if (endsMs <= nowMs) throw new Rejected(`its manifest expired at ${iso(endsMs)}`);
   if (beginsMs > nowMs) throw new Rejected(`its manifest is not valid before ${iso(beginsMs)}`);
-  return { files, endsMs };
+  return { files, endsMs, hash: hashOf(manifest) };
 }
 
 /** One prefix that the CA does not hold spoils the whole object. */

@@ -16,7 +16,8 @@ export interface CertifiedKey {
   readonly certificate: Buffer;
   readonly certificateUri: string;
   readonly manifestUri: string;
-  /** The end of the manifest that Krill has made last. */
+  /** The SHA-256 in hex, and the end, of the manifest that Krill has made last. */
+  readonly manifestHash: string;
   readonly manifestEndsMs: number;
 }
 
@@ -89,12 +90,13 @@ export async function readCertifiedKeys(
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
     [keys.current_set, keys.staging_set, keys.old_set]
       .filter((set) => set !== undefined)
-      .map(({ signing_cert: received, revision }, at) => ({
+      .map(({ signing_cert: received, revision, manifest }, at) => ({
         id: keyId(received.key),
         isCurrent: at === 0,
         certificate: Buffer.from(received.base64, 'base64'),
         certificateUri: received.uri,
         manifestUri: received.rpki_manifest,
+        manifestHash: manifest.hash,
         manifestEndsMs: Date.parse(revision.next_update),
       })),
   );

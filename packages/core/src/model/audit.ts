@@ -22,6 +22,9 @@ export interface CaAudit {
   readonly unchecked: string | null;
 }
 
+/** The reason if Krill has signed other ROAs than it lists (ADR 31). No publication mends that. */
+export const interruptedChange = 'Krill was stopped in the middle of this change';
+
 export const isSound = ({ reasons, cannotSign }: CaAudit): boolean =>
   reasons.length === 0 && cannotSign === null;
 
@@ -118,15 +121,21 @@ function describeReason({ missing, extra, reasons: [first] }: CaAudit): string {
     missing.length > 0
       ? `relying parties lack ${count(missing.length, 'ROA')}`
       : extra.length > 0
-        ? `relying parties have ${count(extra.length, 'removed ROA')}`
+        ? `relying parties have ${count(extra.length, 'extra ROA')}`
         : 'relying parties reject what it publishes';
   return `${what}${such}: ${first?.why}`;
 }
 
-const cureFor = ({ lostCertificate }: CaAudit): string =>
-  lostCertificate
-    ? 'ask the parent. If Krill has got older data back, remove the parent from the CA and add it again'
-    : '"krillmanager audit" names each ROA';
+function cureFor({ handle, lostCertificate, extra, reasons: [first] }: CaAudit): string {
+  if (lostCertificate) {
+    return 'ask the parent. If Krill has got older data back, remove the parent from the CA and add it again';
+  }
+  const roa = first?.roas[0];
+  if (first?.why !== interruptedChange || roa === undefined)
+    return '"krillmanager audit" names each ROA';
+  const change = extra.includes(roa) ? '--add' : '--remove';
+  return `finish it with "krillc roas update --ca ${handle} ${change} '${roa}'", then undo it if it is not wanted`;
+}
 
 /** The agents repeat the audit after this time at the latest, unless it takes very long. */
 export const auditEveryMs = 10 * minuteMs;
