@@ -18,15 +18,19 @@ export async function sessionAt(cluster: Cluster, host: LabHost): Promise<string
  * @param origin another one for each call, because Krill refuses a ROA that it has
  */
 export function addRoas({ lab }: Cluster, hosts: readonly LabHost[], origin = 64990) {
-  const taken: string[] = [];
+  const [taken, unanswered]: [string[], string[]] = [[], []];
+  const add = (prefix: string, turn: number) =>
+    lab.tryExec(hosts[turn % hosts.length] ?? 'h1', [
+      ...['krillc', 'roas', 'update', '--ca', 'benchmark-0'],
+      ...['--add', `${prefix}-32 => ${origin}`],
+    ]);
   let isStopped = false;
   const running = (async () => {
     for (let at = 0; !isStopped; at += 1) {
       const prefix = `10.0.${Math.floor(at / 256)}.${at % 256}/32`;
-      const roa = `${prefix}-32 => ${origin}`;
-      const argv = ['krillc', 'roas', 'update', '--ca', 'benchmark-0', '--add', roa];
-      const { code } = await lab.tryExec(hosts[at % hosts.length] ?? 'h1', argv);
+      const { code } = await add(prefix, at);
       if (code === 0) taken.push(`${prefix} => AS${origin}`);
+      else unanswered.push(prefix);
       await new Promise((resolve) => setTimeout(resolve, counts.roaPauseMs));
     }
   })();
@@ -35,6 +39,16 @@ export function addRoas({ lab }: Cluster, hosts: readonly LabHost[], origin = 64
       isStopped = true;
       await running;
       return taken;
+    },
+    /** What docs/upgrading.md asks for: a Krill without our patches may have done half of one. */
+    repeatUnanswered: async (): Promise<void> => {
+      for (const prefix of unanswered) {
+        await eventually(
+          () => add(prefix, 0),
+          ({ code, stderr }) => code === 0 || stderr.includes('duplicate ROAs'),
+          followsMs,
+        );
+      }
     },
   };
 }

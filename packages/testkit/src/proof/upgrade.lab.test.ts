@@ -42,6 +42,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
   expect(failures).toEqual([]);
   expect(requests).toBeGreaterThan(50);
   expect(added.length).toBeGreaterThan(1);
+  await adding.repeatUnanswered();
   await cluster.wellAgain();
   await expectRoas(cluster, hosts, { session, first: smallTestbed.cas * smallTestbed.roas, added });
 }
