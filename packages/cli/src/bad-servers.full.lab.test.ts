@@ -98,6 +98,7 @@ describe('servers that are not ready are all named, each with what to do', () =>
   test.each(
     unreadyServers(ip).map((rows) => [rows.map(({ what }) => what).join('; '), rows] as const),
   )('%s', async (_what, rows) => {
+    for (const { on, first } of rows) if (first) await lab.sh(on, first);
     for (const { on, make } of rows) await lab.sh(on, make);
     const answer = (await refused(() => init(both))).replace(/^Waiting for .*\n/gm, '');
     for (const { on, mend } of rows) await lab.sh(on, mend);

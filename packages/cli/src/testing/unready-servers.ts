@@ -3,6 +3,8 @@ import type { LabHost } from '../../../testkit/src/lab.ts';
 interface UnreadyServer {
   readonly what: string;
   readonly on: LabHost;
+  /** Runs on all servers of a round before any `make`. */
+  readonly first?: string;
   readonly make: string;
   readonly mend: string;
   readonly finding: string;
@@ -10,6 +12,9 @@ interface UnreadyServer {
 
 /** The agent writes the names of its server's peers. */
 const named = 'until grep -q km-10 /etc/hosts; do sleep 0.2; done';
+
+/** A waiting slave's glusterd is closed to all other servers. */
+const opened = 'rm /var/lib/glusterd/secure-access; systemctl restart glusterd';
 
 /** Gives two servers the same identity, like copies of one disk. */
 const copied = `systemctl stop glusterd
@@ -92,6 +97,7 @@ export const unreadyServers = (
     {
       what: 'a storage pool of its own',
       on: 'h2',
+      first: opened,
       make: `gluster --mode=script peer probe ${ip('h3')}; ${named}`,
       mend: left,
       finding: `${ip('h2')} belongs to another storage pool`,
@@ -99,6 +105,7 @@ export const unreadyServers = (
     {
       what: 'the other one of that pool',
       on: 'h3',
+      first: opened,
       make: named,
       mend: left,
       finding: `${ip('h3')} belongs to another storage pool`,

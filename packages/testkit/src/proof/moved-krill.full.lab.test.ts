@@ -71,7 +71,8 @@ async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean
   if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
   await shown.answer("from the cluster's own authority");
   await shown.answer('Who may');
-  await shown.answer('Their addresses');
+  // A present file lets all addresses in, and the wizard keeps that.
+  if (!data.hasFile) await shown.answer('Their addresses');
   await shown.shows('Go on with this plan?');
   shown.press('enter');
   await shown.shows('Restored.', 8 * minuteMs);
