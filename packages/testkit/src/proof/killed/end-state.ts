@@ -41,8 +41,10 @@ export async function endState(cluster: OwnCluster): Promise<EndState> {
   };
 }
 
+/** The leader's label depends on where Swarm has put Krill. */
 const swarmScript = `docker node inspect $(docker node ls -q) --format \
-  '{{.Description.Hostname}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{json .Spec.Labels}}' | sort
+  '{{.Description.Hostname}} {{.Status.State}} {{.Spec.Role}} {{.Spec.Availability}} {{json .Spec.Labels}}' |
+    sed s/leads/ok/ | sort
   docker service ls --format '{{.Name}} {{.Replicas}}'`;
 
 const storageScript = `gluster volume info krillmanager | grep -v '^Volume ID:' | sort
@@ -62,6 +64,7 @@ const volumeScript = `cd /var/lib/krillmanager/volume
     sed -E 's|^(barrier/[^-]+)-[^ ]+|\\1|' | sort
   cat krill/guard/state.json`;
 
-const hostScript = `grep -c ' km-' /etc/hosts; ls /var/lib/krillmanager/local /run/krillmanager
+/** The status page's history comes after some time. */
+const hostScript = `grep -c ' km-' /etc/hosts; ls -I history.json /var/lib/krillmanager/local /run/krillmanager
   systemctl is-active krillmanager-agent var-lib-krillmanager-volume.mount
   docker ps --format '{{.Names}}' | grep -v '^krillmanager-krill\\.' | sort`;

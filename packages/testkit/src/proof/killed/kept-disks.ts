@@ -5,6 +5,8 @@ const deadlineMs = 120_000;
 
 /** Copies the content of all hosts' disks, on the same disks. The hosts are off afterwards. */
 export async function keepDisks(cluster: OwnCluster): Promise<void> {
+  // A host that is switched off loses what was only in its memory.
+  for (const host of cluster.hosts) await cluster.lab.sh(host, 'sync -f /etc /srv');
   await switchOff(cluster);
   await onDisks(cluster, 'mkdir "$disk/kept"; cp -a "$disk/upper" "$disk/own" "$disk/kept/"');
 }
