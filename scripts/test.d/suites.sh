@@ -43,7 +43,10 @@ suite_lab() {
     skipped+=("suites that need --full: $(KRILLMANAGER_FULL=1 lab_names | grep -vxFf <(lab_names) | paste -sd' ')")
   fi
   # Built first, because they take minutes, and would slow the suites beside them down.
-  if [[ " ${names[*]} " == *' upgrade '* ]]; then check 'build of earlier releases' build_earlier_releases; fi
+  case " ${names[*]} " in
+    *' upgrade-all '*) check 'build of earlier releases' build_releases 9a20383 85a6ef85 5c30b340 ;;
+    *' upgrade '*) check 'build of the last release' build_releases 5c30b340 ;;
+  esac
   if [[ " ${suites[*]} " == *' unit '* ]]; then start_beside "${names[@]}"; fi
   for name in "${names[@]}"; do
     [[ " ${beside[*]} " != *" $name "* ]] || continue
@@ -53,10 +56,10 @@ suite_lab() {
   done
 }
 
-# The releases that later ones have to go on with. A clone without their commits skips their tests.
-build_earlier_releases() {
+# build_releases COMMIT…: a clone without these commits skips their tests.
+build_releases() {
   local commit
-  for commit in 9a20383 85a6ef85; do
+  for commit in "$@"; do
     ! git cat-file -e "$commit^{commit}" 2>/dev/null || scripts/earlier-release "$commit" || return 1
   done
 }

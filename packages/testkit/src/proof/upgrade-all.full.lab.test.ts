@@ -1,0 +1,22 @@
+import { jest } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
+import { lastRelease } from './earlier-releases.ts';
+import { changesToTls, clusterOf, downgradesTo, rollsBack, upgradesByCommandOf, upgradesByHand } from './upgrade-steps.ts';
+
+jest.setTimeout(20 * minuteMs);
+
+clusterOf('9a20383', () => {
+  upgradesByHand();
+  downgradesTo('85a6ef85');
+  upgradesByCommandOf('85a6ef85');
+  changesToTls();
+});
+
+clusterOf('85a6ef85', () => upgradesByCommandOf('85a6ef85'));
+
+// Unlike that of the suite `upgrade`, this one has TLS from its beginning.
+clusterOf(lastRelease, () => {
+  upgradesByCommandOf(lastRelease);
+  rollsBack();
+  upgradesByHand();
+});
