@@ -77,6 +77,8 @@ export const originsLimits = {
   graceMs: 250,
   /** After this time it is a fault that no origin has the newest notification any more. */
   keptMs: 60_000,
+  /** How long others are preferred to an origin that has failed to give a file. */
+  avoidedMs: 10 * 60_000,
 } as const;
 export const httpsPollMs = 30_000;
 export const barrierPollMs = 1000;

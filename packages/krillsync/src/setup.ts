@@ -14,6 +14,8 @@ export interface RsyncSetup {
   readonly includesHost: boolean;
   /** `current` changes at most once in this time. */
   readonly everyMs: number;
+  /** An object that cannot be a file is left out of the tree, and does not stop the update. */
+  readonly skipsBad?: boolean | undefined;
 }
 
 /** Everything that an update needs. It reads nothing else from the environment. */
@@ -24,6 +26,8 @@ export interface Setup {
   readonly rrdpDir: string;
   /** Undefined if rsync is not served. */
   readonly rsync?: RsyncSetup | undefined;
+  /** Whether a dry run and a daemon report the rsync modules of the snapshot. */
+  readonly listsModules?: boolean | undefined;
   /** The number of deltas to offer, newest first. Undefined: all. */
   readonly maxDeltas?: number | undefined;
   readonly cleanupAfterMs: number;

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, lstatSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { errorCode, messageOf } from '../krillsync-error.ts';
+import { errorCode, messageOf, unlessCode } from '../krillsync-error.ts';
 import { filesOf, type Notification } from '../rrdp/notification.ts';
 import {
   findRepeated,
@@ -115,7 +115,7 @@ async function contentFaults(setup: Setup, tree: NewTree, version: Version, path
 }
 
 async function compareEntries(
-  { rrdpDir, stop, progress }: Setup,
+  { rrdpDir, stateDir, stop, progress }: Setup,
   { root, includesHost }: NewTree,
   version: Version,
   path: string,
@@ -134,7 +134,12 @@ async function compareEntries(
     },
     withdraw() {},
   };
-  const handler = objectHandler('snapshot', path, version, lastEntries(sink, repeated));
+  const skipped = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
+  const skip = ({ message }: Error): void => {
+    objects += 1;
+    faults.push(message);
+  };
+  const handler = objectHandler('snapshot', path, version, lastEntries(sink, repeated), skip);
   await scanFile(join(rrdpDir, path), path, handler, stop);
   let files = 0;
   const strangers: string[] = [];
@@ -147,6 +152,8 @@ async function compareEntries(
       }
     }
   }
+  // The tree was made without these, and a repair would give the same one.
+  if (faults.length <= skipped && files === objects - skipped) return strangers;
   if (files !== objects) {
     faults.push(`${root} has ${files} files, but ${objects} objects are published`);
   }
@@ -154,7 +161,7 @@ async function compareEntries(
 }
 
 function isFileWith(path: string, content: Buffer): boolean {
-  const found = lstatSync(path, { throwIfNoEntry: false });
+  const found = unlessCode(['ENOENT', 'ENOTDIR'], () => lstatSync(path));
   return (
     found?.isFile() === true && found.size === content.length && readFileSync(path).equals(content)
   );

@@ -164,6 +164,7 @@ async function tryOut(options: Options, io: KrillsyncIo): Promise<number> {
   const result = await withSetup(options, io, dryRun);
   if (options.json) printJson(io.stdout, result);
   else io.stdout.write(`${result.plan}: ${result.because}\n`);
+  if (!options.json && result.modules) io.stdout.write(`modules: ${result.modules.join(' ')}\n`);
   return result.plan === 'refuse' || result.plan === 'held' ? 1 : 0;
 }
 

@@ -1,5 +1,6 @@
 import { fixedDelay } from '../barrier/barrier.ts';
 import { barrierPollMs, httpsPollMs, pollMs } from '../limits.ts';
+import { parseNotification } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import type { Source } from '../source/source.ts';
@@ -33,7 +34,10 @@ export async function createSetup(
     log,
     stop,
     source: await openSource(options, version),
-    rsync: options.rsyncDisable ? undefined : { dir, includesHost, everyMs: rsyncInterval * 1000 },
+    rsync: options.rsyncDisable
+      ? undefined
+      : { dir, includesHost, everyMs: rsyncInterval * 1000, skipsBad: options.rsyncSkipBad },
+    listsModules: options.listModules,
     maxDeltas: options.rrdpMaxDeltas,
     maxRemoval: options.removalRule,
     cleanupAfterMs: options.cleanupAfter * 1000,
@@ -66,6 +70,7 @@ async function openSource(options: Options, version: string | undefined): Promis
   return severalOrigins({
     origins: source.origins,
     notification: notification.fileName,
+    check: (bytes) => parseNotification(notification.text, bytes, notification),
     open: (base, address) =>
       httpsSource({
         ...common,

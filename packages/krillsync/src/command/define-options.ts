@@ -38,6 +38,8 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     .option('--rsync-dir <dir>', 'trees for rsyncd (default: STATE-DIR/rsync)', given)
     .option('--rsync-disable', 'write no rsync trees')
     .option('--rsync-include-host', 'put host and module into the paths below current/')
+    .option('--rsync-skip-bad', 'leave out objects that cannot be files, and publish the rest')
+    .option('--list-modules', "with --dry-run or --watch: report the snapshot's rsync modules")
     .option(
       '--rsync-interval <s>',
       'update rsync at most once in s seconds (default: 0, with --watch 30)',

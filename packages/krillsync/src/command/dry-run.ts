@@ -1,6 +1,9 @@
 import { whyHeld } from '../checks/hold.ts';
+import { SourceMoved } from '../krillsync-error.ts';
+import { rereadsMaxCount } from '../limits.ts';
 import { filesOf, trimDeltas, withoutRefused } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
+import { listModules } from '../source/list-modules.ts';
 import { readOffer } from '../source/source.ts';
 import { findPlan } from '../update/find-plan.ts';
 import { isPlaced, readServed } from '../update/rrdp-directory.ts';
@@ -15,8 +18,21 @@ export async function dryRun(setup: Setup) {
   const plan = await findPlan(setup, served, notification, state);
   const missing = filesOf(notification).filter((file) => !isPlaced(setup.rrdpDir, file, state));
   const { session, serial } = notification;
-  const told = { session, serial, files: missing.length };
+  const modules = setup.listsModules ? { modules: await offeredModules(setup) } : {};
+  const told = { session, serial, files: missing.length, ...modules };
   const held = served && plan.do === 'update' && whyHeld(setup, [served, notification]);
   if (held) return { plan: 'held', because: held, ...told };
   return { plan: plan.do, because: plan.because, ...told };
+}
+
+/** A busy source may delete its snapshot before it is read. */
+async function offeredModules({ source, notification }: Setup): Promise<readonly string[]> {
+  for (let attempt = 1; ; attempt += 1) {
+    const offer = await readOffer(source, notification);
+    try {
+      return await listModules(source, offer.notification.snapshot);
+    } catch (error) {
+      if (!(error instanceof SourceMoved) || attempt >= rereadsMaxCount) throw error;
+    }
+  }
 }

@@ -98,6 +98,9 @@ function taskOf(flags: Flags): 'once' | 'watch' | 'dry run' | 'verify' | 'repair
   }
   if (repair && !verify) throw usage('--repair needs --verify');
   if (metrics !== undefined && !watch) throw usage('--metrics needs --watch');
+  if (flags.listModules && !watch && !dryRun) {
+    throw usage('--list-modules needs --dry-run or --watch');
+  }
   if (watch) return 'watch';
   if (dryRun) return 'dry run';
   if (repair) return 'repair';

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { BarrierReport } from '../barrier/barrier.ts';
 import { type Fault, messageOf } from '../krillsync-error.ts';
 import { healthFreshMs } from '../limits.ts';
+import type { KnownTree } from '../update/state.ts';
 
 /** The health of a running `krillsync --watch`. Times are ISO 8601. */
 export interface Health {
@@ -25,6 +26,10 @@ export interface Health {
   readonly expiresAt: string | null;
   /** Manifests that their CAs no longer renew. Undefined if there are none. */
   readonly expiredManifests?: { readonly count: number; readonly last: string } | undefined;
+  /** Objects that the rsync tree lacks. Undefined if there are none. */
+  readonly skipped?: KnownTree['skipped'];
+  /** With `--list-modules`: the rsync modules in the served snapshot. */
+  readonly modules?: readonly string[];
   /** Null if there are no other nodes to wait for. */
   readonly barrier: BarrierReport | null;
   readonly at: string;

@@ -14,9 +14,12 @@ import {
 } from '../limits.ts';
 import { type Validity, validityOf } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
+import { directorySource } from '../source/directory-source.ts';
+import { listModules } from '../source/list-modules.ts';
 import { currentTree, switchDueAt } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';
 import { readServed } from '../update/rrdp-directory.ts';
+import { readState } from '../update/state.ts';
 import { update } from '../update/update.ts';
 import { type Health, writeHealth } from './health.ts';
 
@@ -78,6 +81,7 @@ function createWatcher(setup: Setup, watching: Watching) {
   let notBefore = 0;
   let backOffMs = pollMs;
   let validityFoundAt = -Infinity;
+  let listed = { version: '', notBefore: -Infinity };
 
   const reportHealth = (): void => {
     // Without this, the last report would look healthy for a while.
@@ -126,7 +130,8 @@ function createWatcher(setup: Setup, watching: Watching) {
     const isNew = session !== before.session || serial !== before.serial;
     const since = isNew ? isoNow() : before.since;
     const well = { ok: true, error: null, fault: null, errorSince: null };
-    health = { ...before, ...well, session, serial, objects, since };
+    const tree = rsync && readState(stateDir).trees.get(currentTree(rsync.dir) ?? '');
+    health = { ...before, ...well, session, serial, objects, since, skipped: tree?.skipped };
     if (result.result === 'updated') log.info('serving a new state', result);
     if (isNew || error !== null) reportHealth();
   };
@@ -163,6 +168,19 @@ function createWatcher(setup: Setup, watching: Watching) {
     watching.validityFound?.(validity);
   };
 
+  /** This reads the whole snapshot, so it gets a hundredth of the time at most. */
+  const findModules = async (): Promise<void> => {
+    const [version, beganMs] = [`${health.session} ${health.serial}`, monotonicMs()];
+    if (!setup.listsModules || version === listed.version || beganMs < listed.notBefore) return;
+    const snapshot = readServed(setup.rrdpDir, notification, log)?.notification.snapshot;
+    listed = { version, notBefore: beganMs };
+    if (snapshot === undefined) return;
+    const modules = await listModules(directorySource(setup.rrdpDir), snapshot);
+    listed.notBefore += 100 * (monotonicMs() - beganMs);
+    health = { ...health, modules };
+    reportHealth();
+  };
+
   const endPause = (): void => pause.abort();
   return {
     endPause,
@@ -177,7 +195,7 @@ function createWatcher(setup: Setup, watching: Watching) {
         // Created before the look, so that a request during the look skips the next pause.
         pause = new AbortController();
         // The validity is checked even without updates, because the served objects grow older.
-        for (const part of [look, findValidity]) {
+        for (const part of [look, findModules, findValidity]) {
           await part().catch((error) => stop.aborted || failed(error));
         }
         // Random pauses, so that the nodes of a cluster do not read the disk at the same instant.

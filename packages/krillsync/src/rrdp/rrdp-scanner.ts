@@ -1,6 +1,7 @@
 import { isAscii } from 'node:buffer';
-import { refuse } from '../krillsync-error.ts';
+import { refuse, type SourceError } from '../krillsync-error.ts';
 import { objectMaxBytes, sourceLimits, tagMaxBytes } from '../limits.ts';
+import { showUri } from './uri.ts';
 
 export type Attributes = ReadonlyMap<string, string>;
 
@@ -10,6 +11,8 @@ export interface RrdpHandler {
   element(name: string, attributes: Attributes, body: Buffer): void;
   /** A fast path for publish elements that have only a URI. Optional. */
   publish?(uri: string, body: Buffer): void;
+  /** If set, a publish element that is too large is reported here, and the scan goes on. */
+  skip?: ((error: SourceError) => void) | undefined;
 }
 
 /** Base64 turns three bytes into four, and some servers add line breaks. */
@@ -26,7 +29,7 @@ const usualEnd = Buffer.from('</publish>');
 const greaterThan = 0x3e;
 const attribute = /([A-Za-z_][\w:.-]*)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 
-type Where = 'prolog' | 'root' | 'element' | 'epilog';
+type Where = 'prolog' | 'root' | 'element' | 'skipped' | 'epilog';
 
 /**
  * Streaming scanner for the small part of XML that RRDP uses (RFC 8182, 3.5). There is one root.
@@ -119,12 +122,13 @@ export class RrdpScanner {
   #token(data: Buffer): number | undefined {
     const at = this.#at;
     if (at === data.length) return undefined;
+    if (this.#where === 'skipped') return this.#skipRest(data);
     if (data[at] !== lessThan) return this.#text(data);
     // Four bytes distinguish a tag from a comment and a declaration.
     if (data.length - at < 4) return undefined;
     const second = data[at + 1];
     if (second === 0x70 && this.#where === 'root')
-      return this.#usualElement(data) ?? this.#tag(data);
+      return this.#usualElement(data) ?? this.#skipLongTag(data) ?? this.#tag(data);
     if (second === 0x21) return this.#comment(data);
     if (second === 0x3f) return this.#declaration(data);
     return this.#tag(data);
@@ -132,6 +136,11 @@ export class RrdpScanner {
 
   #text(data: Buffer): number | undefined {
     const end = data.indexOf(lessThan, this.#at);
+    const size = (end < 0 ? data.length : end) - this.#at;
+    if (size > bodyMaxBytes && this.#where === 'element' && this.#handler.skip) {
+      const uri = showUri(this.#attributes.get('uri') ?? '');
+      return this.#skip(`${uri} with more than ${objectMaxBytes} bytes`);
+    }
     if (end < 0) return undefined;
     const text = data.subarray(this.#at, end);
     if (this.#where !== 'element') {
@@ -141,6 +150,28 @@ export class RrdpScanner {
     if (text.length > bodyMaxBytes) throw this.#fault(`an element above ${bodyMaxBytes} bytes`);
     this.#body = text;
     return end;
+  }
+
+  #skip(found: string): number {
+    this.#handler.skip?.(this.#fault(found));
+    this.#where = 'skipped';
+    return this.#at + 1;
+  }
+
+  /** Neither attributes nor base64 contain "<". An empty element has no closing tag. */
+  #skipRest(data: Buffer): number | undefined {
+    const next = data.indexOf(lessThan, this.#at);
+    if (next !== this.#at) return next < 0 ? data.length : next;
+    if (data.length - next < usualEnd.length) return undefined;
+    this.#where = 'root';
+    return endsAt(data, next) ? next + usualEnd.length : next;
+  }
+
+  #skipLongTag(data: Buffer): number | undefined {
+    const size = (data.indexOf(greaterThan, this.#at) + 1 || data.length) - this.#at;
+    if (size <= tagMaxBytes || !this.#handler.skip) return undefined;
+    const beginning = data.toString('latin1', this.#at, this.#at + tagMaxBytes);
+    return this.#skip(`the overlong tag ${showUri(beginning)}`);
   }
 
   #comment(data: Buffer): number | undefined {

@@ -38,7 +38,7 @@ export async function scanFile(
 }
 
 /**
- * Reports the URIs in a snapshot without decoding its objects.
+ * Reports the URIs in a snapshot without decoding its objects. It skips those that are too large.
  *
  * @param tell gets the object's base64 as written in the file; it is valid only during the call.
  */
@@ -52,7 +52,7 @@ export function eachObject(
     const uri = attributes.get('uri');
     if (uri !== undefined) tell(uri, body);
   };
-  return scanFile(path, what, { root() {}, element, publish: tell }, stop);
+  return scanFile(path, what, { root() {}, element, publish: tell, skip() {} }, stop);
 }
 
 /** Counts the beginnings of publish elements in a file. Similar text in comments counts too. */

@@ -1,4 +1,4 @@
-import { refuse } from '../krillsync-error.ts';
+import { refuse, SourceError } from '../krillsync-error.ts';
 import { objectMaxBytes } from '../limits.ts';
 import { exactAttributes, parseHash, parseRoot, type Version } from './rrdp-root.ts';
 import { isBlank, type RrdpHandler } from './rrdp-scanner.ts';
@@ -18,25 +18,32 @@ export const ignoreObjects: ObjectSink = { publish: () => {}, withdraw: () => {}
 /**
  * Reads the objects of a snapshot or delta (RFC 8182, 3.5.2 and 3.5.3) into `sink`, one at a time.
  * The session and serial must match the notification.
+ *
+ * @param skip gets the faults of single objects: of URI, size or place. Without it they are thrown.
  */
 export function objectHandler(
   kind: 'snapshot' | 'delta',
   what: string,
   promised: Version,
   sink: ObjectSink,
+  skip?: RrdpHandler['skip'],
 ): RrdpHandler {
   const scratch = new Scratch();
   const uris = new RsyncUris();
   const publish = (text: string, body: Buffer, replaces?: string) => {
-    const uri = uris.parse(text);
     const base64 = body.toString('latin1');
     const content =
       strictBase64(base64, scratch) ?? strictBase64(base64.replace(whiteSpace, ''), scratch);
     if (!content) throw refuse(`${what}: the content of ${showUri(text)} is not base64`);
-    if (content.length > objectMaxBytes) {
-      throw refuse(`${what}: ${showUri(text)} is larger than ${objectMaxBytes} bytes`);
+    try {
+      if (content.length > objectMaxBytes) {
+        throw refuse(`${what}: ${showUri(text)} is larger than ${objectMaxBytes} bytes`);
+      }
+      sink.publish(uris.parse(text), content, replaces);
+    } catch (error) {
+      if (!skip || !(error instanceof SourceError)) throw error;
+      skip(error);
     }
-    sink.publish(uri, content, replaces);
   };
   return {
     root(name, attributes) {
@@ -58,6 +65,7 @@ export function objectHandler(
       else throw refuse(`${what}: text in the withdrawal of ${showUri(text)}`);
     },
     publish,
+    skip,
   };
 }
 

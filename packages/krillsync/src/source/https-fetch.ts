@@ -79,7 +79,7 @@ export function httpsFetcher(given: HttpsOptions) {
   const once = (url: URL, headers: Headers) =>
     new Promise<IncomingMessage>((resolve, reject) => {
       const more = { 'user-agent': userAgent, 'accept-encoding': 'gzip' };
-      const call = request(url, { agent, auth, ...wayTo(url, given, { ...headers, ...more }) });
+      const call = request(url, { agent, auth, ...wayTo(url, given, { ...more, ...headers }) });
       const end = (why: string) => call.destroy(new Error(why));
       const total = setTimeout(end, totalMs, `took over ${totalMs} ms`).unref();
       call.setTimeout(idleMs, () => end(`nothing came for ${idleMs} ms`));
@@ -191,6 +191,9 @@ function sameOrigin(from: URL, location: string | undefined): URL {
 /** The source refused the request, e.g. because of its conditions or its size. */
 export class RequestRefused extends SourceError {}
 
+/** A gzip bomb, or a publisher's object that is very repetitive. */
+export class GrowsTooMuch extends SourceMoved {}
+
 function unusable(url: URL, status: number): KrillsyncError {
   const message = `${url.href} answers ${status}`;
   if (status === 404 || status === 410) return new SourceMoved(message);
@@ -226,7 +229,9 @@ export async function* bodyOf(
       size += chunk.length;
       if (size > most) throw tooLarge();
       if (size > gzipFreeBytes && size > packedSize() * gzipMaxRatio) {
-        throw refuse(`${url.href} grows more than ${gzipMaxRatio} times when it is unpacked`);
+        throw new GrowsTooMuch(
+          `${url.href} grows more than ${gzipMaxRatio} times when it is unpacked`,
+        );
       }
       yield chunk;
     }

@@ -6,6 +6,7 @@ import { refuse } from '../krillsync-error.ts';
 import { notificationMaxBytes, sourceLimits, validatorMaxBytes } from '../limits.ts';
 import {
   bodyOf,
+  GrowsTooMuch,
   type HttpsFetcher,
   type HttpsOptions,
   httpsFetcher,
@@ -25,6 +26,7 @@ interface HttpsSourceOptions extends HttpsOptions {
 export function httpsSource(options: HttpsSourceOptions): Source {
   const { memory, notification } = options;
   const fetcher = httpsFetcher(options);
+  const openFile = fileOpener(fetcher);
   const base = new URL(options.base);
   const url = new URL(notification, base);
   /** The notification, if it was fetched for a stamp and not opened since. */
@@ -58,7 +60,7 @@ export function httpsSource(options: HttpsSourceOptions): Source {
   return {
     name: options.base,
     async open(path) {
-      if (path !== notification) return openFile(fetcher, new URL(path, base));
+      if (path !== notification) return openFile(new URL(path, base));
       const { lastModified, body } = unread ?? (await ask());
       unread = undefined;
       return {
@@ -78,16 +80,27 @@ export function httpsSource(options: HttpsSourceOptions): Source {
   };
 }
 
-async function openFile(fetcher: HttpsFetcher, url: URL): Promise<SourceFile> {
-  const response = await fetcher.get(url, {});
-  return {
-    place: url.href,
-    mtime: secondsOf(response.headers['last-modified']),
-    chunks: () => bodyOf(url, response, sourceLimits.fileMaxBytes),
-    async [Symbol.asyncDispose]() {
-      // The connection cannot be reused if its body was not read to the end.
-      if (!response.complete) response.destroy();
-    },
+function fileOpener(fetcher: HttpsFetcher): (url: URL) => Promise<SourceFile> {
+  let headers = {};
+  return async (url) => {
+    const response = await fetcher.get(url, headers);
+    return {
+      place: url.href,
+      mtime: secondsOf(response.headers['last-modified']),
+      async *chunks() {
+        try {
+          yield* bodyOf(url, response, sourceLimits.fileMaxBytes);
+        } catch (error) {
+          // Otherwise one object could stop all updates.
+          if (error instanceof GrowsTooMuch) headers = { 'accept-encoding': 'identity' };
+          throw error;
+        }
+      },
+      async [Symbol.asyncDispose]() {
+        // The connection cannot be reused if its body was not read to the end.
+        if (!response.complete) response.destroy();
+      },
+    };
   };
 }
 

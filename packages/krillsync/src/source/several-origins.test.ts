@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { refuse } from '../krillsync-error.ts';
 import { severalOrigins } from './several-origins.ts';
 import type { Source } from './source.ts';
 
@@ -14,7 +15,7 @@ function scene(states: Record<string, State>) {
   const open = (_origin: string, address = ''): Source => {
     const answer = async () => {
       const state = states[address] ?? 'down';
-      if (state === 'down') throw new Error(`${address} is down`);
+      if (state === 'down') throw refuse(`${address} is down`);
       return state === 'silent' ? new Promise<never>(() => {}) : state;
     };
     return {

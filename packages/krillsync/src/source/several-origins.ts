@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { refuse } from '../krillsync-error.ts';
+import { refuse, SourceError } from '../krillsync-error.ts';
 import { originsLimits } from '../limits.ts';
 import { headBytes, type Source } from './source.ts';
 
@@ -12,6 +12,8 @@ interface OriginsOptions {
   readonly notification: string;
   /** @param address of the origin's host; undefined if it has none now */
   readonly open: (origin: string, address: string | undefined) => Source;
+  /** @throws if an update would refuse this notification. */
+  readonly check?: (notification: Buffer) => unknown;
   readonly resolve?: (host: string) => Promise<readonly string[]>;
   readonly now?: () => number;
 }
@@ -21,7 +23,7 @@ interface Offer {
   readonly source: Source;
   readonly stamp: string;
   readonly session: string;
-  /** -1 if it is something else, such as a login page. */
+  /** -1 if it is damaged or something else, such as a login page. */
   readonly serial: number;
   readonly mtime: number | undefined;
   readonly body: Buffer;
@@ -39,14 +41,32 @@ function isNewer(one: Offer, other: Offer, sessions: readonly string[]): boolean
   return (later || sessions.indexOf(one.session) - sessions.indexOf(other.session)) > 0;
 }
 
-async function ask(source: Source, notification: string): Promise<Offer> {
+/** Most answers equal the one before, and are not parsed again. */
+function intactCheck({ check }: OriginsOptions): (body: Buffer) => boolean {
+  let intact: Buffer | undefined;
+  return (body) => {
+    try {
+      if (!intact?.equals(body)) check?.(body);
+      intact = body;
+      return true;
+    } catch {
+      return false;
+    }
+  };
+}
+
+async function ask(
+  source: Source,
+  notification: string,
+  isIntact: (body: Buffer) => boolean,
+): Promise<Offer> {
   const stamp = await source.stamp(notification);
   await using file = await source.open(notification);
   const parts: Buffer[] = [];
   for await (const chunk of file.chunks()) parts.push(Buffer.from(chunk));
   const body = Buffer.concat(parts);
-  // The update parses it strictly. Here it only has to be compared.
-  const head = body.toString('latin1', 0, headBytes);
+  // If no origin has an intact one, the update reports what is wrong with it.
+  const head = isIntact(body) ? body.toString('latin1', 0, headBytes) : '';
   const session = /session_id\s*=\s*["']([^"']*)/.exec(head)?.[1] ?? '';
   const serial = Number(/\sserial\s*=\s*["'](\d+)/.exec(head)?.[1] ?? -1);
   return { source, stamp, session, serial, mtime: file.mtime, body, place: file.place };
@@ -84,7 +104,7 @@ function endpoints({ origins, open, resolve = addressesOf, now = Date.now }: Ori
 
 /**
  * Asks all addresses of all origins at once, and follows the one with the newest notification. So an
- * origin that is down, slow or behind delays nothing.
+ * origin that is down, slow, behind or damaged delays nothing.
  */
 export function severalOrigins(options: OriginsOptions): Source {
   const { origins, notification, now = Date.now } = options;
@@ -95,15 +115,49 @@ export function severalOrigins(options: OriginsOptions): Source {
   let best: { readonly offer: Offer; readonly atMs: number } | undefined;
   let isUnread = false;
   const sessions: string[] = [];
+  const isIntact = intactCheck(options);
+  const answering = new WeakSet<Source>();
+  const failedAt = new WeakMap<Source, number>();
+
+  /** An origin whose file has failed lately comes after the others, and a silent one comes last. */
+  const rank = (source: Source): number => {
+    if (!answering.has(source)) return Number.MAX_VALUE;
+    const atMs = failedAt.get(source) ?? 0;
+    return Math.abs(now() - atMs) < originsLimits.avoidedMs ? atMs : 0;
+  };
+
+  const tryEach = async <T>(read: (origin: Source) => Promise<T>): Promise<T> => {
+    const offering = best ? [best.offer.source] : [];
+    const all = [...new Set([...offering, ...(await sources())])];
+    const failures = new Map<Source, SourceError>();
+    for (const source of all.toSorted((one, other) => rank(one) - rank(other))) {
+      try {
+        const result = await read(source);
+        for (const failed of failures.keys()) failedAt.set(failed, now());
+        return result;
+      } catch (error) {
+        if (!(error instanceof SourceError)) throw error;
+        failures.set(source, error);
+      }
+    }
+    // No origin has such a file, so the notification that names it may be wrong.
+    for (const source of offering) failedAt.set(source, now());
+    throw all.map((source) => failures.get(source))[0];
+  };
 
   const question = (source: Source): Promise<Offer> => {
     const asked =
       open.get(source) ??
-      ask(source, notification)
+      ask(source, notification, isIntact)
         .then((offer) => {
           answers.push(offer);
+          answering.add(source);
           if (!sessions.includes(offer.session)) sessions.push(offer.session);
           return offer;
+        })
+        .catch((error: unknown) => {
+          answering.delete(source);
+          throw error;
         })
         .finally(() => open.delete(source));
     open.set(source, asked);
@@ -116,10 +170,9 @@ export function severalOrigins(options: OriginsOptions): Source {
       throw errors[0];
     });
     await Promise.race([Promise.allSettled(asked), sleep(originsLimits.graceMs)]);
-    const offer = answers.reduce(
-      (one, other) => (isNewer(other, one, sessions) ? other : one),
-      first,
-    );
+    const offer = [first, ...answers]
+      .toSorted((one, other) => rank(one.source) - rank(other.source))
+      .reduce((one, other) => (isNewer(other, one, sessions) ? other : one));
     answers = [];
     if (best === undefined || !isNewer(best.offer, offer, sessions)) best = { offer, atMs: now() };
     // The origin with the newest one may only have missed some rounds.
@@ -131,6 +184,7 @@ export function severalOrigins(options: OriginsOptions): Source {
 
   return {
     name: origins.join(', '),
+    tryEach,
     async stamp() {
       const { session, serial, stamp } = await choose();
       isUnread = true;
@@ -138,10 +192,7 @@ export function severalOrigins(options: OriginsOptions): Source {
       return serial < 0 ? stamp : `${session} ${serial}`;
     },
     async open(path) {
-      if (path !== notification) {
-        const all = new Set([best?.offer.source ?? [], await sources()].flat());
-        return firstThatOpens([...all], path);
-      }
+      if (path !== notification) return tryEach((origin) => origin.open(path));
       const { body, mtime, place } = isUnread && best ? best.offer : await choose();
       isUnread = false;
       return {
@@ -154,17 +205,4 @@ export function severalOrigins(options: OriginsOptions): Source {
       };
     },
   };
-}
-
-/** @throws the error of the first source, which has offered the file */
-async function firstThatOpens(sources: readonly Source[], path: string) {
-  const errors: unknown[] = [];
-  for (const source of sources) {
-    try {
-      return await source.open(path);
-    } catch (error) {
-      errors.push(error);
-    }
-  }
-  throw errors[0];
 }

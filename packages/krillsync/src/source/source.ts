@@ -24,7 +24,13 @@ export interface Source {
   open(path: string): Promise<SourceFile>;
   /** A value that changes whenever the file may have changed. */
   stamp(path: string): Promise<string>;
+  /** With several origins: calls `read` with one after the other, until it throws no SourceError. */
+  tryEach?<T>(read: (origin: Source) => Promise<T>): Promise<T>;
 }
+
+/** `read` has to check what it reads. It may be called again, with another origin. */
+export const fromAnyOrigin = <T>(source: Source, read: (origin: Source) => Promise<T>) =>
+  source.tryEach?.(read) ?? read(source);
 
 export async function readOffer(source: Source, uri: NotificationUri): Promise<Offer> {
   await using file = await source.open(uri.fileName);

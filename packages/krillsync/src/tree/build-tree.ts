@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectories, syncDirectory, syncFileSystem } from '../durable.ts';
-import { messageOf } from '../krillsync-error.ts';
+import { messageOf, type SourceError } from '../krillsync-error.ts';
 import type { Notification } from '../rrdp/notification.ts';
 import { chainFrom } from '../rrdp/plan-update.ts';
 import {
@@ -68,6 +68,7 @@ export class TreeBuilder {
   /** Trees that deltas can turn into the new version, best first. Undefined without deltas. */
   #bases: Promise<readonly BaseTree[]> | undefined;
   #snapshot: SnapshotTree | undefined;
+  #skipped: KnownTree['skipped'];
 
   constructor(setup: Setup, rsync: RsyncSetup, name: string) {
     this.#setup = setup;
@@ -134,7 +135,11 @@ export class TreeBuilder {
     renameSync(this.#path, join(dir, this.#name));
     syncDirectory(dir);
     const snapshot = files.notification.snapshot.hash;
-    return { name: this.#name, tree: { snapshot, includesHost, objects, lineage }, from };
+    const skipped = this.#skipped;
+    if (skipped) {
+      this.#setup.log.warn(`rsync clients lack ${skipped.count} of the objects: ${skipped.first}`);
+    }
+    return { name: this.#name, tree: { snapshot, includesHost, objects, lineage, skipped }, from };
   }
 
   /**
@@ -195,8 +200,8 @@ export class TreeBuilder {
       const { snapshot } = files.notification;
       const { stop, log } = this.#setup;
       const repeated = await findRepeated(files.pathOf(snapshot), snapshot.uri, stop);
-      if (repeated.size === 0) throw error;
-      log.warn(describeRepeated(snapshot.uri, repeated));
+      if (repeated.size > 0) log.warn(describeRepeated(snapshot.uri, repeated));
+      else if (!this.#rsync.skipsBad) throw error;
       return this.#writeEntries(files, repeated);
     }
   }
@@ -205,7 +210,17 @@ export class TreeBuilder {
     await rm(this.#path, { recursive: true, force: true });
     mkdirSync(this.#path, { mode: 0o755 });
     const writer = treeWriter(this.#path, this.#rsync.includesHost);
-    await files.scanSnapshot(lastEntries(writer, repeated));
+    this.#skipped = undefined;
+    const skip = (error: SourceError): void => {
+      // It may be a repeated URI, whose last entry counts.
+      if (error instanceof PlaceTaken && repeated === noneRepeated) throw error;
+      const { count = 0, first = error.message } = this.#skipped ?? {};
+      this.#skipped = { count: count + 1, first };
+    };
+    await files.scanSnapshot(
+      lastEntries(writer, repeated),
+      this.#rsync.skipsBad ? skip : undefined,
+    );
     return sealTree(this.#path, singleThread(this.#setup.stop));
   }
 }

@@ -1,4 +1,5 @@
 import { mkdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { Cutter, type Piece } from '../rrdp/piece.ts';
 import { PublishFinder } from '../rrdp/publish-finder.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
@@ -47,6 +48,10 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
   return {
     ...onlooker,
     isLarge,
+    discard: async (): Promise<void> => {
+      await pool.dismiss();
+      await rm(tree.root, { recursive: true, force: true });
+    },
     /** Must be called once the snapshot is complete. @returns the number of files. */
     finish: async (): Promise<number> => {
       write(cutter.rest, size, true);

@@ -1,4 +1,4 @@
-import { futimesSync, mkdirSync, rmdirSync, utimesSync, writeSync } from 'node:fs';
+import { futimesSync, mkdirSync, rmdirSync, rmSync, utimesSync, writeSync } from 'node:fs';
 import { hasCode, messageOf, refuse, SourceError, unlessCode } from '../krillsync-error.ts';
 import { directoriesFreeCount, directoriesMaxRatio } from '../limits.ts';
 import { objectTime } from '../objects/object-time.ts';
@@ -70,12 +70,15 @@ export function parentMaker(root: string): (path: string) => void {
     if (known.size >= rememberedMaxCount) known.clear();
     const whole = `${root}/${directory}`;
     const first = mkdirSync(whole, { recursive: true, mode: 0o755 });
-    if (first) made += whole.slice(first.length).split('/').length;
+    const needed = made + (first ? whole.slice(first.length).split('/').length : 0);
+    if (first && needed > directoriesFreeCount + directoriesMaxRatio * files) {
+      // The tree may go on without this object.
+      rmSync(first, { recursive: true, force: true });
+      throw refuse(`needs too many directories: ${needed} for ${files} objects`);
+    }
+    made = needed;
     known.add('');
     for (let at = directory; !known.has(at); at = parentOf(at)) known.add(at);
-    if (made > directoriesFreeCount + directoriesMaxRatio * files) {
-      throw refuse(`needs too many directories: ${made} for ${files} objects`);
-    }
   };
 }
 

@@ -47,15 +47,16 @@ export type VersionFiles = ReturnType<typeof versionFiles>;
 
 /** The files of a version. Each is staged or at its public path. */
 export function versionFiles(
-  { rrdpDir, stop }: Pick<Setup, 'rrdpDir' | 'stop'>,
+  { rrdpDir, rsync, stop }: Pick<Setup, 'rrdpDir' | 'rsync' | 'stop'>,
   notification: Notification,
   staged: readonly StagedFile[] = [],
 ) {
   const { session, snapshot } = notification;
   const pathOf = ({ path }: FileReference): string =>
     staged.find((file) => file.path === path)?.at ?? join(rrdpDir, path);
-  const snapshotHandler = (sink: ObjectSink): RrdpHandler =>
-    objectHandler('snapshot', snapshot.uri, notification, sink);
+  const usualSkip: RrdpHandler['skip'] = rsync?.skipsBad ? () => {} : undefined;
+  const snapshotHandler = (sink: ObjectSink, skip = usualSkip): RrdpHandler =>
+    objectHandler('snapshot', snapshot.uri, notification, sink, skip);
   return {
     notification,
     staged,
@@ -64,8 +65,8 @@ export function versionFiles(
       const handler = objectHandler('delta', delta.uri, { session, serial: delta.serial }, sink);
       return scanFile(pathOf(delta), delta.uri, handler, stop);
     },
-    scanSnapshot: (sink: ObjectSink): Promise<void> =>
-      scanFile(pathOf(snapshot), snapshot.uri, snapshotHandler(sink), stop),
+    scanSnapshot: (sink: ObjectSink, skip = usualSkip): Promise<void> =>
+      scanFile(pathOf(snapshot), snapshot.uri, snapshotHandler(sink, skip), stop),
     /** Does not read them. @throws KrillsyncError if the snapshot's first tag or end is wrong. */
     countObjects: async (): Promise<number> => {
       const at = pathOf(snapshot);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { statSync, utimesSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, rm } from 'node:fs/promises';
 import { refuse, SourceError, SourceMoved } from '../krillsync-error.ts';
 import { type SourceLimits, sourceLimits, timeAheadMaxSeconds } from '../limits.ts';
 import { objectTime } from '../objects/object-time.ts';
@@ -9,7 +9,13 @@ import { PublishFinder } from '../rrdp/publish-finder.ts';
 import { ignoreObjects, type ObjectSink } from '../rrdp/scan-objects.ts';
 import { type RsyncUri, showUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
-import { foreignContent, headBytes, nameWithPlace, type SourceFile } from '../source/source.ts';
+import {
+  foreignContent,
+  fromAnyOrigin,
+  headBytes,
+  nameWithPlace,
+  type SourceFile,
+} from '../source/source.ts';
 import type { UpdateContext } from './apply-update.ts';
 import { isPlaced, type StagedFile, versionFiles } from './rrdp-directory.ts';
 import { type Fetched, openStaging } from './staging.ts';
@@ -34,13 +40,22 @@ export async function stageFiles(
 ): Promise<{ files: readonly StagedFile[]; lost: LostDelta | undefined }> {
   const staging = openStaging(setup.rrdpDir, filesOf(offered));
   const sizes = offeredSizes({ ...sourceLimits, ...setup.limits });
-  const fetch = async (reference: FileReference): Promise<Fetched> => {
-    const at = staging.newPath();
-    const onlooker = reference === offered.snapshot ? onSnapshot(at) : undefined;
-    const fetched = { at, ...(await stageFile(setup, reference, at, sizes, onlooker)) };
-    staging.keep(reference, fetched);
-    return fetched;
-  };
+  const fetch = (reference: FileReference): Promise<Fetched> =>
+    fromAnyOrigin(setup.source, async (source) => {
+      setup.stop.throwIfAborted();
+      const at = staging.newPath();
+      const onlooker = reference === offered.snapshot ? onSnapshot(at) : undefined;
+      try {
+        const copied = await stageFile({ ...setup, source }, reference, at, sizes, onlooker);
+        staging.keep(reference, { at, ...copied });
+        return { at, ...copied };
+      } catch (error) {
+        setup.stop.throwIfAborted();
+        await onlooker?.discard?.();
+        await rm(at, { force: true });
+        throw error;
+      }
+    });
   /** @returns the file, and whether it has a usable time; undefined if it is placed already. */
   const stage = async (reference: FileReference) => {
     const isHere = isPlaced(setup.rrdpDir, reference, state);
@@ -103,6 +118,8 @@ export interface Onlooker {
   publish(at: number): void;
   /** Reports how many bytes of the staged file can be read. */
   written(size: number): void;
+  /** The file is damaged, so nothing that was made from it may stay. */
+  discard?(): Promise<void>;
 }
 
 type OfferedSizes = ReturnType<typeof offeredSizes>;
@@ -151,7 +168,11 @@ async function stageFile(
   sizes: OfferedSizes,
   onlooker: Onlooker | undefined,
 ): Promise<Copied> {
-  await using file = await setup.source.open(reference.path);
+  await using file = await setup.source.open(reference.path).catch((cause: unknown) => {
+    // This says nothing about the content, so a delta must not be remembered as invalid.
+    const isOfDelta = cause instanceof SourceError && 'serial' in reference;
+    throw isOfDelta ? new SourceMoved(cause.message, { cause }) : cause;
+  });
   await using handle = await open(path, 'w', 0o644);
   const copied = await copy(setup, file, handle, reference, sizes, onlooker);
   await handle.chmod(0o644);

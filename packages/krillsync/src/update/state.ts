@@ -20,6 +20,8 @@ export interface KnownTree {
   readonly objects: number;
   /** Trees with the same lineage were made from one another by deltas. */
   readonly lineage?: string;
+  /** Objects of the snapshot that it lacks (`--rsync-skip-bad`), and the fault of the first. */
+  readonly skipped?: { readonly count: number; readonly first: string } | undefined;
 }
 
 /**
