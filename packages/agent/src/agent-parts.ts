@@ -17,6 +17,7 @@ import { logUpload } from './logs/log-upload.ts';
 import { logsRoute } from './logs/remote-log.ts';
 import type { Machine } from './machine.ts';
 import { requestCounts } from './metrics/request-counts.ts';
+import { moduleWatch } from './mirror/module-watch.ts';
 import { originKeeper } from './mirror/origin-keeper.ts';
 import { accountWatch } from './node/account-watch.ts';
 import { diskWatch } from './node/disk-watch.ts';
@@ -74,6 +75,7 @@ export function openParts(
     krillMemory: krillMemoryWatch(machine),
     krillFiles: krillFilesWatch(),
     origins: originKeeper({ ...machine, resolve: resolveName }),
+    modules: moduleWatch(),
     disks: diskWatch(machine),
     preparation: storagePreparation(machine, log),
     certificates: certificateKeeper({ ...machine, sharesTime }, say),
@@ -104,6 +106,7 @@ export type Parts = ReturnType<typeof openParts>;
 /** The parts that need no Swarm, volume or Krill. */
 const ofMirror = [
   'origins',
+  'modules',
   'certificates',
   'publicCertificate',
   'servedCertificate',

@@ -72,7 +72,7 @@ export * from './services/container-spec.ts';
 export * from './services/krill.ts';
 export * from './services/krill-settings.ts';
 export { limits } from './services/limits.ts';
-export { originOptions, originsForNginx, originsOf } from './services/mirror.ts';
+export { missingModules, originOptions, originsForNginx, originsOf } from './services/mirror.ts';
 export * from './services/proxy.ts';
 export * from './services/services.ts';
 export * from './services/serving-spec.ts';

@@ -8,6 +8,7 @@ import {
   type Ip,
   manifestWarningMs,
   type NodeStatus,
+  notificationName,
   paths,
 } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
@@ -70,7 +71,7 @@ async function lookAround(
 ): Promise<NodeFindings> {
   const [health, notification, open, used] = await Promise.all([
     readReport(join(publish, 'state/health.json')),
-    stat(join(publish, 'rrdp/notification.xml')).catch(() => null),
+    stat(join(publish, 'rrdp', notificationName(status))).catch(() => null),
     countConnections(settings()?.ports.rsync ?? 0).catch(() => undefined),
     usage(status.parts),
   ]);

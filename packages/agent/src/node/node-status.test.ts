@@ -157,6 +157,22 @@ test.each<[what: string, change: Partial<StatusSources>, told: readonly string[]
   ],
   ['is behind', { ageing: { behind, expired: null } }, [behind.code], true],
   ['has expired', { ageing: { behind, expired } }, [behind.code, expired.code], false],
+  [
+    'has expired beside Krill, which publishers have to reach',
+    { ageing: { behind: null, expired }, krillAnswers: true },
+    [expired.code],
+    true,
+  ],
+  [
+    'has expired beside Krill, while other nodes have newer content',
+    {
+      ageing: { behind: null, expired },
+      krillAnswers: true,
+      faults: [fault('node-behind', '', '')],
+    },
+    [expired.code, 'node-behind'],
+    false,
+  ],
   ['is behind by what is held', { held, ageing: { behind, expired: null } }, ['update-held'], true],
   [
     'is not given out',

@@ -144,7 +144,7 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
   if (view.memory.settings?.stopped === true) return {};
   const all = [
     isDrained(view) ? drainedNote : null,
-    ...[...notes, ageing?.endsSoon, ageing?.partlyExpired],
+    ...[...notes, ageing?.endsSoon, ageing?.partlyExpired, ageing?.skipped],
   ].filter((note) => note != null);
   return all.length === 0 ? {} : { notes: all };
 }
@@ -163,7 +163,13 @@ const isReached = ({ content }: StatusSources): boolean =>
 
 /** Old content is better than none, as long as some of it is valid. */
 const isReady = (sources: StatusSources): boolean =>
-  isReached(sources) && sources.foreign !== true && (sources.ageing?.expired ?? null) === null;
+  isReached(sources) &&
+  sources.foreign !== true &&
+  (!sources.ageing?.expired || isWayToKrill(sources));
+
+/** If content has expired everywhere, publishers still need a node through which they can renew it. */
+const isWayToKrill = ({ krillAnswers, faults = [] }: StatusSources): boolean =>
+  krillAnswers && !faults.some(({ code }) => code === 'node-behind');
 
 const selfOf = ({ memory, addresses }: View): Ip | null =>
   ownAddress(memory.settings?.nodes ?? [], addresses);

@@ -26,6 +26,11 @@ afterEach(() => rmSync(dir, { recursive: true }));
 test.each<[what: string, health: unknown, ageing: object]>([
   ['Krill goes on, and krillsync refuses it', refused, { behind, expired: null }],
   ['nothing is wrong', { ...refused, error: null, errorSince: null }, {}],
+  [
+    'an object cannot be a file',
+    { skipped: { count: 2, first: 'URI "x" is bad' } },
+    { skipped: expect.stringMatching(/lack 2 objects.*URI "x" is bad/) },
+  ],
   ['it began just now', { ...refused, errorSince: ago(60) }, {}],
   ['krillsync is ill itself', { ...refused, fault: 'local' }, {}],
   ['krillsync runs no longer', { ...refused, at: ago(3600) }, {}],

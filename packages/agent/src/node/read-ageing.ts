@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Fault, fault, hourMs, paths, printable } from '@krillmanager/core';
+import { count, type Fault, fault, hourMs, paths, printable } from '@krillmanager/core';
 import { volumeFault } from './explain-error.ts';
 import { readReport } from './read-reports.ts';
 
@@ -23,6 +23,8 @@ export interface Ageing {
   readonly endsSoon?: string;
   /** Some manifests have expired, but not all; absent if none has. */
   readonly partlyExpired?: string;
+  /** The rsync tree lacks objects that cannot be files; absent if it lacks none. */
+  readonly skipped?: string;
 }
 
 /** Reads krillsync's last report, even if it has ended, because its content is still served. */
@@ -40,6 +42,7 @@ export async function readAgeing(
     ...(timeOf(validUntil) > nowMs && { validUntil: isoTime(validUntil) }),
     ...endsSoon(health, nowMs, warningMs),
     ...partlyExpired(health, nowMs),
+    ...skipped(health),
   };
 }
 
@@ -94,6 +97,14 @@ function partlyExpired(health: Health, nowMs: number): Pick<Ageing, 'partlyExpir
       : `${Number(count)} manifests that are served have`;
   return {
     partlyExpired: `${what} expired, last ${printable(last)}: relying parties ignore what its CA publishes. See "krillc issues", or ask its publisher`,
+  };
+}
+
+function skipped(health: Health): Pick<Ageing, 'skipped'> {
+  const { count: objects, first } = Object(health['skipped']);
+  if (!(objects > 0) || typeof first !== 'string') return {};
+  return {
+    skipped: `rsync clients lack ${count(Number(objects), 'object')}: ${printable(first)}. Ask its publisher to withdraw it`,
   };
 }
 

@@ -160,9 +160,9 @@ const headBytes = 4096;
 const emptySnapshotBytes = 1000;
 
 /** Tells whether the repository itself is empty, as that of a new CA without a parent. */
-export async function servesNoObjects(rrdp: string): Promise<boolean> {
+export async function servesNoObjects(rrdp: string, notification: string): Promise<boolean> {
   try {
-    const path = snapshotPath((await readHead(join(rrdp, 'notification.xml'), headBytes)).text);
+    const path = snapshotPath((await readHead(join(rrdp, notification), headBytes)).text);
     return path !== null && (await lstat(join(rrdp, path))).size < emptySnapshotBytes;
   } catch {
     return false;

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Fault, fault, paths } from '@krillmanager/core';
+import { type Fault, fault, notificationName, paths } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
 import { type Lag, lagTracker } from '../cluster/peer-watch.ts';
 import { watch } from './periodic.ts';
@@ -18,15 +18,16 @@ export function rsyncWatch(nowMs: () => number, publish: string = paths.publish)
     /** An expected difference that could look like a problem. */
     note: null as string | null,
   };
-  const look = async (): Promise<void> => {
-    const rrdp = await readServedVersion(join(publish, 'rrdp/notification.xml'));
+  const look = async (view?: Pick<View, 'memory'>): Promise<void> => {
+    const name = notificationName(view?.memory.settings);
+    const rrdp = await readServedVersion(join(publish, 'rrdp', name));
     const current = join(publish, 'rsync/current');
     const rsync = await readRsyncVersion(current);
     const isEmpty = (await readdir(current).catch(() => [])).length === 0;
     const lag = trackLag(rsync, rrdp === null ? [] : [rrdp], { count: 1, nowMs: nowMs() });
     found.note = null;
     found.faults = [];
-    if (rrdp !== null && isEmpty && !(await servesNoObjects(join(publish, 'rrdp')))) {
+    if (rrdp !== null && isEmpty && !(await servesNoObjects(join(publish, 'rrdp'), name))) {
       found.faults = [rsyncBehind(`rsync clients get nothing: ${current} is empty or missing`)];
     } else if (lag !== null) {
       const text = `rsync clients get ${nameOf(lag)}`;

@@ -1,7 +1,16 @@
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContext } from 'node:tls';
-import { messageOf, type ServicePorts, sessionAndSerial, usualSettings } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  messageOf,
+  notificationName,
+  rsyncdConnections,
+  type ServicePorts,
+  sessionAndSerial,
+  usualSettings,
+} from '@krillmanager/core';
+import { countConnections } from '@krillmanager/host';
 import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
 
 const deadlineMs = 3000;
@@ -14,7 +23,7 @@ export interface ServedContent {
   /** Null if the certificate stays valid long enough. */
   readonly certificateProblem: string | null;
   readonly certificate?: ShownCertificate | null;
-  /** Null if rsyncd sent its greeting. */
+  /** Null if rsyncd sent its greeting, or has reached its connection limit. */
   readonly rsyncProblem: string | null;
 }
 
@@ -23,11 +32,12 @@ export async function servedContent(
   rrdpName: string,
   trust: SecureContext,
   { https, rsync }: ServicePorts,
-  rrdpPath = usualSettings.uris.rrdpPath,
+  settings: Pick<ClusterSettings, 'uris' | 'rsync'> = usualSettings,
 ): Promise<ServedContent> {
+  const path = settings.uris.rrdpPath + notificationName(settings);
   const [content, rsyncProblem] = await Promise.all([
-    contentOf(() => fetchNotification({ name: rrdpName, trust, port: https }, rrdpPath)),
-    greetRsyncd(rsync).then(
+    contentOf(() => fetchNotification({ name: rrdpName, trust, port: https }, path)),
+    greetUnlessFull(rsync, rsyncdConnections(settings)).then(
       () => null,
       (error: unknown) => `rsyncd: ${messageOf(error)}`,
     ),
@@ -80,10 +90,22 @@ async function twice<T>(fetch: () => Promise<T>): Promise<T> {
   }
 }
 
-async function fetchNotification(door: Door, rrdpPath: string): Promise<Content & NginxAnswer> {
-  const answer = await askNginx(door, { method: 'GET', path: `${rrdpPath}notification.xml` });
+async function fetchNotification(door: Door, path: string): Promise<Content & NginxAnswer> {
+  const answer = await askNginx(door, { method: 'GET', path });
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status} for the notification`);
   return { ...answer, ...sessionAndSerial(answer.text) };
+}
+
+const promptMs = 250;
+
+/**
+ * At its connection limit, rsyncd lets new clients wait. That is a fault of its own. If it also failed
+ * /ready, a crowd of rsync clients would take RRDP off the balancer, on one node after the other.
+ */
+async function greetUnlessFull(port: number, limit: number): Promise<void> {
+  const greeting = greetRsyncd(port);
+  const isLate = await Promise.race([greeting, sleep(promptMs, true, { ref: false })]);
+  if (isLate && (await countConnections(port)) < limit) await greeting;
 }
 
 /** The daemon sends its greeting first: "@RSYNCD: 32.0 …". */

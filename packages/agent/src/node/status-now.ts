@@ -117,7 +117,7 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
 
 async function lookAtContent(
   { local }: Machine,
-  { ports, krill, domains, uris }: ClusterSettings,
+  { ports, krill, domains, uris, rsync }: ClusterSettings,
   contextOf: ContextOf,
 ): Promise<ServedContent> {
   // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
@@ -127,5 +127,5 @@ async function lookAtContent(
   const trust = contextOf(ca === '' ? {} : { ca, allowPartialTrustChain: true });
   return krill.mode === 'third-party'
     ? servedFrontDoor(domains.krill, trust, ports)
-    : servedContent(domains.rrdp, trust, ports, uris.rrdpPath);
+    : servedContent(domains.rrdp, trust, ports, { uris, rsync });
 }

@@ -4,6 +4,7 @@ import {
   type ClusterSettings,
   messageOf,
   minuteMs,
+  missingModules,
   notificationUri,
   originOptions,
   UserError,
@@ -21,20 +22,30 @@ import type { Context } from '../run/context.ts';
 export async function tryOrigins({ machine, say }: Context, settings: ClusterSettings) {
   const { publication } = settings;
   if (publication === undefined) return;
+  const { settings: present } = await presentSettings(machine);
+  // A mirror that serves this repository already is never refused for its modules: `status` names them.
+  const isNew = present === null || !isDeepStrictEqual(urisOf(present), urisOf(settings));
   const slow = setTimeout(say, 2000, 'Waiting for an origin to answer …');
-  const problem = await problemOf([
+  const { error: problem, modules } = await dryRun([
     notificationUri(settings),
     ...originOptions(publication),
     `--ca-file=${publication.originAuthority}`,
+    ...(isNew ? ['--list-modules'] : []),
   ]).finally(() => clearTimeout(slow));
-  if (problem === null) return;
-  const what = `no origin gives the notification: ${problem}`;
-  const { settings: present } = await presentSettings(machine);
+  const missing = missingModules(modules, settings);
+  if (missing) throw new UserError(missing.what, { hint: `nothing was changed; ${missing.todo}` });
+  if (problem === undefined) return;
+  const what = `no origin gives the notification${isNew ? ' and its snapshot' : ''}: ${problem}`;
   if (present !== null && isDeepStrictEqual(wayOf(present), wayOf(settings))) {
     return say(`! ${what}`);
   }
   throw new UserError(what, { hint: `nothing was changed; ${cureOf(problem)}` });
 }
+
+const urisOf = (settings: ClusterSettings) => [
+  notificationUri(settings),
+  settings.uris.rsyncModule,
+];
 
 const wayOf = (settings: ClusterSettings) => [
   notificationUri(settings),
@@ -42,15 +53,14 @@ const wayOf = (settings: ClusterSettings) => [
   settings.originAuthorities,
 ];
 
-async function problemOf(words: readonly string[]): Promise<string | null> {
+async function dryRun(words: readonly string[]): Promise<{ error?: string; modules?: unknown }> {
   // Without a state, the answer depends on the origins alone. A dry run makes no directory.
-  const argv = ourselves('krillsync', ...words, '--dry-run', '--quiet', '--state-dir=/nonexistent');
-  // The container has no proxy variables either.
-  const options = { accept: [1], isolated: true, deadlineMs: 2 * minuteMs };
-  return runCommand(argv, options).then(
-    ({ exitCode, stderr }) => (exitCode === 0 ? null : stderr.trim().replace(/^.*?error: /s, '')),
-    messageOf,
-  );
+  const argv = ourselves('krillsync', ...words, '--dry-run', '--json', '--state-dir=/nonexistent');
+  // The container has no proxy variables either. A large snapshot may take minutes.
+  const options = { accept: [1], isolated: true, deadlineMs: 15 * minuteMs };
+  return runCommand(argv, options)
+    .then(({ stdout }) => JSON.parse(stdout))
+    .catch((error: unknown) => ({ error: messageOf(error) }));
 }
 
 function cureOf(problem: string): string {
@@ -60,5 +70,5 @@ function cureOf(problem: string): string {
   if (problem.includes('altnames')) return 'correct domains.rrdp, or set publication.originName';
   return problem.includes("the source's notification")
     ? "make domains.rrdp and uris.rrdpPath those in the origin's files"
-    : 'check publication.origin, and that this server reaches it';
+    : 'check publication.origin and uris.notification, and that this server reaches the origin';
 }

@@ -138,6 +138,7 @@ export function crossFaults(parts: Partial<Configuration>, listed: unknown): rea
   const isMany = managers !== undefined && nodes !== undefined && managers > nodes.length;
   // Without a cluster there is no cluster authority that could sign a certificate.
   const isUnsigned = publication?.mode === 'caching' && tls !== undefined && tls.mode !== 'own';
+  const isRenamed = parts.uris?.notification && publication && publication.mode !== 'mirror';
   const isHalfBound =
     tls?.mode === 'acme' && (tls.eabKeyId === undefined) !== (tls.eabKeyFile === undefined);
   const isFull = limits !== undefined && limits.krillRsyncTreeMiB > limits.krillMiB - 256;
@@ -147,6 +148,7 @@ export function crossFaults(parts: Partial<Configuration>, listed: unknown): rea
     [arbiter && storage?.replicas !== 3, 'storage.arbiter', 'needs storage.replicas: 3'],
     [isMany, 'managers', `${managers} is more than the ${nodes?.length} nodes`],
     [isUnsigned, 'tls.mode', unsigned],
+    [isRenamed, 'uris.notification', "is for a mirror only: Krill's is notification.xml"],
     [isHalfBound, 'tls', 'eabKeyId and eabKeyFile belong together'],
     [isFull, 'limits.krillRsyncTreeMiB', tooBig],
   ] as const;

@@ -10,6 +10,7 @@ const said: Readonly<Record<string, readonly [file: unknown, variable: unknown, 
   'domains.rrdp': ['a.example', 'b.example'],
   'domains.rsync': ['a.example', 'b.example'],
   'uris.rrdpPath': ['/a/', '/'],
+  'uris.notification': ['a.xml', 'notify'],
   'uris.rrdpPort': [3000, 8443],
   'uris.rsyncModule': ['a', 'b/c'],
   nodes: [
@@ -107,7 +108,15 @@ test.each(keys)(
     const [map = '', below] = key.split('.');
     const around = { ...(maps[mode ?? ''] ?? maps[map]), ...(mode && { mode }) };
     const { domains, tls } = maps;
-    const document = { domains, tls, [map]: below ? { ...around, [below]: inFile } : inFile };
+    const mirror = key === 'uris.notification' && {
+      publication: { ...maps['publication'], mode: 'mirror' },
+    };
+    const document = {
+      domains,
+      tls,
+      ...mirror,
+      [map]: below ? { ...around, [below]: inFile } : inFile,
+    };
     const file = { name: 'km.yaml', text: JSON.stringify(document) };
     const read = (environment: Readonly<Record<string, string>>): unknown => {
       const value = Reflect.get(parseConfiguration({ file, environment }), map);

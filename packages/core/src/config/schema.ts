@@ -180,6 +180,16 @@ export const configurationSchema = z.strictObject({
     ),
   uris: section({
     rrdpPath: rrdpPath.describe(`directory of the notification in the RRDP URIs; ${permanent}`),
+    notification: z
+      .string()
+      .max(200)
+      .regex(/^[\w~-][\w.~-]*$/)
+      .optional()
+      .meta({
+        title: 'a file name',
+        description:
+          "on a mirror: the name of the origin's notification, if it is not `notification.xml`",
+      }),
     rrdpPort: z
       .int()
       .min(1)

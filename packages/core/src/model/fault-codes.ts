@@ -268,6 +268,10 @@ const table = {
     means: 'A node serves an older serial than the others',
     manual: 'troubleshooting.md#a-node-stays-behind-the-others',
   },
+  'rsync-module-missing': {
+    means: 'A mirror does not serve an rsync module of its origin',
+    manual: 'mirrors.md#several-rsync-modules',
+  },
   'rsync-behind': {
     means: 'rsync clients get an older serial, or nothing',
     manual: 'troubleshooting.md#rsync-clients-get-less-than-rrdp-clients',

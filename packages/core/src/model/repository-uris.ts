@@ -16,8 +16,11 @@ export function repositoryUris({ domains, uris }: UriSettings): RepositoryUris {
   };
 }
 
+export const notificationName = (settings?: Partial<Pick<UriSettings, 'uris'>> | null): string =>
+  settings?.uris?.notification ?? 'notification.xml';
+
 export const notificationUri = (settings: UriSettings): string =>
-  `${repositoryUris(settings).rrdp}notification.xml`;
+  `${repositoryUris(settings).rrdp}${notificationName(settings)}`;
 
 /** The names and the section `uris` for these URIs; null if they have another form. */
 export function settingsOfUris({ rrdp, rsync }: RepositoryUris) {

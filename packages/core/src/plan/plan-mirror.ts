@@ -1,4 +1,5 @@
 import { finding } from '../model/user-error.ts';
+import { paths, volumeName } from '../paths.ts';
 import { checkDocker, checkPorts } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
 import { planCluster } from './plan-init.ts';
@@ -20,7 +21,14 @@ export const mirrorOnly: CommandScope = {
   check: (observed, desired) => {
     const { self, facts, peers, volume } = observed;
     const own = facts.get(self);
-    if (peers.length > 0 || volume !== null) {
+    // `leave` keeps the volume of a single server, because it is the only one with Krill's data.
+    if (peers.length === 0 && volume !== null) {
+      const gluster = (verb: string) => `gluster --mode=script volume ${verb} ${volumeName}`;
+      return finding(`this server, ${self}, still has the volume of a cluster, with Krill's keys`, {
+        hint: `if that cluster is no longer needed, run "${gluster('stop')}; ${gluster('delete')}". Then move ${paths.brick} off this server, and run this command again`,
+      });
+    }
+    if (peers.length > 0) {
       return finding(`this server, ${self}, is a part of a cluster`, {
         hint: 'a mirror has no keys of a cluster: choose another server, or run "krillmanager leave" first',
       });

@@ -130,6 +130,7 @@ describe('krillsync', () => {
       '--state-dir=/publish/state',
       '--rrdp-dir=/publish/rrdp',
       '--rsync-dir=/publish/rsync',
+      '--rsync-skip-bad',
       '--cleanup-after=7200',
       '--barrier-dir=/barrier',
       '--max-removal=20',

@@ -1,4 +1,6 @@
 import type { ClusterSettings, MirrorSettings } from '../model/cluster.ts';
+import { printable } from '../model/decode-text.ts';
+import { type Fault, fault } from '../model/fault.ts';
 import { bracketed, type Ip, isIp } from '../model/ip.ts';
 import { paths } from '../paths.ts';
 import { type BindMount, readable } from './container-spec.ts';
@@ -63,4 +65,28 @@ export const mirrorOptions = (
   ...originOptions(publication),
   `--ca-file=${originAuthority(settings).file}`,
   `--poll-interval=${publication.pollSeconds}`,
+  '--list-modules',
 ];
+
+/**
+ * Null if rsyncd here has each module of the origin.
+ * @param listed what `krillsync --list-modules` reports
+ */
+export function missingModules(
+  listed: unknown,
+  { uris, rsync }: Pick<ClusterSettings, 'uris' | 'rsync'>,
+): Fault | null {
+  const modules = Array.isArray(listed) ? listed.map((name) => printable(String(name))) : [];
+  const extra = [...(rsync.extra ?? '').matchAll(/^[ \t]*\[(.+?)\]/gm)];
+  const served = [uris.rsyncModule.split('/')[0], ...extra.map(([, name]) => name?.trim())];
+  const missing = modules.filter((name) => !served.includes(name));
+  if (missing.length === 0) return null;
+  const isOne = modules.length === 1;
+  return fault(
+    'rsync-module-missing',
+    `the origin has objects in the rsync ${isOne ? 'module' : 'modules'} ${modules.join(', ')}, and this mirror does not serve ${missing.join(', ')}`,
+    isOne
+      ? `set uris.rsyncModule to ${missing[0]}, and run "krillmanager init"`
+      : `add each missing module to rsync.extra, with the lines "[${missing[0]}]" and "path = /publish/rsync/current/", and run "krillmanager init". All modules then show the same files`,
+  );
+}

@@ -1,5 +1,5 @@
 import type { ClusterSettings } from '../model/cluster.ts';
-import { notificationUri } from '../model/repository-uris.ts';
+import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
 import { krillsyncUid, onVolume, paths } from '../paths.ts';
 import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../port-numbers.ts';
@@ -44,20 +44,22 @@ const krillsFile =
   '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,15}/[0-9A-Za-z]{1,64}/(snapshot|delta)\\.xml';
 
 /** Those of any publication server. krillsync's unfinished files begin with a dot. */
-const anyFile = '[\\w~-][\\w.~-]*(/[\\w~-][\\w.~-]*)*';
+const anyName = "(?![.])[\\w.~!$&'()*+,;=:@-]+";
+const anyFile = `${anyName}(/${anyName})*`;
 
 /** The files lie in /publish/rrdp, whatever path their URIs have. */
-function rrdpLocations(path: string, isMirror: boolean) {
+function rrdpLocations(path: string, notification: string, isMirror: boolean) {
   const isUsual = path === '/rrdp/';
   const file =
     isUsual && !isMirror ? krillsFile : `(?<rrdp_file>${isMirror ? anyFile : krillsFile})`;
   return {
     path,
+    notification,
     isUsual,
     /** Krill's snapshots and deltas, as a pattern in quotes for its braces. */
     files: `"^${path.replaceAll('.', '\\.')}${file}$"`,
     filesFrom: isUsual ? 'root /publish;' : 'alias /publish/rrdp/$rrdp_file;',
-    notificationFrom: isUsual ? 'root /publish;' : 'alias /publish/rrdp/notification.xml;',
+    notificationFrom: isUsual ? 'root /publish;' : `alias /publish/rrdp/${notification};`,
   };
 }
 
@@ -93,7 +95,11 @@ export const servingView = (settings: ClusterSettings) => ({
   mirror: settings.publication
     ? { origins: originsOf(settings), authority: originAuthority(settings).file }
     : null,
-  rrdp: rrdpLocations(settings.uris.rrdpPath, settings.publication !== undefined),
+  rrdp: rrdpLocations(
+    settings.uris.rrdpPath,
+    notificationName(settings),
+    settings.publication !== undefined,
+  ),
   rsyncModule: settings.uris.rsyncModule.split('/')[0],
   own: ownLines(settings),
   /** NGINX answers the challenges of a public certificate authority by itself. */
@@ -180,6 +186,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     '--state-dir=/publish/state',
     '--rrdp-dir=/publish/rrdp',
     '--rsync-dir=/publish/rsync',
+    '--rsync-skip-bad',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
     ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings.hold)]),
     '--gzip',
@@ -235,11 +242,14 @@ export const nginxSpec: MakeSpec = (release, settings) => ({
   ...restartsOf('nginx', settings),
 });
 
+/** Connections that transfer files, and those that have not named a module yet. */
+export const rsyncdConnections = ({ rsync }: Pick<ClusterSettings, 'rsync'>): number =>
+  rsync.maxConnections + limits.rsyncOtherConnections;
+
 /** Each connection has its own process. If there are too many, new connections wait. */
 export const rsyncdSpec: MakeSpec = (release, settings) => {
   const port = String(settings.ports.rsync);
-  // Connections that transfer files, and those that have not named a module yet.
-  const connections = settings.rsync.maxConnections + limits.rsyncOtherConnections;
+  const connections = rsyncdConnections(settings);
   return {
     ...common,
     name: 'rsyncd',

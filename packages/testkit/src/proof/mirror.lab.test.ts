@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import { addMirror } from './add-mirror.ts';
 import { Cluster } from './cluster.ts';
+import { foreignOrigin } from './foreign-origin.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { eventually } from './until.ts';
 
@@ -169,4 +170,59 @@ test('it serves after a power cut while its origin is away, and follows a long, 
 test('leave ends it', async () => {
   await onMirror('krillmanager leave --yes');
   expect(await onMirror(`docker ps -q; ls ${paths.mirror} 2>/dev/null || true`)).toBe('');
+});
+
+describe('a former cluster of one server, as the mirror of another publication server', () => {
+  let origin: Awaited<ReturnType<typeof foreignOrigin>>;
+  const init = (extra?: string) =>
+    lab.tryExec(node, ['sh', '-c', `cat >${paths.configuration}; krillmanager --yes init`], {
+      stdin: JSON.stringify({ ...origin.configuration, rsync: { extra } }),
+      deadlineMs: 5 * minuteMs,
+    });
+  const members = '[members]\npath = /publish/rsync/current/';
+
+  beforeAll(async () => {
+    origin = await foreignOrigin(cluster, node);
+    origin.publish('repo/top/a.cer', 'members/m1/b.roa');
+    await lab.sh(node, 'krillmanager leave --yes');
+  });
+  afterAll(() => origin.close());
+
+  test('is refused if it would lack an rsync module', async () => {
+    expect(await init()).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/modules members, repo.*does not serve members/s),
+    });
+  });
+
+  test('serves each URI once the advice of init is followed', async () => {
+    const { stderr } = await init(members);
+    expect(stderr).toContain('still has the volume');
+    await lab.sh(node, `${/"(gluster [^"]+)"/.exec(stderr)?.[1]}; rm -r ${paths.brick}`);
+    expect(await init(members)).toMatchObject({ code: 0 });
+    expect((await cluster.wellAgain(node)).uris.rrdp).toBe(origin.uri);
+    const get = (what: string) => lab.sh(node, `curl -fsSki --connect-to ::127.0.0.1: '${what}'`);
+    const notification = await get(origin.uri);
+    expect(notification).toContain('max-age=60,');
+    expect(await get(/<snapshot uri="([^"]+)"/.exec(notification)?.[1] ?? '')).toContain('b.roa');
+    for (const path of ['repo/top/a.cer', 'members/m1/b.roa']) {
+      expect(
+        await lab.sh(node, `rsync -I rsync://127.0.0.1/${path} /root/got; cat /root/got`),
+      ).toBe(path);
+    }
+  });
+
+  test('reports a later module and a bad object, and neither stops init or upgrade', async () => {
+    origin.publish('third/c.roa', 'repo/top/a.cer/below.roa');
+    const { ok, nodes } = await eventually(
+      () => cluster.status(node),
+      ({ faults = [], nodes: [own] }) =>
+        faults.some(({ code }) => code === 'rsync-module-missing') &&
+        /below.roa/.test(`${own?.notes}`),
+      2 * minuteMs,
+    );
+    expect({ ok, serial: nodes[0]?.serial }).toEqual({ ok: false, serial: 2 });
+    expect(await init(members)).toMatchObject({ code: 0 });
+    await lab.sh(node, 'krillmanager upgrade; curl -fs http://127.0.0.1:9655/ready');
+  });
 });

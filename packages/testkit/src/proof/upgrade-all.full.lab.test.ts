@@ -1,7 +1,14 @@
 import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { lastRelease } from './earlier-releases.ts';
-import { changesToTls, clusterOf, downgradesTo, rollsBack, upgradesByCommandOf, upgradesByHand } from './upgrade-steps.ts';
+import {
+  changesToTls,
+  clusterOf,
+  downgradesTo,
+  rollsBack,
+  upgradesByCommandOf,
+  upgradesByHand,
+} from './upgrade-steps.ts';
 
 jest.setTimeout(20 * minuteMs);
 

@@ -7,7 +7,12 @@ import { History } from '../drill/history.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, ownRelease } from './cluster.ts';
-import { type EarlierRelease, earlierRelease, hasEarlierReleases, lastRelease } from './earlier-releases.ts';
+import {
+  type EarlierRelease,
+  earlierRelease,
+  hasEarlierReleases,
+  lastRelease,
+} from './earlier-releases.ts';
 import { keyCrossesCable, ordinaryUserGetsKey } from './outsiders.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
@@ -17,7 +22,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-
 
 let origin = 64_990;
 
@@ -81,13 +85,13 @@ export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith 
 
     steps();
 
-  test('then loses nothing in a power cut', async () => {
-    // What the earlier Krill has written reaches the disks within half a minute.
-    for (const host of hosts) await lab.sh(host, 'sync -f /srv');
-    const drill = await Drill.open(cluster, hosts, 1, new History('upgrade'));
-    await drill.round(faultsNamed('power-all')).finally(() => drill.close());
-    expect(drill.violations).toEqual([]);
-  });
+    test('then loses nothing in a power cut', async () => {
+      // What the earlier Krill has written reaches the disks within half a minute.
+      for (const host of hosts) await lab.sh(host, 'sync -f /srv');
+      const drill = await Drill.open(cluster, hosts, 1, new History('upgrade'));
+      await drill.round(faultsNamed('power-all')).finally(() => drill.close());
+      expect(drill.violations).toEqual([]);
+    });
   });
 }
 
@@ -104,7 +108,6 @@ export function upgradesByHand(): void {
       steps: [],
     });
   });
-
 }
 
 export function upgradesByCommandOf(commit: EarlierRelease): void {
@@ -147,5 +150,4 @@ export function changesToTls(): void {
     expect(await ordinaryUserGetsKey(cluster, 'h2')).toBe(false);
     expect(await lab.exec('h2', ['krillmanager', 'status'])).not.toContain('storage.tls');
   });
-
 }

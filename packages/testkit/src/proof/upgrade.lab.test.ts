@@ -1,14 +1,24 @@
 import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { lastRelease } from './earlier-releases.ts';
-import { changesToTls, clusterOf, rollsBack, upgradesByCommandOf, upgradesByHand } from './upgrade-steps.ts';
+import {
+  changesToTls,
+  clusterOf,
+  rollsBack,
+  upgradesByCommandOf,
+  upgradesByHand,
+} from './upgrade-steps.ts';
 
 jest.setTimeout(20 * minuteMs);
 
 // It begins without TLS, so that one cluster shows an upgrade without it and one with it.
-clusterOf(lastRelease, () => {
-  upgradesByHand();
-  changesToTls();
-  rollsBack();
-  upgradesByCommandOf(lastRelease);
-}, 'storage: { tls: false }\n');
+clusterOf(
+  lastRelease,
+  () => {
+    upgradesByHand();
+    changesToTls();
+    rollsBack();
+    upgradesByCommandOf(lastRelease);
+  },
+  'storage: { tls: false }\n',
+);
