@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { familyOfLocal, serveHttp } from './serve.ts';
 
@@ -15,7 +16,7 @@ test.each([
   expect(familyOfLocal(address)).toBe(family);
 });
 
-test('a flood of connections is cut off, and those before it are served', async () => {
+test('a flood of connections is cut off, and those before it and other addresses are served', async () => {
   const server = await serveHttp({ '/live': () => ({ status: 200, body: {} }) }, 0);
   const { port } = server.address() as AddressInfo;
   const call = async () => {
@@ -27,6 +28,9 @@ test('a flood of connections is cut off, and those before it are served', async 
   const others = await Promise.all(Array.from({ length: 499 }, call));
   const late = await call();
   await once(late, 'close');
+  const balancer = connect({ port, host: '127.0.0.1', localAddress: '127.0.0.3' });
+  balancer.write('GET /live HTTP/1.0\r\n\r\n');
+  expect(await text(balancer)).toContain('200 OK');
   first.write('GET /live HTTP/1.1\r\nHost: h\r\n\r\n');
   expect(String((await once(first, 'data'))[0])).toContain('200 OK');
   for (const socket of [first, ...others]) socket.destroy();

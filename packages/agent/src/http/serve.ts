@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import type { Ip, IpFamily } from '@krillmanager/core';
 import { addressOf, type Caller } from './admit-known.ts';
@@ -21,7 +22,7 @@ type Route = (
 ) => Answer | Promise<Answer>;
 
 const allowed = ['GET', 'HEAD', 'OPTIONS'];
-/** Nodes, load balancers and operators need some dozens. Further connections are closed at once. */
+/** Nodes, load balancers and operators need some dozens. */
 const connectionsMaxCount = 500;
 
 /** A master sends the certificates of up to 100 nodes in a query. */
@@ -50,11 +51,26 @@ export function serveHttp(
     },
   );
   server.maxHeadersCount = 50;
-  server.maxConnections = connectionsMaxCount;
+  limitConnections(server);
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     // Without a host, it listens on both families, or on IPv4 alone if the kernel has no IPv6.
     server.listen({ port }, () => resolve(server));
+  });
+}
+
+/**
+ * Above the limit, the address with most connections loses its newest. Otherwise one client could keep
+ * the load balancer from /ready, and so take a healthy node out.
+ */
+function limitConnections(server: Server): void {
+  const open = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    open.add(socket.once('close', () => open.delete(socket)));
+    if (open.size <= connectionsMaxCount) return;
+    const groups = [...Map.groupBy(open, ({ remoteAddress }) => remoteAddress).values()];
+    const most = groups.reduce((one, other) => (other.length > one.length ? other : one));
+    open.delete((most.at(-1) ?? socket).destroy());
   });
 }
 
