@@ -17,7 +17,7 @@ const mostMended = 100;
 
 /**
  * Reads every copy of the volume from its own disk. GlusterFS does not notice wrong bytes. If one copy
- * differs from the two others in a file, they replace that file.
+ * differs from all others in a file, they replace that file.
  */
 export async function compareCopiesCommand(context: Context): Promise<number> {
   const { machine, options, say, print } = context;
@@ -59,7 +59,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
 
 const describe = ({ path, odd }: Difference): string =>
   odd === null
-    ? `✗ ${path}: no two copies agree. See "The copies disagree about a file" in troubleshooting.md\n`
+    ? `✗ ${path}: it is not clear which copy is right. See "The copies disagree about a file" in troubleshooting.md\n`
     : `✗ ${path}: the copy on ${odd} differs from the others\n`;
 
 /** The nodes whose copies have data. @throws UserError unless all of them answer, and are complete */

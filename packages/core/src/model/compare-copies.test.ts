@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { findDifferences } from './compare-copies.ts';
 import { parseIp } from './ip.ts';
 
-const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
+const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'].map(parseIp);
 
 /** One letter for the file of each copy; "-" if it lacks the file. */
 const look = (letters: string) =>
@@ -16,6 +16,9 @@ test.each([
   ['-aa', '-aa', [{ path: 'f', odd: nodes[0], right: 'a' }]],
   ['abc', 'abc', [{ path: 'f', odd: null, right: null }]],
   ['ab', 'ab', [{ path: 'f', odd: null, right: null }]],
+  ['aaaba', 'aaaba', [{ path: 'f', odd: nodes[3], right: 'a' }]],
+  ['bbaaa', 'bbaaa', [{ path: 'f', odd: null, right: null }]],
+  ['aabbc', 'aabbc', [{ path: 'f', odd: null, right: null }]],
   // A change on its way, and a file that only one copy has.
   ['aab', 'bbc', []],
   ['a--', 'a--', []],

@@ -5,7 +5,7 @@ export type Listing = ReadonlyMap<string, string>;
 
 export interface Difference {
   readonly path: string;
-  /** The node whose file differs from that of all others; null if there is no majority. */
+  /** The node whose file differs from that of all others; null if there is no such node. */
   readonly odd: Ip | null;
   /** What the others have. */
   readonly right: string | null;
@@ -27,7 +27,9 @@ export function findDifferences(
     if (!isSteady || new Set(has).size === 1) return [];
     if (has.filter((each) => each !== undefined).length < 2) return [];
     const right = has.find((each, at) => has.indexOf(each) !== at);
-    if (right === undefined) return [{ path, odd: null, right: null }];
+    // Of five copies, two may have the same wrong file. GlusterFS might then heal one from the other.
+    const isClear = has.filter((each) => each !== right).length === 1;
+    if (right === undefined || !isClear) return [{ path, odd: null, right: null }];
     return [{ path, odd: nodes[has.findIndex((each) => each !== right)] ?? null, right }];
   });
 }
