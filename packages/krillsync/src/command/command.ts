@@ -6,6 +6,7 @@ import { readIllness } from '../daemon/health.ts';
 import { makeDirectories } from '../durable.ts';
 import { faultOf, KrillsyncError, messageOf } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
+import { catchUpTree } from '../update/catch-up-tree.ts';
 import { lockStateDirectory } from '../update/lock.ts';
 import { update } from '../update/update.ts';
 import { createSetup } from './create-setup.ts';
@@ -124,7 +125,10 @@ async function locked(task: 'once' | 'watch' | 'repair', options: Options, io: K
 
 async function once(options: Options, io: KrillsyncIo): Promise<number> {
   const result = await withSetup(options, io, async (setup) => {
-    const updated = await update(setup);
+    const updated = await update(setup).catch(async (error: unknown) => {
+      if (faultOf(error) === 'source') await catchUpTree(setup);
+      throw error;
+    });
     await compressIf(options.gzip, setup);
     return updated;
   });

@@ -18,6 +18,7 @@ import { directorySource } from '../source/directory-source.ts';
 import { listModules } from '../source/list-modules.ts';
 import { currentTree, switchDueAt } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';
+import { catchUpTree } from '../update/catch-up-tree.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { readState } from '../update/state.ts';
 import { update } from '../update/update.ts';
@@ -80,6 +81,7 @@ function createWatcher(setup: Setup, watching: Watching) {
   /** Milliseconds of the monotonic clock, as in validityFoundAt. */
   let notBefore = 0;
   let backOffMs = pollMs;
+  let catchUpAt = 0;
   let validityFoundAt = -Infinity;
   let listed = { version: '', notBefore: -Infinity };
 
@@ -147,6 +149,11 @@ function createWatcher(setup: Setup, watching: Watching) {
     reportHealth();
   };
 
+  const catchUp = async (): Promise<void> => {
+    if (health.fault !== 'source' || monotonicMs() < catchUpAt) return;
+    if (!(await catchUpTree(setup))) catchUpAt = monotonicMs() + backOffMaxMs;
+  };
+
   /** This reads every manifest, so it does not run with each update. */
   const findValidity = async (): Promise<void> => {
     // After everything has expired, it checks more often, so that the recovery is reported soon.
@@ -195,7 +202,7 @@ function createWatcher(setup: Setup, watching: Watching) {
         // Created before the look, so that a request during the look skips the next pause.
         pause = new AbortController();
         // The validity is checked even without updates, because the served objects grow older.
-        for (const part of [look, findModules, findValidity]) {
+        for (const part of [look, catchUp, findModules, findValidity]) {
           await part().catch((error) => stop.aborted || failed(error));
         }
         // Random pauses, so that the nodes of a cluster do not read the disk at the same instant.

@@ -34,11 +34,13 @@ export interface ReadyTree {
   readonly from: 'deltas' | 'snapshot' | 'found';
 }
 
+type TreeContext = Pick<UpdateContext, 'offer' | 'state' | 'trustsDeltas'>;
+
 /** Finds the tree of the offered version, or begins to make one under an unused name. */
 export async function findOrBegin(
   setup: Setup,
   rsync: RsyncSetup,
-  context: UpdateContext,
+  context: TreeContext,
 ): Promise<ReadyTree | TreeBuilder> {
   const { notification: offered } = context.offer;
   for (let again = 0; ; again += 1) {
@@ -77,7 +79,7 @@ export class TreeBuilder {
     this.#path = join(rsync.dir, `${temporaryPrefix}tree`);
   }
 
-  async begin({ offer, state, trustsDeltas }: UpdateContext): Promise<void> {
+  async begin({ offer, state, trustsDeltas }: TreeContext): Promise<void> {
     const [setup, rsync] = [this.#setup, this.#rsync];
     makeDirectories(rsync.dir);
     const canLead = (base: BaseTree | undefined): base is BaseTree =>

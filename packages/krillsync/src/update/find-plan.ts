@@ -34,7 +34,7 @@ async function isIntact(setup: Setup, offered: Notification, state: State): Prom
 }
 
 /** Whether `current` has an older serial of the same session than the offer. */
-function isBehind(rsync: RsyncSetup, { session, serial }: Version): boolean {
+export function isBehind(rsync: RsyncSetup, { session, serial }: Version): boolean {
   const current = currentVersion(rsync);
   return current?.session === session && current.serial < serial;
 }
