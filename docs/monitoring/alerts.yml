@@ -79,12 +79,15 @@ groups:
 
       # What is new.
       - alert: KrillManagerUpdateHeld
-        expr: max by (cluster) (krillmanager_update_held) == 1
+        # The value is the end of the hold, or 0 if that is not known.
+        expr: >-
+          min by (cluster) (krillmanager_update_held_end_timestamp_seconds)
+          or 0 * (max by (cluster) (krillmanager_update_held) == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "An update that removes much is held, and what is served expires"
-          todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept".'
+          summary: "Many ROAs would vanish, so publication is held{{ if $value }} until {{ humanizeTimestamp $value }}{{ end }}"
+          todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.'
           manual: "docs/operations.md#an-update-is-held"
       - alert: KrillManagerNothingNew
         expr: time() - krillmanager_source_seen_timestamp_seconds > 60 and krillmanager_stopped == 0

@@ -11,6 +11,7 @@ import { clusterLink, type LinkPorts } from './cluster/cluster-link.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { reachWatch } from './cluster/reach-watch.ts';
 import { firewallKeeper } from './firewall/firewall-keeper.ts';
+import { holdKeeper } from './hold/hold-keeper.ts';
 import { httpAgents } from './http/agents-client.ts';
 import { logRotation } from './logs/log-rotation.ts';
 import { logUpload } from './logs/log-upload.ts';
@@ -26,6 +27,7 @@ import { krillMemoryWatch } from './node/krill-memory-watch.ts';
 import type { Tick } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
 import { monotonicMs } from './node/periodic.ts';
+import { readHeldUpdate, readServedVersion } from './node/read-reports.ts';
 import { rsyncPlaces, rsyncWatch } from './node/rsync-watch.ts';
 import type { InstalledRelease } from './release/installed-release.ts';
 import { releaseKeeper } from './release/release-keeper.ts';
@@ -57,9 +59,14 @@ export function openParts(
   // A mirror has no other node to compare its clock with.
   const sharesTime = () => machine.isMirror() || link.sharesTime();
   const audit = auditKeeper({ ...machine, state: () => auditState(release.release) });
+  const hold = holdKeeper(
+    { ...machine, agents: httpAgents(), readHeldUpdate, readServedVersion },
+    say,
+  );
   return {
     link,
     audit,
+    hold,
     peers,
     rsync: rsyncWatch(monotonicMs),
     rsyncPlaces: rsyncPlaces(monotonicMs),
@@ -94,6 +101,7 @@ export function openParts(
         uploadBackups,
         others: () => link.seen().nodes,
         keysSinceMs: () => audit.record?.keysSinceMs ?? 0,
+        neededBackup: () => hold.backup,
       },
       say,
     ),

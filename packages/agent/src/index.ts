@@ -19,6 +19,7 @@ export { collectFacts, type Machine, openMachine, ourselves } from './machine.ts
 export { type Metric, metricsText, secondsOf } from './metrics/metrics-text.ts';
 export { certificateTimeProblem } from './node/ask-nginx.ts';
 export { localStore } from './node/local-store.ts';
+export { readHeldUpdate, readSnapshotPath } from './node/read-reports.ts';
 export { forgetTerms, writeTerms } from './node/recruitment.ts';
 export { tcpReaches } from './node/tcp-answers.ts';
 export {

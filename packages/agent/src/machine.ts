@@ -1,6 +1,15 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isSea } from 'node:sea';
-import { hourMs, type NodeFacts, onVolume, paths, rootOnly, Secret } from '@krillmanager/core';
+import {
+  type HoldReview,
+  hourMs,
+  minuteMs,
+  type NodeFacts,
+  onVolume,
+  paths,
+  rootOnly,
+  Secret,
+} from '@krillmanager/core';
 import {
   containerLogs,
   containerMemory,
@@ -83,6 +92,10 @@ const openAdapters = () => ({
   compareCopies: () =>
     runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1] }),
   audit: () => runCommand(['nice', ...ourselves('audit')], { deadlineMs: hourMs, accept: [1] }),
+  reviewHold: async (asksParents: boolean): Promise<HoldReview> => {
+    const argv = ourselves('review-hold', ...(asksParents ? ['--ask-parents'] : []));
+    return JSON.parse((await runCommand(argv, { deadlineMs: 5 * minuteMs })).stdout);
+  },
   addresses: ownAddresses,
   hasIpv6,
   randomToken: () => new Secret(randomBytes(32).toString('hex')),

@@ -90,9 +90,12 @@ function auditCa(ca: Ca, judge: Judge): CaAudit {
   const whyDiffers = (behind: string): string =>
     taken.every(({ isLatest }) => isLatest) ? interruptedChange : behind;
   const changedAtMs = new Map([...ca.changedAtMs].map(([roa, atMs]) => [configuredRoa(roa), atMs]));
-  const areKeysNew = ca.keys.some(({ certificateUri, manifestUri }) =>
-    [certificateUri, manifestUri].some((uri) => nowMs - ca.keysChangedAtMs < patienceFor(uri)),
-  );
+  const areKeysNew = ca.keys.some((key) => {
+    const followed = follow(key);
+    const awaitsParent = followed instanceof Error || !followed.hasLatestCertificate;
+    const awaited = [key.manifestUri, ...(awaitsParent ? [key.certificateUri] : [])];
+    return awaited.some((uri) => nowMs - ca.keysChangedAtMs < patienceFor(uri));
+  });
   const isOnItsWay = (roa: string): boolean =>
     areKeysNew ||
     ca.keys.some(

@@ -23,6 +23,8 @@ interface Taken {
   readonly manifestEndsMs: number;
   /** It is the manifest that Krill has made last, so nothing waits to be published. */
   readonly isLatest: boolean;
+  /** The parent publishes the certificate that Krill has received last. */
+  readonly hasLatestCertificate: boolean;
 }
 
 /** Why relying parties take nothing. */
@@ -124,6 +126,7 @@ export function keyFollower(
       files: new Set(files.keys()),
       manifestEndsMs: endsMs,
       isLatest,
+      hasLatestCertificate: der.equals(key.certificate),
     };
   };
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { embeddedCertificate, readCertificate, readFileList, readRevoked } from './read-objects.ts';
 import { holds, prefixRange, readResources } from './resources.ts';
-import { configuredRoa, isHeld, publishedRoa } from './roa-text.ts';
+import { configuredRoa, isHeld, prefixCover, publishedRoa } from './roa-text.ts';
 
 const element = (tag: number, content: Buffer): Buffer =>
   Buffer.concat([Buffer.from([tag, 0x82, content.length >> 8, content.length & 255]), content]);
@@ -62,4 +62,16 @@ test('a prefix is held only if one range has all of it', () => {
     held,
   );
   expect(holds(new Map([[128, null]]), 128, six)).toBe(true);
+});
+
+test.each([
+  ['2 32 0a0010/20-20', true],
+  ['2 32 0a001f/24-24', true],
+  ['2 32 0a0020/24-24', false],
+  ['2 32 0a00/16-24', false],
+  ['2 128 0a0010/20-20', false],
+  ['2 128 20010db80001/48-48', true],
+  ['2 32 /0-0', false],
+])('10.0.16.0/20 or 2001:db8::/32 covers %s: %s', (key, covers) => {
+  expect(prefixCover(new Set(['1 32 0a0010/20-20', '1 128 20010db8/32-32']))(key)).toBe(covers);
 });

@@ -14,6 +14,10 @@ import { type Resources, readResources, whole } from './resources.ts';
 /** Times are in milliseconds since the epoch. */
 export interface Certificate {
   readonly serial: string;
+  /** The identifiers of its key and of the issuer's, and where the issuer's certificate is. */
+  readonly id: string;
+  readonly issuerId: string;
+  readonly issuerUri: string | undefined;
   readonly notAfterMs: number;
   readonly key: Buffer;
   readonly resources: Resources;
@@ -22,9 +26,12 @@ export interface Certificate {
   readonly manifestUri: string | undefined;
 }
 
-/** 2.5.29.31, and 1.3.6.1.5.5.7.1.7, .8 and .11 */
+/** 2.5.29.14, .31 and .35, and 1.3.6.1.5.5.7.1.1, .7, .8 and .11 */
 const oids = {
+  id: '551d0e',
   crl: '551d1f',
+  issuerId: '551d23',
+  issuer: '2b06010505070101',
   addresses: '2b06010505070107',
   numbers: '2b06010505070108',
   access: '2b0601050507010b',
@@ -43,8 +50,13 @@ export function readCertificate(der: Buffer): Certificate | undefined {
   const extensions = readExtensions(der, fields.at(-1));
   const uriIn = (oid: string, ending: string) =>
     urisIn(extensions.get(oid)).find((uri) => uri.startsWith('rsync://') && uri.endsWith(ending));
+  // Both extensions end with a SHA-1.
+  const idIn = (oid: string): string => extensions.get(oid)?.subarray(-20).toString('hex') ?? '';
   return {
     serial: hexOf(der, serial),
+    id: idIn(oids.id),
+    issuerId: idIn(oids.issuerId),
+    issuerUri: uriIn(oids.issuer, '.cer'),
     notAfterMs: notAfter * 1000,
     key: der.subarray(key.start, key.end),
     resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),

@@ -23,6 +23,24 @@ export function publishedRoa(key: string): string {
   return textOf(address, length, longest, as);
 }
 
+/** Tells whether one of these ROAs has another one's prefix, or a shorter one that contains it. */
+export function prefixCover(keys: ReadonlySet<string>): (key: string) => boolean {
+  const prefixes = new Set([...keys].map(bitsOf));
+  const lengths = [...new Set([...prefixes].map(({ length }) => length))];
+  return (key) => {
+    const bits = bitsOf(key);
+    return lengths.some((length) => prefixes.has(bits.slice(0, length)));
+  };
+}
+
+/** "32 00001010" for a ROA of 10.0.0.0/8. @param key as `readPayloads` gives it */
+function bitsOf(key: string): string {
+  const [, family, hex, length] = key.split(/[ /-]/);
+  return `${family} ${BigInt(`0x1${hex}`)
+    .toString(2)
+    .slice(1, 1 + Number(length))}`;
+}
+
 function textOf(
   address: string,
   ...[length, longest, as]: readonly (string | undefined)[]

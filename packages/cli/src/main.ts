@@ -91,6 +91,14 @@ async function uploadLogs(): Promise<number> {
   return (await import('@krillmanager/agent')).uploadNow(output.stdout);
 }
 
+/** The agent starts this process itself, while an update is held. */
+async function reviewHold(argv: readonly string[]): Promise<number> {
+  const { reviewHoldHere } = await import('./audit/review-hold-here.ts');
+  const review = await reviewHoldHere(await openMachine(), argv.includes('--ask-parents'));
+  output.stdout(JSON.stringify(review));
+  return 0;
+}
+
 async function agent(): Promise<number> {
   const { installedRelease } = await import('@krillmanager/agent');
   const { agentCommand } = await import('./commands/agent.ts');
@@ -112,6 +120,7 @@ const ownPrograms = new Map([
   ['krill-rehearsal', krillRehearsal],
   ['change-release', changeRelease],
   ['upload-logs', uploadLogs],
+  ['review-hold', reviewHold],
   ['agent', agent],
 ]);
 

@@ -27,6 +27,7 @@ export * from './model/fault.ts';
 export type { FaultCode } from './model/fault-codes.ts';
 export type { ClusterFault } from './model/fold-faults.ts';
 export * from './model/held-together.ts';
+export * from './model/held-update.ts';
 export * from './model/ip.ts';
 export * from './model/next-steps.ts';
 export type * from './model/node-facts.ts';

@@ -104,6 +104,7 @@ export const onVolume = {
   barrier: 'barrier',
   storage: 'status/storage.json',
   audit: 'status/audit.json',
+  hold: 'status/hold.json',
   /** The record that a held update is accepted. */
   accepted: 'barrier/accepted.json',
   krill: 'krill',

@@ -22,6 +22,7 @@ function keeper(own = nodes[1], change: object = {}) {
     busyUntil: 0,
     keysSinceMs: 0,
     complete: true,
+    needed: null as string | null,
   };
   const others: Record<string, { seenMs: number } | null> = {};
   const copies: string[] = [];
@@ -52,6 +53,7 @@ function keeper(own = nodes[1], change: object = {}) {
       brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
       uploadBackups,
       others: () => others,
+      neededBackup: () => state.needed,
       keysSinceMs: () => state.keysSinceMs,
     },
     () => undefined,
@@ -74,6 +76,20 @@ test('a backup is made every day, after an hour at first, and the newest stay', 
   expect(await after(23)).toEqual(first);
   expect(await after(1)).toMatchObject({ made: 2 });
   expect(await after(24)).toMatchObject({ made: 2, last: '2026-12-25T01:00:00Z' });
+});
+
+test('the last backup from before a hold stays until the hold ends', async () => {
+  const { after, state, kept } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  await after(1);
+  state.needed = kept.lastFile ?? null;
+  await after(1);
+  await after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20261223-030000.tgz',
+  ]);
+  state.needed = null;
+  expect(await after(1)).toMatchObject({ made: 1 });
 });
 
 test('a backup that a short fault has ended is repeated within minutes', async () => {

@@ -36,6 +36,8 @@ interface BackupPorts extends OffSitePorts {
   readonly brick: { readonly report: () => Promise<BrickReport | null> };
   /** When a CA last got a new key; 0 if that is not known. */
   readonly keysSinceMs: () => number;
+  /** The path of the last backup from before a held update. Later ones must not push it out. */
+  readonly neededBackup: () => string | null;
   /** The other nodes, as their heartbeats show them. */
   readonly others: () => Readonly<Record<string, { readonly seenMs: number } | null>>;
 }
@@ -73,7 +75,8 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
       await backUpInTurn(ports, directory);
       [failure, failures] = ['', 0];
       const made = await backupsIn(ports, directory);
-      for (const { name } of made.slice(0, -keep)) await rm(join(directory, name));
+      const surplus = made.slice(0, -keep).map(({ name }) => join(directory, name));
+      for (const file of surplus) if (file !== ports.neededBackup()) await rm(file);
       say(`backup made in ${directory}`);
     } catch (error) {
       // The command's progress comes before its error.
@@ -184,8 +187,8 @@ const named = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
  * The archives in a directory, the oldest first, with the times in their names. One from a clock that
  * was ahead is left out, because it would count as the newest until its day comes.
  */
-async function backupsIn(
-  { local, clock }: BackupPorts,
+export async function backupsIn(
+  { local, clock }: { readonly local: Pick<HostFiles, 'list'>; readonly clock: Pick<Clock, 'now'> },
   directory: string,
 ): Promise<readonly MadeBackup[]> {
   return (await local.list(directory)).flatMap((name) => {

@@ -104,6 +104,11 @@ function contentMetrics({
     single('expired_manifests', 'Manifests that are served and have expired.', count(expired)),
     single('update_held', '1 while an update waits for krillmanager accept.', Number(!!held)),
     single(
+      'update_held_end_timestamp_seconds',
+      'When a held update is published by itself.',
+      secondsOf(held?.endsAt),
+    ),
+    single(
       'certificate_end_timestamp_seconds',
       "When NGINX's certificate expires.",
       secondsOf(certificate?.notAfter),

@@ -1,10 +1,9 @@
 import {
   type ContainerState,
-  describeHeldUpdate,
   type Fault,
   type FaultCode,
   fault,
-  type HeldUpdate,
+  heldFault,
   refusalFault,
 } from '@krillmanager/core';
 import { describeAction } from './action.ts';
@@ -12,6 +11,7 @@ import { describeFailure } from './attempts.ts';
 import { swarmFault, volumeFault } from './explain-error.ts';
 import { outlived } from './next-action.ts';
 import type { StatusSources } from './node-status.ts';
+import { ownAddress } from './view.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
 export function nodeFaults(sources: StatusSources): readonly Fault[] {
@@ -59,8 +59,9 @@ function swarmDrainedFault({ swarmDrained = [] }: StatusSources): Fault | null {
 
 const seeLogs = (service: string): string => `see "krillmanager logs ${service}"`;
 
-function contentFaults({ content, held, ageing }: StatusSources): readonly (Fault | null)[] {
+function contentFaults({ view, content, held, ageing }: StatusSources): readonly (Fault | null)[] {
   const { behind = null, expired = null } = ageing ?? {};
+  const self = ownAddress(view.memory.settings?.nodes ?? [], view.addresses);
   const ifAny = (code: FaultCode, what: string | null, todo: string) =>
     what === null ? null : fault(code, what, todo);
   return [
@@ -68,15 +69,9 @@ function contentFaults({ content, held, ageing }: StatusSources): readonly (Faul
     ifAny('certificate-dates', content.certificateProblem, 'see "krillmanager certs"'),
     ifAny('rsyncd-fails', content.rsyncProblem, seeLogs('rsyncd')),
     // If an update is held, krillsync is behind for that reason.
-    held === null ? behind : heldFault(held),
+    held === null ? behind : heldFault(held, self ?? 'this node'),
     expired,
   ];
-}
-
-function heldFault(held: HeldUpdate): Fault {
-  const end = held.endsAt === undefined ? '' : `; it is published by itself at ${held.endsAt}`;
-  const what = `an update is held: ${describeHeldUpdate(held)}${end}`;
-  return fault('update-held', what, 'if Krill is right, run "krillmanager accept"');
 }
 
 function imagesFault({ view: { missingImages, tried }, doing }: StatusSources): Fault | null {

@@ -128,7 +128,7 @@ export async function readHeldUpdate(
   directory: string = join(paths.publish, 'state'),
 ): Promise<HeldUpdate | null> {
   const held = await readReport(join(directory, 'held.json'));
-  const { session, serial, of, removed, points, losses, endsAt } = held;
+  const { session, serial, of, removed, points, losses, since, endsAt } = held;
   if (typeof session !== 'string' || !Array.isArray(points)) return null;
   if (!isCount(serial) || !isCount(of) || !isCount(removed)) return null;
   return {
@@ -138,6 +138,7 @@ export async function readHeldUpdate(
     removed,
     points: textsIn(points),
     ...(Array.isArray(losses) && losses.every(isLoss) && { losses: losses.map(printableLoss) }),
+    ...(typeof since === 'string' && { since: printable(since) }),
     ...(typeof endsAt === 'string' && { endsAt: printable(endsAt) }),
   };
 }
@@ -159,11 +160,21 @@ const headBytes = 4096;
 /** A snapshot with a single object is larger: its certificate alone has more than a kilobyte. */
 const emptySnapshotBytes = 1000;
 
+/** The path of the snapshot that the notification in this directory names. */
+export async function readSnapshotPath(
+  rrdp: string,
+  notification = 'notification.xml',
+): Promise<string> {
+  const file = join(rrdp, notification);
+  const path = snapshotPath((await readHead(file, headBytes)).text);
+  if (path === null) throw new Error(`${file} names no snapshot`);
+  return join(rrdp, path);
+}
+
 /** Tells whether the repository itself is empty, as that of a new CA without a parent. */
 export async function servesNoObjects(rrdp: string, notification: string): Promise<boolean> {
   try {
-    const path = snapshotPath((await readHead(join(rrdp, notification), headBytes)).text);
-    return path !== null && (await lstat(join(rrdp, path))).size < emptySnapshotBytes;
+    return (await lstat(await readSnapshotPath(rrdp, notification))).size < emptySnapshotBytes;
   } catch {
     return false;
   }

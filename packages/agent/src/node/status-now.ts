@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ClusterSettings,
   type Fault,
+  type HeldUpdate,
   krillPortOf,
   manifestWarningMs,
   type NodeStatus,
@@ -39,6 +40,7 @@ interface Found
     'release' | 'doing' | 'storage' | 'foreign' | 'renewAtMs' | 'copyCount' | 'swarmDrained'
   > {
   readonly tick: Tick;
+  readonly explainHold: (held: HeldUpdate) => HeldUpdate;
   readonly contextOf: ContextOf;
   readonly faults: readonly Fault[];
   readonly notes: readonly string[];
@@ -86,7 +88,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     krillAnswers,
     krillRefusal,
     krillStart,
-    held,
+    held: held && found.explainHold(held),
     ageing,
     copies,
     // A removed copy stays on its disk.

@@ -55,7 +55,7 @@ export const auditHere =
 const nobody = 65_534;
 
 /** rsync talks to servers of others. So it runs without privileges, and can write to one directory. */
-const rsyncContainer = (
+export const rsyncContainer = (
   containers: Pick<Containers, 'runOnce'>,
   directory: string,
 ): RsyncShell => ({

@@ -37,6 +37,6 @@ export async function acceptCommand(context: Context): Promise<number> {
 }
 
 const linesOf = ({ update, nodes }: HeldTogether): readonly string[] => [
-  `${describeHeldUpdate(update)} (held on ${nodes.join(', ')})`,
+  `${describeHeldUpdate(update)} (serial ${update.serial}, held on ${nodes.join(', ')})`,
   ...update.points.slice(0, shownPoints).map((point) => `all objects of ${point}`),
 ];

@@ -8,6 +8,7 @@ import {
   configurationJsonSchema,
   configurationYaml,
   defaultsVersion,
+  holdDelayMinutes,
   serviceSettings,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
@@ -28,9 +29,10 @@ export async function configShow(context: Context): Promise<number> {
   const { configuration: given } = await read(context);
   const { defaultsVersion: version = 1 } = (await applied(context)) ?? { defaultsVersion };
   const bgp = comparesWithBgp({ ...given, defaultsVersion: version });
-  // Its default depends on the cluster, whose settings only root can read.
+  const maxDelayMinutes = holdDelayMinutes({ ...given, defaultsVersion: version });
+  // Their defaults depend on the cluster, whose settings only root can read.
   const configuration = context.machine.isRoot
-    ? { ...given, krill: { ...given.krill, bgp } }
+    ? { ...given, krill: { ...given.krill, bgp }, hold: { ...given.hold, maxDelayMinutes } }
     : given;
   context.print(configuration, configurationYaml(configuration));
   return 0;

@@ -1,9 +1,11 @@
 import { createReadStream, statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { localStore } from '@krillmanager/agent';
+import { localStore, readHeldUpdate } from '@krillmanager/agent';
 import {
   type ContainerSpec,
+  describeFault,
+  heldFault,
   krillPortOf,
   limits,
   mebibyte,
@@ -19,6 +21,7 @@ import {
 import { refuseMirror } from '../init/mirror.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
+import { ownStatus } from '../status/cluster-status.ts';
 import { asksForUser, configUser } from './hash-password.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
 
@@ -60,15 +63,26 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     const words = await copyDescriptors(argv, copies);
     const files = namedFiles(words, directory);
     const spec = krillcSpec(release, proxy.socket, words, { directory, files });
-    return await machine.containers.runOnce(spec, {
+    const code = await machine.containers.runOnce(spec, {
       stdin: process.stdin.isTTY ? null : process.stdin,
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
+    await warnOfHold(context);
+    return code;
   } finally {
     proxy.close();
     await rm(copies, { recursive: true, force: true });
   }
+}
+
+/** Krill answers "Ok" to a change that relying parties do not get. */
+async function warnOfHold({ machine, say }: Context): Promise<void> {
+  const local = await readHeldUpdate();
+  if (local === null) return;
+  const own = await ownStatus(machine.agents).catch(() => null);
+  const found = heldFault(own?.held ?? local, 'this node');
+  say(`! Publication is held, and all changes wait: ${describeFault(found)}`);
 }
 
 /** What `<(…)` names exists only in this process. @returns the words, with the paths of copies */

@@ -282,6 +282,14 @@ export const configurationSchema = z.strictObject({
     marginHours: whole(1, 8760, 4).describe(
       'a hold ends by itself this long before the first served manifest expires',
     ),
+    maxDelayMinutes: z
+      .int()
+      .min(0)
+      .max(10_080)
+      .optional()
+      .describe(
+        'a hold ends this long after a new or repaired payload began to wait behind it; 0 for no limit; if not set, 30 in a new cluster, and 0 in one that an earlier release formed',
+      ),
   }),
   limits: section({
     krillMiB: memory('Krill with its rsync tree', 2048),

@@ -49,3 +49,13 @@ test('it gets settings that it can read as a configuration', () => {
   expect(known).not.toHaveProperty('defaultsVersion');
   expect(knownSettings(settings, configurationJsonSchema())).toEqual(settings);
 });
+
+test('the limit of a hold never blocks a rollback', () => {
+  const before = configurationSchema.extend({
+    hold: shape.hold.unwrap().omit({ maxDelayMinutes: true }),
+  });
+  const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
+  const settings = { ...settingsOf({ hold: { maxDelayMinutes: 10 } }), defaultsVersion: 3 };
+  expect(ignoredSettings(settings, itsSchema)).toEqual([]);
+  expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
+});

@@ -50,7 +50,9 @@ function keysInUse(value: unknown, path: Path): readonly string[] {
 export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {
   // The comparison with BGP may be on without its key.
   const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
-  return unknownIn({ ...servicesOf(settings), krill }, [], [schema]).flatMap(
+  // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
+  const { maxDelayMinutes: _, ...hold } = settings.hold;
+  return unknownIn({ ...servicesOf(settings), krill, hold }, [], [schema]).flatMap(
     ({ path, value, isChoice }) =>
       isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
   );

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { describeAudit } from './audit.ts';
+import { auditFindings, describeAudit, noAudit } from './audit.ts';
 
 const at = '2026-12-01T00:00:00Z';
 const all = {
@@ -18,4 +18,14 @@ test.each([
   [{ valid: 0, uncheckedSince: at }, '12 ROAs not checked'],
 ])('what is not known does not count as invalid: %j', (found, text) => {
   expect(describeAudit({ ...all, ...found }, null)).toBe(text);
+});
+
+test('the extra ROAs of a held removal do not hide the missing one of another CA', () => {
+  const ca = (handle: string, missing: string[], extra: string[]) => ({
+    ...{ handle, missing, extra, configured: 1, valid: 0, pending: [] },
+    ...{ lostCertificate: false, cannotSign: null, unchecked: null },
+    reasons: [{ why: 'why', roas: [...missing, ...extra] }],
+  });
+  const { faults } = auditFindings([ca('a', [], ['x']), ca('b', ['y'], [])], '', noAudit, 0);
+  expect(faults[0]?.what).toMatch(/^CA b .*lack one ROA, such as y/);
 });

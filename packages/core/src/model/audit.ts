@@ -99,7 +99,9 @@ function faultsIn(cas: readonly CaAudit[]): readonly Fault[] {
       .map((ca) => make(ca, all.length > 1 ? ` (and ${all.length - 1} more CAs)` : ''));
   return [
     ...ofFirst(
-      cas.filter(({ reasons }) => reasons.length > 0),
+      cas
+        .filter(({ reasons }) => reasons.length > 0)
+        .toSorted((a, b) => b.missing.length - a.missing.length),
       (ca, others) =>
         fault('roas-invalid', `CA ${ca.handle}${others}: ${describeReason(ca)}`, cureFor(ca)),
     ),

@@ -256,7 +256,7 @@ const table = {
   'update-held': {
     means: 'An update waits for `krillmanager accept`',
     manual: 'operations.md#an-update-is-held',
-    explains: ['node-behind', ...ofAudit],
+    explains: ['node-behind'],
     ofCluster: true,
   },
   'nothing-new': {

@@ -59,3 +59,8 @@ test.each(['held', 'held; act'])(
     ]);
   },
 );
+
+test('a hold hides no fault of the audit', () => {
+  const codes = ['update-held', 'roas-invalid', 'ca-cannot-sign', 'audit-fails'];
+  expect(shown(...codes.map((code) => at(h1, code))).map(([code]) => code)).toEqual(codes);
+});

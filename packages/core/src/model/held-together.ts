@@ -1,6 +1,6 @@
 import type { Answers } from './cluster-status.ts';
+import type { HeldLoss, HeldUpdate } from './held-update.ts';
 import type { Ip } from './ip.ts';
-import type { HeldLoss, HeldUpdate } from './node-status.ts';
 import { UserError } from './user-error.ts';
 
 export interface HeldTogether {
@@ -36,6 +36,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
     points: [...new Set(all.flatMap(({ points }) => points))].toSorted(),
     ...(losses.length > 0 && { losses }),
     ...(endsAt !== undefined && { endsAt }),
+    ...(first.held.review && { review: first.held.review }),
   };
   return { update, nodes: holding.map(({ ip }) => ip) };
 }

@@ -3,6 +3,7 @@ import type { KrillSettings, ServiceSettings } from './cluster.ts';
 import type { BrickReport } from './copy-state.ts';
 import { describeFault, type Fault, otherFault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
+import type { HeldUpdate } from './held-update.ts';
 import type { Ip } from './ip.ts';
 import type { Installation } from './release-change.ts';
 
@@ -190,38 +191,4 @@ export const describeRefusal = (refusal: KrillRefusal): string =>
 /** @param files paths below Krill's data directory; one at least */
 export function describeEmptyFiles([first, ...others]: readonly string[]): string {
   return others.length === 0 ? `${first} is empty` : `${first} and ${others.length} more are empty`;
-}
-
-/** An update that krillsync holds until the operator accepts it. It removes many objects. */
-export interface HeldUpdate {
-  readonly session: string;
-  readonly serial: number;
-  /** The number of objects served now. */
-  readonly of: number;
-  readonly removed: number;
-  /** Publication points, by URI, that would lose all objects. At most 100. */
-  readonly points: readonly string[];
-  /** What relying parties would lose; absent if an earlier krillsync holds the update. */
-  readonly losses?: readonly HeldLoss[];
-  /** When the hold ends by itself, ISO 8601; absent if an earlier krillsync holds the update. */
-  readonly endsAt?: string;
-}
-
-export interface HeldLoss {
-  /** In words: "ROA payloads". */
-  readonly what: string;
-  readonly lost: number;
-  readonly of: number;
-}
-
-export function describeHeldUpdate(update: HeldUpdate): string {
-  const { serial, of, removed, points, losses = [] } = update;
-  const [point] = points;
-  const others = points.length > 1 ? ` and of ${points.length - 1} more` : '';
-  const whole = point === undefined ? '' : `, all of ${point}${others}`;
-  const lost = losses
-    .filter((loss) => loss.lost > 0)
-    .map((loss) => `${loss.lost} of ${loss.of} ${loss.what}`);
-  const what = lost.length === 0 ? '' : `; relying parties would lose ${lost.join(', ')}`;
-  return `serial ${serial} would remove ${removed} of ${of} objects${whole}${what}`;
 }

@@ -23,6 +23,8 @@ const updateAt = (time: string, marginSeconds: number | null = fourHours) =>
     log,
   });
 
+const heldNote = () => JSON.parse(readFileSync(join(stateDirOf(node), 'held.json'), 'utf8'));
+
 beforeEach(async () => {
   scene = new Scene();
   node = scene.node();
@@ -42,12 +44,13 @@ afterEach(() => scene.remove());
 test('a hold ends before the first manifest of any CA expires, and says when', async () => {
   const held = /^held until 2026-01-02T08:00:00.000Z: .* would remove 5 of 13/;
   await expect(updateAt('2026-01-02T01:00:00Z')).rejects.toThrow(held);
-  expect(JSON.parse(readFileSync(join(stateDirOf(node), 'held.json'), 'utf8'))).toMatchObject({
+  expect(heldNote()).toMatchObject({
     expiresAt: '2026-01-02T12:00:00.000Z',
     endsAt: '2026-01-02T08:00:00.000Z',
   });
   repository.publish(uri('other/b.mft'), manifest('20260103120000Z')).commit();
   await expect(updateAt('2026-01-02T07:59:59Z')).rejects.toThrow(held);
+  expect(heldNote()).toMatchObject({ serial: 3, since: '2026-01-02T01:00:00.000Z' });
   await updateAt('2026-01-02T08:00:00Z');
   expectServes(node, repository);
   expect(warnings).toEqual([expect.stringMatching(/^published without --accept, because served/)]);

@@ -46,6 +46,8 @@ export function isShare(removal: Removal, { percent, least }: RemovalRule): bool
 }
 
 export interface HeldVersion extends Version, Removal {
+  /** When the hold began, also if it was for an earlier serial. ISO 8601. */
+  readonly since?: string | undefined;
   /** When the first served manifest expires, and when the hold ends by itself. ISO 8601. */
   readonly expiresAt?: string | undefined;
   readonly endsAt?: string | undefined;
@@ -75,7 +77,16 @@ export function parseNote(text: string): HeldVersion | undefined {
     return undefined;
   }
   const isKnown = Array.isArray(losses) && losses.every(isLoss);
-  const known = { session, serial, of, removed, points, losses: isKnown ? losses : undefined };
+  const since = isTime(note.since) ? note.since : undefined;
+  const known = {
+    session,
+    serial,
+    of,
+    removed,
+    points,
+    losses: isKnown ? losses : undefined,
+    since,
+  };
   const { expiresAt, endsAt } = note;
   return isTime(expiresAt) && isTime(endsAt) ? { ...known, expiresAt, endsAt } : known;
 }
@@ -117,7 +128,8 @@ export async function requireAccepted(
   const points = removal.points.slice(0, pointsMaxCount);
   const before = readNote(heldIn(stateDir));
   const end = await endOfHold(rule, before, firstExpiry);
-  const note = { session, serial, of, removed, points, losses, ...end };
+  const since = before?.since ?? new Date(setup.now()).toISOString();
+  const note = { session, serial, of, removed, points, losses, since, ...end };
   const what = describeHeld(note, rule);
   if (isOver(note, setup)) {
     return `published without --accept, because served content expires at ${note.expiresAt}: ${what}`;
@@ -182,7 +194,8 @@ function covers(
   // A note without losses counts names.
   const { lost } = extentOf(note.losses ? removal : { ...removal, losses: undefined });
   const isMore = lost >= extentOf(note).lost + least;
-  return !isMore && removal.points.every((point) => note.points.includes(point));
+  const listed = removal.points.slice(0, pointsMaxCount);
+  return !isMore && listed.every((point) => note.points.includes(point));
 }
 
 export function describeHeld(note: HeldVersion, rule: RemovalRule): string {

@@ -4,6 +4,7 @@ import { uri } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { aspa, caCertificate, roa } from '../testing/payload-objects.ts';
 import { Scene } from '../testing/scene.ts';
+import { accept } from './hold.ts';
 
 let scene: Scene;
 let node: NodeOnDisk;
@@ -184,4 +185,16 @@ test('a small CA that withdraws all its ROAs and keeps its manifest is not held'
   withdrawRoas('small');
   publishKey('small', 'k1');
   expect(await tryUpdate()).toBe('shown');
+});
+
+test('the removal of more CAs than a note lists can be accepted', async () => {
+  for (const n of numbers(101)) {
+    publishKey(`hosted${n}`, 'k1');
+    publishByAs(`hosted${n}`, numbers(10, 2000 + 10 * n));
+  }
+  expect(await tryUpdate()).toBe('shown');
+  withdraw('/hosted');
+  expect(await tryUpdate()).toContain('held');
+  accept(node.setup().stateDir);
+  expect(await node.update({ maxRemoval })).toMatchObject({ serial: repository.serial });
 });

@@ -1,3 +1,5 @@
+export { isShare } from '../checks/hold.ts';
+export { eachObject } from '../rrdp/scan-file.ts';
 export {
   allChildren,
   childAt,

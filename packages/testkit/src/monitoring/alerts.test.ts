@@ -182,6 +182,24 @@ test('a problem that lasts is named by its codes, also if they change', () => {
   expectRulesToPass([{ ...scenario('codes', series, []), alert_rule_test: [named] }]);
 });
 
+test('the alert of a hold says when it ends', () => {
+  const series = {
+    ...healthy,
+    ...one('update_held', steady(1)),
+    ...one('update_held_end_timestamp_seconds', steady(1800)),
+  };
+  const alert = {
+    exp_labels: { cluster: 'c', severity: 'critical' },
+    exp_annotations: {
+      summary: 'Many ROAs would vanish, so publication is held until 1970-01-01 00:30:00 +0000 UTC',
+      todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.',
+      manual: 'docs/operations.md#an-update-is-held',
+    },
+  };
+  const named = { eval_time: '2m', alertname: 'KrillManagerUpdateHeld', exp_alerts: [alert] };
+  expectRulesToPass([{ ...scenario('hold', series, []), alert_rule_test: [named] }]);
+});
+
 test('each alert has a test and a row in the manual, and says what to do', () => {
   const rules = readFileSync(alertRules, 'utf8').split('- alert: KrillManager').slice(1);
   const names = rules.map((rule) => rule.slice(0, rule.indexOf('\n')));

@@ -6,6 +6,7 @@ import { fetched } from '../web/fetched.ts';
 import { describeBalanced } from './balanced-proof.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
+import { describeHarmlessUpdate } from './harmless-update.ts';
 import { describeHeldUpdate } from './held-update.ts';
 import { describeMixing } from './mixing-proof.ts';
 import { describeRotatedLogs } from './rotated-logs.ts';
@@ -217,6 +218,8 @@ describeBalanced(cluster, hosts);
 describeServing(cluster, hosts);
 
 describeHeldUpdate(cluster);
+
+describeHarmlessUpdate(cluster, hosts);
 
 describe('another list of nodes', () => {
   const newcomers: readonly LabHost[] = ['h4', 'h5'];

@@ -12,7 +12,7 @@ const patienceMs = 60_000;
  */
 const victim = { ca: 'benchmark-9', network: '10.0.9.' } as const;
 const noticed =
-  /^an update is held: serial \d+ would remove 1\d of \d+ objects, .*benchmark-9.*; it is published by itself at 20\S+Z; if Krill is right, run "krillmanager accept"$/;
+  /^10 of \d+ ROA payloads would vanish, such as 10\.0\.9\..*benchmark-9.*, so serial \d+ is held; it is published by itself at 20\S+Z; if Krill is right, run "krillmanager accept"\. If not, .* backup from before 20/;
 
 /** Krill removes a whole CA. Clients must not see this before an operator accepts it. */
 export function describeHeldUpdate(cluster: Cluster): void {
@@ -58,6 +58,12 @@ export function describeHeldUpdate(cluster: Cluster): void {
       for (const host of hosts) expect(await vrpsOn(host)).toEqual(before);
       const { code, stdout } = await lab.tryExec('h1', ['krillmanager', 'status']);
       expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining('is held') });
+    });
+
+    test('is named by krillc, on standard error only', async () => {
+      const { code, stdout, stderr } = await lab.tryExec('h2', ['krillc', '--format=json', 'list']);
+      expect([code, JSON.parse(stdout)]).toEqual([0, { cas: expect.any(Array) }]);
+      expect(stderr).toMatch(/^! Publication is held.* would vanish.*krillmanager accept/);
     });
 
     test('stays held when acceptance is only tried, or not confirmed', async () => {

@@ -133,6 +133,7 @@ export function simulatedMachine(
       return 'made';
     },
 
+    reviewHold: () => Promise.reject(new Error('the simulated cluster holds no update')),
     auditCas: async () => ({ cas: [], keys: [] }),
     rejoinParents: async () => undefined,
     checkData: async () => [],
