@@ -68,7 +68,7 @@ run_lab() { KRILLMANAGER_LAB=1 jest "$2" "$(lab_files "$1")"; }
 
 # Suites whose hosts may be slow. In a complete run they and the unit tests follow each other beside
 # the suites in which a cluster has to keep its deadlines. These leave much of the processor idle.
-patient=(initialise interrupted-krill real-krill audit older-data lab release host wizard mirror bad-servers serving backup third-party)
+patient=(initialise interrupted-krill real-krill audit review-hold older-data lab release host wizard mirror bad-servers serving backup third-party)
 beside=()
 
 # start_beside NAME…: starts the unit tests, and those of the named suites that are patient.

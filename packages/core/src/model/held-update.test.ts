@@ -22,3 +22,7 @@ test('its fault begins with what would vanish, and names its end and both ways o
     todo: 'if Krill is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before 12:00: "krillmanager restore /b.tgz" on 10.0.0.1',
   });
 });
+
+test('before its review, it says that the loss is not certain', () => {
+  expect(heldFault(held, '10.0.0.1').what).toContain('whether they are replaced or invalid');
+});

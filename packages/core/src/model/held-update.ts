@@ -68,6 +68,7 @@ export function heldFault(held: HeldUpdate, node: string): Fault {
   const { serial, since = 'the removal', endsAt, review, backup } = held;
   const what = [
     `${describeHeldUpdate(held)}, so serial ${serial} is held`,
+    ...(review ? [] : ['an agent will check in a moment whether they are replaced or invalid']),
     ...(review?.waiting ? [`that delays ${count(review.waiting, 'new or repaired payload')}`] : []),
     ...(endsAt === undefined ? [] : [`it is published by itself at ${endsAt}`]),
   ];
