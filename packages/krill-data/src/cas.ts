@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { orWhenMissing } from '@krillmanager/host';
 import { layout } from './layout.ts';
@@ -11,6 +11,35 @@ export async function listCas(data: string): Promise<readonly string[]> {
   return entries
     .filter((each) => each.isDirectory() && each.name[0] !== '.')
     .map(({ name }) => name);
+}
+
+/**
+ * Tells why data has no CA. `krillc delete` removes a CA's objects, and leaves the rest. Data that is
+ * lost, or copied in part, looks different.
+ */
+export async function hasDeletedAllCas(data: string): Promise<boolean> {
+  const [hasObjects, ...rest] = await Promise.all(
+    [layout.caObjects, layout.keys, layout.signers, layout.properties].map(
+      async (name) =>
+        (await orWhenMissing([], readdir(join(data, name)))).filter(isValue).length > 0,
+    ),
+  );
+  return !hasObjects && rest.every(Boolean);
+}
+
+const isValue = (name: string): boolean => name !== 'version' && name[0] !== '.';
+
+/** Those of the CAs whose deletion Krill has begun and not finished (docs/adr/0031). */
+export async function findHalfDeleted(
+  data: string,
+  cas: readonly string[],
+): Promise<readonly string[]> {
+  const found: string[] = [];
+  for (const ca of cas) {
+    if (await orWhenMissing(null, stat(join(data, layout.cas, ca, 'deleting.json'))))
+      found.push(ca);
+  }
+  return found;
 }
 
 /** Krill names the file of a single ROA by its prefix and AS, in hexadecimal. */

@@ -9,7 +9,7 @@ export {
   type StandStill,
   writeExport,
 } from './archive/write-export.ts';
-export { describeObject, isTestBed, listCas } from './cas.ts';
+export { describeObject, findHalfDeleted, hasDeletedAllCas, isTestBed, listCas } from './cas.ts';
 export { checkData } from './check-data.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';
@@ -29,6 +29,5 @@ export { findDependents, findOtherParties, type OtherParties } from './restore/o
 export { bytesToRestore, copyForTrial } from './restore/put-data.ts';
 export { checkManifests } from './restore/raise-manifests.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
-export { askForSerial, takeUpTasks } from './start/take-up-tasks.ts';
-export { dropEmptyPublication, findLeftovers, forgetContacts } from './start/tidy-data.ts';
+export { prepareData } from './start/prepare-data.ts';
 export { publishedCa, readDumpFetch, readPendingPublishing } from './tasks.ts';

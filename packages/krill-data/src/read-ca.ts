@@ -1,6 +1,6 @@
 import { createHash, createPublicKey } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
@@ -86,6 +86,8 @@ export async function readCertifiedKeys(
   ca: string,
 ): Promise<readonly CertifiedKey[]> {
   const file = join(layout.caObjects, `${ca}.json`);
+  // Krill without our patches accepts a CA for whose objects no file name is long enough.
+  if (basename(file).length > 255) return [];
   const { classes } = await orWhenMissing({ classes: {} }, readFile(data, file, objectsFile));
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
     [keys.current_set, keys.staging_set, keys.old_set]

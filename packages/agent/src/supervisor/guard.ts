@@ -9,7 +9,7 @@ import {
   paths,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
-import { listCas } from '@krillmanager/krill-data';
+import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';
 import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
 import type { Places } from './paths.ts';
 import { readRecord } from './records.ts';
@@ -103,11 +103,12 @@ export const isFull = (error: unknown): boolean =>
 export async function permission(places: Places): Promise<Permission> {
   const record = await readRecord<{ state: unknown; mode?: unknown }>(places.state);
   const settings = await readRecord<ClusterSettings>(places.settings);
-  // In every mode, an initialised Krill has a certificate authority.
+  // In every mode, an initialised Krill has a CA, unless the operator has deleted it.
   const authorities = await listCas(places.data);
   const permitted = (await readRecord<object>(places.permit)) !== null;
   const state = record === null ? 'absent' : record.state;
-  const hasContent = authorities.length > 0;
+  const hasContent =
+    authorities.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
   return judge({ state, hasContent, permitted, begun: record?.mode, wanted: settings?.krill.mode });
 }
 

@@ -1,112 +1,133 @@
-import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
-import { inLabHost, Lab } from '../../../testkit/src/lab.ts';
+import { afterAll, expect, jest, test } from '@jest/globals';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import { isFull } from '../../../testkit/src/counts.ts';
+import { placesBelow } from './paths.ts';
+import {
+  type Killable,
+  killAt,
+  ownAddress,
+  runKrillc,
+  startKillable,
+  type Write,
+} from './testing/killable.ts';
 
-const lab = new Lab({
-  dir: '/var/tmp/krillmanager-lab-initialise',
-  net: '10.62.0',
-  net6: 'fd62::',
+const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
+const root = await mkdtemp(join(tmpdir(), 'initialise-'));
+const places = placesBelow(root);
+let supervisor: Killable | undefined;
+
+jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
+
+afterAll(async () => {
+  await supervisor?.kill();
+  await rm(root, { recursive: true });
 });
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const supervisor = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
-const socket = 'KRILL_CLI_SERVER=unix:///tmp/krill.sock';
-
-jest.setTimeout(5 * minuteMs);
-
-beforeAll(async () => {
-  await lab.down();
-  await lab.up(1);
-  const binaries = execFileSync(here('../../../../scripts/cargo-tool'), ['krill'])
-    .toString()
-    .trim();
-  for (const name of ['krill', 'krillc']) {
-    await lab.push('h1', `${binaries}/${name}`, `/usr/local/bin/${name}`);
-  }
-}, 10 * minuteMs);
-afterAll(() => lab.down(), minuteMs);
 
 /** Prepares Krill's directories as `init` does for a mode. They need not be on a volume. */
-async function prepare(krill: object): Promise<void> {
-  const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
-  const records = {
-    'cluster.json': { id: 'cluster-1', epoch: 1 },
-    'settings.json': { nodes: [`${lab.place.net}.1`], domains, krill },
-    'permit.json': { id: '1' },
-  };
-  const directories = '/var/krill/guard /var/krill/data /var/krill/ta /run/supervisor';
-  await lab.sh('h1', `rm -rf /var/krill; mkdir -p ${directories}`);
-  await lab.sh('h1', 'cat > /var/krill/guard/admin-token', { stdin: 'a "quoted" \\ token\n' });
-  for (const [name, record] of Object.entries(records)) {
-    await lab.sh('h1', `cat > /var/krill/guard/${name}`, { stdin: JSON.stringify(record) });
+async function prepare(krill: object = { mode: 'own', ca: 'main' }): Promise<void> {
+  await supervisor?.kill();
+  await rm(places.krill, { recursive: true, force: true });
+  for (const each of [places.data, ...[places.state, places.ends, places.socket].map(dirname)]) {
+    await mkdir(each, { recursive: true });
   }
+  const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
+  const settings = { nodes: [ownAddress], domains, krill: { ...krill, bgp: false } };
+  await writeFile(places.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
+  await writeFile(places.settings, JSON.stringify(settings));
+  await writeFile(places.permit, '{"id":"1"}');
+  await writeFile(places.token, 'a "quoted" \\ token\n');
 }
 
-const program = [
-  inLabHost(process.execPath),
-  '--disable-warning=ExperimentalWarning',
-  inLabHost(supervisor),
-  'cluster-1',
-].join(' ');
+/** Krill's data names /var/krill, so the supervisor gets a /var of its own. */
+const withOwnVar = [
+  'unshare',
+  '--mount',
+  'sh',
+  '-c',
+  `mount --bind ${root}/var /var && exec "$@"`,
+  'sh',
+];
 
-/** Waits until Krill is initialised or refused, then runs shell commands, and ends. */
-async function supervised(commands: string): Promise<string> {
-  const script = `export ${socket}
-    ${program} 2> /tmp/said & supervisor=$!
-    until grep -Eq 'is initialised|not started|starting Krill' /tmp/said; do sleep 0.2; done
-    until grep -q 'not started' /tmp/said || krillc health; do sleep 0.2; done
-    cat /tmp/said; ${commands}
-    kill $supervisor; wait $supervisor`;
-  return lab.sh('h1', script, { deadlineMs: 3 * minuteMs });
+/** Kills the supervisor, and starts another. @returns whether Krill got ready before the write */
+async function start(write?: Write): Promise<boolean> {
+  await supervisor?.kill();
+  if (write !== undefined) await killAt(root, write);
+  supervisor = startKillable(root, [...withOwnVar, process.execPath, program, root, 'cluster-1']);
+  const { said, reaches } = supervisor;
+  const isReady = await reaches(() => /Krill (is initialised|answers|is not started)/.test(said()));
+  expect(said()).not.toMatch(/is not started|has ended/);
+  return isReady;
+}
+
+async function krillc(line: string): Promise<string> {
+  const finished = await runKrillc(root, line);
+  expect(finished).toMatchObject({ code: 0, stderr: '' });
+  return finished.stdout;
+}
+
+async function expectWorkingCa(): Promise<void> {
+  expect(await start()).toBe(true);
+  expect(await krillc('list')).toMatch(/^main$/m);
+  expect(await krillc('pubserver publishers list')).toContain('Publishers: main');
+  expect(await krillc('repo status --ca main')).toContain('Status: success');
+  expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialised"}');
+  // Krill is healthy even if it cannot sign. A new CA needs a signature.
+  await krillc('add --ca signs');
+  await krillc('delete --ca signs');
+  const notification = join(places.data, 'repo/rrdp/notification.xml');
+  await supervisor?.reaches(() => existsSync(notification));
+  expect((await stat(notification)).size).toBeGreaterThan(0);
 }
 
 test('a real Krill gets a CA that publishes in a repository of its own', async () => {
-  await prepare({ mode: 'own', ca: 'main' });
-  const shown = await supervised(
-    'krillc list; krillc pubserver publishers list; krillc repo status --ca main',
-  );
-  expect(shown).toContain('Krill is initialised');
-  expect(shown).toMatch(/^main$/m);
-  expect(shown).toContain('Publishers: main');
-  expect(shown).toContain('Status: success');
-  expect(await lab.sh('h1', 'cat /var/krill/guard/state.json')).toBe('{"state":"initialised"}');
-  await lab.exec('h1', ['test', '-s', '/var/krill/data/repo/rrdp/notification.xml']);
+  await prepare();
+  await expectWorkingCa();
+  expect(supervisor?.said()).toContain('Krill is initialised');
 });
 
-/** Kills the supervisor and Krill this many seconds after Krill's start. */
-const killedAfter = (seconds: number): Promise<string> =>
-  lab.sh(
-    'h1',
-    `export ${socket}
-    ${program} 2> /tmp/said & supervisor=$!
-    until grep -Eq 'initialis|not started|starting Krill' /tmp/said; do sleep 0.02; done
-    sleep ${seconds}; kill -KILL $supervisor; cat /tmp/said
-    while pgrep -x krill; do sleep 0.05; done; cat /var/krill/guard/state.json`,
-  );
+test('it signs after a kill has left the empty directory of a second signer', async () => {
+  await mkdir(join(places.data, 'signers/00000000-0000-4000-8000-000000000000'));
+  await expectWorkingCa();
+});
+
+test('it starts after the operator has deleted its only CA', async () => {
+  await krillc('delete --ca main');
+  expect(await start()).toBe(true);
+  await krillc('add --ca renamed');
+});
 
 test('an initialisation that is killed again and again goes on where it died', async () => {
-  await prepare({ mode: 'own', ca: 'main' });
-  const begun = '{"state":"initialising","mode":"own"}';
-  const ends: string[] = [];
-  for (const seconds of [0, 0.2, 0.4, 0.6, 0.8, 1.2]) {
-    const said = await killedAfter(seconds);
-    ends.push(said.slice(said.lastIndexOf('{')));
+  await prepare();
+  for (const store of ['properties', 'signers', 'pubd', 'pubd_objects', 'cas']) {
+    expect(await start([1, `/${store}/`])).toBe(false);
+    // The entity's directory, and no file in it.
+    expect(await readdir(join(places.data, store), { recursive: true })).toHaveLength(1);
+    expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialising","mode":"own"}');
   }
-  // The number of attempts depends on the machine.
-  expect(ends[0]).toBe(begun);
-  const shown = await supervised(
-    'krillc list; krillc pubserver publishers list; krillc repo status --ca main',
-  );
-  expect(shown).toMatch(/^main$/m);
-  expect(shown).toContain('Publishers: main');
-  expect(shown).toContain('Status: success');
-  expect(await lab.sh('h1', 'cat /var/krill/guard/state.json')).toBe('{"state":"initialised"}');
+  await expectWorkingCa();
 });
 
-test('and only a CA where another repository is used', async () => {
+(isFull ? test : test.skip)('a kill at any write of the first start does no harm', async () => {
+  let nth = 0;
+  for (let isReady = false; !isReady; ) {
+    nth += 1;
+    await prepare();
+    isReady = await start([nth, '/var/krill/']);
+    await expectWorkingCa().catch((cause: unknown) => {
+      throw new Error(`after write ${nth}`, { cause });
+    });
+  }
+  expect(nth).toBeGreaterThan(40);
+});
+
+test('Krill gets only a CA where another repository is used', async () => {
   await prepare({ mode: 'third-party', ca: 'other' });
-  const shown = await supervised('krillc list; krillc repo request --ca other');
-  expect(shown).toMatch(/^other$/m);
-  expect(shown).toContain('<publisher_request');
+  await start();
+  expect(await krillc('list')).toMatch(/^other$/m);
+  expect(await krillc('repo request --ca other')).toContain('<publisher_request');
 });

@@ -79,7 +79,11 @@ async function makeCa(
   const lists = async (argv: readonly string[]) =>
     resumed && handles(await ask([...json, ...argv])).includes(ca);
   const publishers = ['pubserver', 'publishers'];
-  if (mode === 'own' && !(await succeeds([...publishers, 'list']))) {
+  const hasRepository = async () =>
+    (await succeeds([...publishers, 'list'])) && succeeds(['pubserver', 'server', 'stats']);
+  if (mode === 'own' && !(await hasRepository())) {
+    // Krill may have stored only the first of its two parts. It clears no repository with publishers.
+    await succeeds(['pubserver', 'server', 'clear']);
     const { rrdp, rsync } = repositoryUris(settings);
     await ask(['pubserver', 'server', 'init', '--rrdp', rrdp, '--rsync', rsync]);
   }

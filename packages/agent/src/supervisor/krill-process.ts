@@ -6,6 +6,9 @@ import { mebibyte } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 import { krillStopMs } from './policy.ts';
 
+/** Krill's exit code after a failed write (docs/adr/0031). */
+export const failedWriteCode = 74;
+
 interface KrillEnd {
   /** The exit code; null after a signal, or if Krill did not start. */
   readonly code: number | null;

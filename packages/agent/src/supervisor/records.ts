@@ -100,7 +100,9 @@ export async function repeatedEnds(places: Places): Promise<readonly Fault[]> {
   const { times, how } = await read(places);
   if (times < 2) return [];
   const what = `Krill ends again and again, ${times} times so far (${how})`;
-  return [fault('krill-ends', what, 'see "krillmanager logs krill"')];
+  // Krill's log says nothing if the kernel kills it.
+  const memory = how === 'SIGKILL' ? '; if it has no error, raise limits.krillMiB' : '';
+  return [fault('krill-ends', what, `see "krillmanager logs krill"${memory}`)];
 }
 
 async function read({ ends }: Places): Promise<Ends> {

@@ -7,7 +7,7 @@ import { unless } from './abortable.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
 import { krillEnvironment } from './krill-configuration.ts';
-import { type KrillProcess, startKrill } from './krill-process.ts';
+import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
@@ -66,15 +66,21 @@ export async function runKrill(
       settings: task.settings,
     });
   }
-  await reportEnd(supervision, how, AbortSignal.any([signal, keeper.lost]));
+  await reportEnd(supervision, { code, how }, AbortSignal.any([signal, keeper.lost]));
   return code ?? 1;
 }
 
 /** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
-async function reportEnd({ places }: Supervision, how: string, wanted: AbortSignal): Promise<void> {
+async function reportEnd(
+  { places }: Supervision,
+  { code, how }: Awaited<KrillProcess['ended']>,
+  wanted: AbortSignal,
+): Promise<void> {
   const isRepeated = await countEnd(places, how).catch(() => false);
+  // A full disk or too little memory is no reason to go back to a backup, whatever file is empty.
+  const hasOtherCause = code === failedWriteCode || how === 'SIGKILL';
   // A single end may happen, and the search would delay the next Krill.
-  const empty = isRepeated ? await findEmptyFiles(places.data, wanted) : [];
+  const empty = isRepeated && !hasOtherCause ? await findEmptyFiles(places.data, wanted) : [];
   const ends = empty.length > 0 ? [] : await repeatedEnds(places).catch(() => []);
   await reportTroubles(places, ends, empty).catch(() => undefined);
   if (empty.length === 0) return;

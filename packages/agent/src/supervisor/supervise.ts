@@ -2,14 +2,7 @@ import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, krillNumber, messageOf } from '@krillmanager/core';
 import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
-import {
-  adoptRepository,
-  askForSerial,
-  dropEmptyPublication,
-  findLeftovers,
-  forgetContacts,
-  takeUpTasks,
-} from '@krillmanager/krill-data';
+import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { deadline, unless } from './abortable.ts';
 import { contend } from './contend.ts';
@@ -27,10 +20,16 @@ import {
 } from './guard.ts';
 import { beginInitialisation } from './initialise.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
-import { type KrillAnswers, krillAnswerAt } from './krill-process.ts';
+import { failedWriteCode, type KrillAnswers, krillAnswerAt } from './krill-process.ts';
 import { keepLocks, type MajoritySeen, majoritySeenIn } from './lock-keeper.ts';
 import { type Places, placesBelow } from './paths.ts';
-import { holdersEndMs, lookEveryMs, preparationMs, refusalEveryMs } from './policy.ts';
+import {
+  holdersEndMs,
+  lookEveryMs,
+  preparationMs,
+  refusalEveryMs,
+  standstillMs,
+} from './policy.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
 import { runKrill } from './run-krill.ts';
@@ -64,8 +63,6 @@ export interface Task {
 
 /** The container's exit code if the volume was the cause. */
 export const volumeTroubleCode = 75;
-/** Krill's exit code after a failed write (docs/adr/0031). */
-const failedWriteCode = 74;
 
 /**
  * Runs Krill only while this process holds both locks on this cluster's own volume.
@@ -122,14 +119,32 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   try {
     const wanted = answering(signal, keeper.lost);
     const task = await unless(wanted, prepare(supervision, wanted));
+    // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
+    const late = deadline(
+      standstillMs,
+      `Krill's data was not read within ${standstillMs / 1000} s`,
+    );
+    const patient = AbortSignal.any([signal, keeper.lost, late]);
+    const repaired = await unless(patient, repair(supervision, task, patient));
     await adopt(supervision, AbortSignal.any([signal, keeper.lost]));
-    return await runKrill(supervision, keeper, task);
+    return await runKrill(supervision, keeper, { ...task, ...repaired });
   } finally {
     // The holders end with this process. One that still waits for the volume gets some time for its
     // answer (see tryLock). The time is limited, because the volume may hang.
     const late = deadline(holdersEndMs, 'the volume hangs');
     await unless(late, keeper.release()).catch(() => undefined);
   }
+}
+
+function repair(
+  { places }: Supervision,
+  { settings, as }: Pick<Task, 'settings' | 'as'>,
+  wanted: AbortSignal,
+) {
+  const { mode, settings: keys = {} } = settings.krill;
+  const publishes = as === 'run' && mode !== 'third-party';
+  const suspends = Object.keys(keys).some((key) => key.startsWith('suspend_child_after_inactive'));
+  return prepareData(places.data, { publishes, suspends }, wanted);
 }
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */
@@ -157,7 +172,7 @@ const answering = (...signals: readonly AbortSignal[]): AbortSignal =>
   ]);
 
 /** Every check that can fail comes before the permit is used. */
-async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<Task> {
+async function prepare(supervision: Supervision, wanted: AbortSignal) {
   const { places } = supervision;
   await assertPresentData(places);
   const as = await permission(places);
@@ -167,15 +182,8 @@ async function prepare(supervision: Supervision, wanted: AbortSignal): Promise<T
   const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
   await configure(supervision, settings, seconds, wanted);
   if (as !== 'run') await beginInitialisation(places, settings, wanted);
-  const hasLostTasks = await takeUpTasks(places.data);
-  if (as === 'run' && settings.krill.mode !== 'third-party') {
-    await dropEmptyPublication(places.data);
-    await askForSerial(places.data, wanted);
-  }
-  await forgetContacts(places.data);
-  const removeLeftovers = await findLeftovers(places.data);
   await rm(places.refusal, { force: true });
-  return { settings, as, delayMs: seconds * 1000, hasLostTasks, hasNewSettings, removeLeftovers };
+  return { settings, as, delayMs: seconds * 1000, hasNewSettings };
 }
 
 async function configure(

@@ -1,12 +1,15 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
 import { eventually } from './testing/eventually.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
+
+// A busy machine needs long to start a supervisor.
+jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();
@@ -81,4 +84,29 @@ test('empty files are also found if Krill runs with them', async () => {
   await putEmpty('keys/6A0D', ...harmless);
   await stage.running();
   await eventually(async () => (await troubles()).includes('keys/6A0D is empty'), 'the report');
+});
+
+test.each([
+  ['kill -KILL $$', 'raise limits.krillMiB'],
+  ['exit 74', '(exit code 74)'],
+])('a Krill that ends by "%s" is not taken for damaged', async (end, told) => {
+  await stage.initialised();
+  await putEmpty('keys/6A0D');
+  await stage.write(stage.places.ends, { times: 1, how: '', atMs: Date.now() });
+  await stage.program('krill', `#!/bin/sh\n${end}\n`);
+  stage.start();
+  await eventually(async () => /again and again|damage/.test(await troubles()), 'the report');
+  expect(await troubles()).toContain(told);
+  expect(existsSync(stage.places.refusal)).toBe(false);
+});
+
+test('an interrupted deletion is reported until it is finished', async () => {
+  for (const [path, text] of answersOfKrill({})) await stage.answers(path, text);
+  const ca = join(stage.places.data, 'cas/old');
+  await mkdir(ca, { recursive: true });
+  await writeFile(join(ca, 'deleting.json'), '"2026-12-01T12:00:00Z"');
+  await stage.running();
+  await eventually(async () => (await troubles()).includes('krillc delete --ca old'), 'the report');
+  await rm(ca, { recursive: true });
+  await eventually(async () => !(await troubles()).includes('ca-half-deleted'), 'its end');
 });

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { findEmptyFiles } from '@krillmanager/krill-data';
+import { type Fault, fault } from '@krillmanager/core';
+import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
 import { checkup } from './checkup.ts';
 import { steadyLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
@@ -17,18 +18,21 @@ export async function watchKrill(
   const check = checkup({ answer, say, publishes, places, delayMs }, Date.now());
   let answered = 0;
   let empty: readonly string[] = [];
+  let halfDeleted: readonly string[] = [];
   const search = async (): Promise<void> => {
     empty = await findEmptyFiles(places.data, over);
+    halfDeleted = await findHalfDeleted(places.data, await listCas(places.data));
   };
   const look = async (): Promise<void> => {
     const troubles = await check();
     if (troubles !== null) answered += 1;
     // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
-    if (troubles !== null && answered === 1) void search();
+    if (troubles !== null && answered === 1) void search().catch(() => undefined);
+    const deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
     if (answered === steadyLooks) await rm(places.ends, { force: true });
     await reportTroubles(
       places,
-      [...(await repeatedEnds(places)), ...(troubles ?? [])],
+      [...(await repeatedEnds(places)), ...deletions, ...(troubles ?? [])],
       empty,
       await notes(),
     );
@@ -42,3 +46,11 @@ export async function watchKrill(
     await look().catch(() => undefined);
   }
 }
+
+/** The supervisor does not finish it, because the data may be a backup that was restored to undo it. */
+const unfinishedDeletion = (ca: string): Fault =>
+  fault(
+    'ca-half-deleted',
+    `the deletion of Krill's CA ${ca} was interrupted, and its certificates may be revoked`,
+    `finish it with "krillc delete --ca ${ca}"`,
+  );

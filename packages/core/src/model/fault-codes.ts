@@ -297,6 +297,10 @@ const table = {
     manual: 'troubleshooting.md#krill-accepts-changes-but-does-not-publish-them',
     explains: ofAudit,
   },
+  'ca-half-deleted': {
+    means: 'The deletion of a CA was interrupted',
+    manual: 'troubleshooting.md#the-deletion-of-a-ca-was-interrupted',
+  },
   'ca-exchange-fails': {
     means: 'A CA does not reach its parent or repository',
     manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',

@@ -2,6 +2,7 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { hourMs } from '@krillmanager/core';
 import { askForSerial, takeUpTasks } from './take-up-tasks.ts';
 
 let root: string;
@@ -13,6 +14,8 @@ beforeEach(async () => {
   await takeUpTasks(root);
 });
 afterEach(() => rm(root, { recursive: true }));
+
+const firstDueMs = async () => Number.parseInt(`${await readdir(join(tasks, 'pending'))}`, 10);
 
 test('what a Krill that died was doing is to be done again', async () => {
   await writeFile(join(tasks, 'running', '1797521034482-update_rrdp_if_needed'), '{}');
@@ -49,4 +52,17 @@ test('Krill is asked for a serial once', async () => {
   expect(await readdir(join(tasks, 'pending'))).toEqual([
     expect.stringMatching(/^\d{13}-update_rrdp_if_needed$/),
   ]);
+});
+
+test('a serial that Krill has put off after a failure is due at the start', async () => {
+  await writeFile(join(tasks, 'pending', `${Date.now() + hourMs}-update_rrdp_if_needed`), '{}');
+  await askForSerial(root, new AbortController().signal);
+  expect(await firstDueMs()).toBeLessThanOrEqual(Date.now());
+});
+
+test('a Krill that restarts twice a minute renews its manifests within an hour', async () => {
+  const dueMs = 1_797_521_034_482;
+  await writeFile(join(tasks, 'pending', `${dueMs}-all_cas_republish_if_needed`), '{}');
+  for (let now = dueMs; now <= dueMs + hourMs; now += 30_000) await takeUpTasks(root, now);
+  expect(await firstDueMs()).toBeLessThanOrEqual(dueMs + hourMs);
 });

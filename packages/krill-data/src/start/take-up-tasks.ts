@@ -1,13 +1,15 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { hourMs } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { layout } from '../layout.ts';
+import { parseTasks } from '../tasks.ts';
 
 /**
  * Tasks of Krill 0.16 that write a file for each CA, whether it changed or not. Krill publishes
- * nothing meanwhile. A task's file name contains its due time and its kind.
+ * nothing meanwhile.
  */
-const ofAllCas = /^\d+-(all_cas_\w+|update_stored_snapshots)$/;
+const ofAllCas = /^(?:all_cas_\w+|update_stored_snapshots)$/;
 const postponedMs = 60_000;
 
 /**
@@ -30,11 +32,12 @@ export async function takeUpTasks(data: string, now = Date.now()): Promise<boole
   const left = (await readdir(running)).filter((task) => task !== kept);
   for (const task of left) await rename(join(running, task), join(pending, task));
   const lost = await dropEmpty(pending);
-  for (const task of await readdir(pending)) {
-    const [, name] = ofAllCas.exec(task) ?? [];
-    const dueMs = now + postponedMs;
-    if (name === undefined || Number.parseInt(task, 10) >= dueMs) continue;
-    await rename(join(pending, task), join(pending, `${dueMs}-${name}`));
+  for (const { name, kind, dueMs } of parseTasks(await readdir(pending))) {
+    // Never beyond the full hour. Otherwise a Krill that restarts often would renew no manifest,
+    // and expired manifests would wait after a long outage.
+    const laterMs = Math.min(now + postponedMs, Math.ceil(dueMs / hourMs) * hourMs);
+    if (!ofAllCas.test(kind) || laterMs <= Math.max(dueMs, now)) continue;
+    await rename(join(pending, name), join(pending, `${laterMs}-${kind}`));
   }
   // This task issues the manifests of all CAs first, and then makes the tasks that publish them.
   return lost > 0 || left.some((task) => task.endsWith('-all_cas_republish_if_needed'));
@@ -60,7 +63,13 @@ async function dropEmpty(pending: string): Promise<number> {
 export async function askForSerial(data: string, wanted: AbortSignal): Promise<void> {
   const pending = join(data, layout.pendingTasks);
   const kind = '-update_rrdp_if_needed';
-  if ((await readdir(pending)).some((task) => task.endsWith(kind))) return;
+  const known = (await readdir(pending)).find((task) => task.endsWith(kind));
+  const file = join(pending, Date.now() + kind);
+  if (known !== undefined) {
+    // After a failure, Krill has put it off for an hour.
+    if (Number.parseInt(known, 10) > Date.now()) await rename(join(pending, known), file);
+    return;
+  }
   const task = JSON.stringify({ type: 'rrdp_update_if_needed' });
-  await writeDurably(join(pending, Date.now() + kind), task, { mode: 0o600, wanted });
+  await writeDurably(file, task, { mode: 0o600, wanted });
 }

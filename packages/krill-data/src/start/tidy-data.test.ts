@@ -2,7 +2,14 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { dropEmptyPublication, findLeftovers, forgetContacts } from './tidy-data.ts';
+import { hasDeletedAllCas } from '../cas.ts';
+import { prepareData } from './prepare-data.ts';
+import {
+  dropEmptyEntities,
+  dropEmptyPublication,
+  findLeftovers,
+  forgetContacts,
+} from './tidy-data.ts';
 
 let data: string;
 
@@ -55,4 +62,29 @@ test.each([
   await writeFile(join(rrdp, 'notification.xml'), notification);
   await dropEmptyPublication(data);
   expect((await readdir(rrdp)).toSorted()).toEqual(left);
+});
+
+test('only an entity without any file is removed', async () => {
+  for (const name of ['empty', 'odd'])
+    await mkdir(join(data, 'signers', name), { recursive: true });
+  for (const name of ['version', 'odd/.unknown']) await writeFile(join(data, 'signers', name), '');
+  await dropEmptyEntities(data);
+  expect((await readdir(join(data, 'signers'))).toSorted()).toEqual(['odd', 'version']);
+});
+
+test('contacts that cannot be moved away do not stop the start', async () => {
+  await heardOf(101);
+  await rm(join(data, '.tmp'), { recursive: true });
+  await prepareData(data, { publishes: true, suspends: false }, new AbortController().signal);
+  expect(await readdir(join(data, 'status'))).toHaveLength(101);
+});
+
+test.each([
+  [['keys', 'signers', 'properties/main'], true],
+  [['keys', 'signers', 'properties/main', 'ca_objects'], false],
+  [['signers', 'properties/main'], false],
+  [[], false],
+])('data with only %j is that of deleted CAs: %s', async (stores, isDeleted) => {
+  for (const store of stores) await mkdir(join(data, store, 'one'), { recursive: true });
+  expect(await hasDeletedAllCas(data)).toBe(isDeleted);
 });

@@ -1,15 +1,39 @@
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { opendir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { snapshotPath } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { layout } from '../layout.ts';
+
+/** Stores with a directory for each entity. Krill itself repairs `cas`, which may have thousands. */
+const entityStores = ['signers', 'properties', 'pubd', 'pubd_objects', 'ta_proxy', 'ta_signer'];
+
+/**
+ * Krill makes an entity's directory before its first file. If it dies in between, the next Krill
+ * cannot sign, or does not start. rmdir(2) cannot remove data, whatever the volume has listed.
+ */
+export async function dropEmptyEntities(data: string): Promise<void> {
+  const dropIn = async (store: string): Promise<void> => {
+    for (const entry of await orWhenMissing([], readdir(store, { withFileTypes: true }))) {
+      const path = join(store, entry.name);
+      if (entry.isDirectory() && (await isEmpty(path))) await rmdir(path);
+    }
+  };
+  // Krill may well run with a directory that cannot be read or removed.
+  await Promise.allSettled(entityStores.map((store) => dropIn(join(data, store))));
+}
+
+/** A signer has a file for each key that it ever made, so only one entry is read. */
+async function isEmpty(path: string): Promise<boolean> {
+  for await (const _ of await opendir(path, { bufferSize: 1 })) return false;
+  return true;
+}
 
 /** Krill reads the files of this many CAs within a second. */
 const fewCas = 100;
 
 /**
  * Krill stores when each CA last contacted its parents and its repository. It reads these files
- * only when it starts, several for each CA, one after the other. With many CAs, that is most of its
+ * only when it starts, several for each CA. With many CAs, that is most of its
  * start. Krill also works without them, and records the next contact again. Call it only with the
  * locks held, before Krill starts.
  */

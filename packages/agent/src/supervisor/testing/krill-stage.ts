@@ -14,10 +14,10 @@ export const adminToken = 'the-token-that-nobody-may-see';
 
 /** Logs its start and its end, and waits. */
 const krill = (log: string): string => `#!/bin/sh
-echo "start $$ $*" >> ${log}
 trap 'echo term >> ${log}; exit 0' TERM
+echo "start $$ $*" >> ${log}
 # Also when its supervisor was killed in the very moment in which it started this one.
-while [ -e ${log} ]; do sleep 0.05; done
+while [ -e ${log} ]; do sleep 0.5 & wait; done
 `;
 
 /** Fails at the first attempt, as if the socket came late. Refuses to do a command twice. */
@@ -26,7 +26,8 @@ once() { test ! -e ${log}.$1 || exit 1; touch ${log}.$1; }
 listed() { test -e ${log}.$2 && echo "{\\"$1\\":[{\\"handle\\":\\"main\\"}]}" || echo "{\\"$1\\":[]}"; exit; }
 case "$*" in
   health) test -e ${log}.health && exit; touch ${log}.health; exit 1 ;;
-  'pubserver publishers list') test -e ${log}.server; exit ;;
+  'pubserver server clear') exit 1 ;;
+  'pubserver publishers list' | 'pubserver server stats') test -e ${log}.server; exit ;;
   'repo show'*) test -e ${log}.repo; exit ;;
   '--format json list') listed cas ca ;;
   '--format json pubserver publishers list') listed publishers publisher ;;
@@ -116,8 +117,8 @@ export class KrillStage {
   async running(): Promise<{ supervisor: StagedSupervisor; krill: number }> {
     await this.initialised();
     await this.answers('health', 'yes');
-    const supervisor = this.start();
     const before = (await this.krills()).length;
+    const supervisor = this.start();
     await eventually(async () => (await this.krills()).length > before, supervisor.said);
     await eventually(() => !existsSync(this.places.waiting), 'the end of waiting');
     return { supervisor, krill: (await this.krills()).at(-1) ?? 0 };

@@ -1,14 +1,18 @@
+import { flushCompileCache } from 'node:module';
 import { krillAnswerAt } from '../krill-process.ts';
 import { placesBelow } from '../paths.ts';
 import { lookEveryMs } from '../policy.ts';
 import { supervise } from '../supervise.ts';
 
-/** A supervisor for a real Krill on any directory: CLUSTER */
-const [clusterId = ''] = process.argv.slice(2);
+/** A supervisor for a real Krill on any directory: ROOT CLUSTER */
+const [root = '', clusterId = ''] = process.argv.slice(2);
 const stop = new AbortController();
 process.once('SIGTERM', () => stop.abort());
 
-const places = placesBelow('/');
+// Node writes its cache at the exit, but tests kill this process.
+flushCompileCache();
+
+const places = placesBelow(root);
 
 process.exit(
   await supervise({

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
+import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { isOnFuse } from '../guard.ts';
 import { majoritySeenIn } from '../lock-keeper.ts';
@@ -13,6 +14,9 @@ process.once('SIGTERM', () => stop.abort());
 
 /** All hosts of a lab share this clock. */
 const monotonicMs = (): bigint => process.hrtime.bigint() / 1_000_000n;
+
+// Node writes its cache at the exit, but tests kill this process.
+flushCompileCache();
 
 const places = placesBelow(root);
 const code = await supervise({

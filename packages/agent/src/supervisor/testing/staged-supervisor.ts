@@ -5,6 +5,11 @@ import { eventually } from './eventually.ts';
 
 const supervisor = fileURLToPath(new URL('./stage-supervisor.ts', import.meta.url));
 
+/** Without it, half of a supervisor's start is spent on compiling it. */
+export const compileCache = {
+  NODE_COMPILE_CACHE: join(import.meta.dirname, '../../../../../node_modules/.cache/supervisor'),
+};
+
 /** The supervisor in a separate process. */
 export class StagedSupervisor {
   readonly process: ChildProcess;
@@ -16,7 +21,7 @@ export class StagedSupervisor {
     const flags = ['--disable-warning=ExperimentalWarning'];
     const path = `${join(root, 'bin')}:${process.env['PATH']}`;
     this.process = spawn(process.execPath, [...flags, supervisor, root, clusterId], {
-      env: { PATH: path },
+      env: { PATH: path, ...compileCache },
       stdio: ['ignore', 'inherit', 'pipe'],
     });
     this.process.stderr?.on('data', (chunk: Buffer) => {
