@@ -3,7 +3,6 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { eventually } from '../supervisor/testing/eventually.ts';
 import { isAlive, KrillStage } from '../supervisor/testing/krill-stage.ts';
@@ -24,9 +23,16 @@ const copy = (): Promise<IncomingMessage> =>
 const stateOf = (pid: number): string =>
   /^State:\t(.)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '';
 
+/** Too much for the socket's buffers, so that the export waits for its reader. */
+async function addLargeFile(): Promise<void> {
+  await mkdir(join(stage.places.data, 'ca_objects'));
+  await writeFile(join(stage.places.data, 'ca_objects/a.json'), Buffer.alloc(20_000_000));
+}
+
 test('the supervisor copies the data, one copy at a time, and Krill goes on', async () => {
   const { supervisor, krill } = await stage.running();
   await writeFile(join(stage.places.data, 'cas/ca/command-0.json'), '{"first":"command"}');
+  await addLargeFile();
   await eventually(() => existsSync(stage.places.exports), 'the socket');
   const answers = await Promise.all([copy(), copy()]);
   expect(answers.map(({ statusCode }) => statusCode).toSorted()).toEqual([200, 409]);
@@ -38,15 +44,13 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
 
 test('Krill goes on if the reader disappears, and ends with its supervisor', async () => {
   const { supervisor, krill } = await stage.running();
-  // Too much for the socket's buffers, so that the export waits for its reader.
-  await mkdir(join(stage.places.data, 'ca_objects'));
-  await writeFile(join(stage.places.data, 'ca_objects/a.json'), Buffer.alloc(20_000_000));
+  await addLargeFile();
   await eventually(() => existsSync(stage.places.exports), 'the socket');
   (await copy()).destroy();
   await supervisor.says("Krill's data was not copied");
   expect(stateOf(krill)).not.toBe('T');
   process.kill(krill, 'SIGSTOP');
-  await pause(100);
+  await eventually(() => stateOf(krill) === 'T', 'the standstill');
   supervisor.kill('SIGKILL');
   await eventually(() => !isAlive(krill), 'the end of a Krill that stands still');
 });

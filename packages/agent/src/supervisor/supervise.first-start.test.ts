@@ -2,11 +2,14 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { eventually } from './testing/eventually.ts';
 import { isAlive, KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
+
+// A busy machine needs long to start a supervisor.
+jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();

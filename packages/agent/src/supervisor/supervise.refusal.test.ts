@@ -2,12 +2,15 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { FaultCode } from '@krillmanager/core';
 import { eventually } from './testing/eventually.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
+
+// A busy machine needs long to start a supervisor.
+jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();

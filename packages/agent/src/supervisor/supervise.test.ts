@@ -1,17 +1,17 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { mkdir, readFile, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { renewalOverdueMs } from './policy.ts';
 import { eventually } from './testing/eventually.ts';
 import { killHolderOf } from './testing/holders-of.ts';
 import { adminToken, isAlive, KrillStage } from './testing/krill-stage.ts';
-import { tryLock } from './two-locks.ts';
 
-const wanted = new AbortController().signal;
 let stage: KrillStage;
 
-// A busy machine needs long to take a lock between two renewals.
+// A busy machine needs long to start a supervisor.
 jest.setTimeout(120_000);
 
 beforeEach(async () => {
@@ -50,8 +50,13 @@ describe('a running Krill', () => {
 
   test.each([0, 1] as const)('is killed at once when lock %d is lost', async (index) => {
     const { supervisor, krill } = await stage.running();
-    await killHolderOf(stage.places.locks[index]);
-    const before = performance.now();
+    let before = 0;
+    // A holder that is killed in the moment of its renewal is no loss.
+    while (!supervisor.said.includes('Krill is killed')) {
+      if (await killHolderOf(stage.places.locks[index])) before = performance.now();
+      await pause(300);
+    }
+    expect(supervisor.said).toContain('Krill is killed: a process that holds a lock has ended');
     expect(await supervisor.ended).not.toBe(0);
     expect(performance.now() - before).toBeLessThan(10_000);
     expect(isAlive(krill)).toBe(false);
@@ -60,16 +65,17 @@ describe('a running Krill', () => {
 
   test('is killed when a lock cannot be had for too long', async () => {
     const { supervisor, krill } = await stage.running();
-    let foreign = await tryLock(stage.places.locks[0], wanted);
-    while (!foreign.held) foreign = await tryLock(stage.places.locks[0], wanted);
+    // It waits in the kernel's queue. Attempts would miss the short gap of a renewal.
+    const foreign = spawn('flock', [stage.places.locks[0], 'sh', '-c', 'echo held; exec cat']);
+    await once(foreign.stdout, 'data');
     const before = performance.now();
     expect(await supervisor.ended).not.toBe(0);
-    // The last renewal was up to a second earlier.
-    expect(performance.now() - before).toBeGreaterThan(renewalOverdueMs - 2000);
+    const [, seconds] = /no lock could be renewed for ([\d.]+) s/.exec(supervisor.said) ?? [];
+    expect(Number(seconds) * 1000).toBeGreaterThanOrEqual(renewalOverdueMs);
     expect(performance.now() - before).toBeLessThan(renewalOverdueMs + 10_000);
     expect(isAlive(krill)).toBe(false);
     expect(await readFile(stage.places.killed, 'utf8')).toContain('no lock could be renewed');
-    await foreign.release();
+    foreign.stdin.end();
   });
 
   test('dies with its supervisor, and the locks are free', async () => {
@@ -119,14 +125,27 @@ describe('a second supervisor', () => {
 
 test('after a failed write, Krill starts again in the same container', async () => {
   await stage.initialised();
-  const once = `${stage.root}/failed`;
+  const failed = `${stage.root}/failed`;
   await stage.program(
     'krill',
-    `#!/bin/sh\n[ -e ${once} ] && exec sleep 60\ntouch ${once}; exit 74\n`,
+    `#!/bin/sh\n[ -e ${failed} ] && exec sleep 60\ntouch ${failed}; exit 74\n`,
   );
   const supervisor = stage.start();
   const again = /Krill has ended: exit code 74\n\d+ starting Krill/;
   await eventually(() => again.test(supervisor.said), 'the second start');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
+});
+
+test.each([
+  [{}, false],
+  [{ suspend_child_after_inactive_hours: 48 }, true],
+])('with many CAs and the settings %j, last contacts are kept: %s', async (keys, areKept) => {
+  const { settings, data } = stage.places;
+  const stored = JSON.parse(await readFile(settings, 'utf8'));
+  await stage.write(settings, { ...stored, krill: { ...stored.krill, settings: keys } });
+  await mkdir(`${data}/.tmp`);
+  for (let ca = 0; ca <= 100; ca += 1) await mkdir(`${data}/status/${ca}`, { recursive: true });
+  await stage.running();
+  expect(existsSync(`${data}/status`)).toBe(areKept);
 });

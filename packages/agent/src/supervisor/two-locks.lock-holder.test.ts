@@ -2,6 +2,7 @@ import { mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { eventually } from './testing/eventually.ts';
 import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 import { type HeldLock, tryLock } from './two-locks.ts';
 
@@ -31,7 +32,7 @@ test('a lock can be taken once, and again after its release', async () => {
 
 test('the loss is reported if the process that holds it dies', async () => {
   const lock = await take();
-  await killHolderOf(file);
+  await eventually(() => killHolderOf(file), 'a holder');
   await lock.lost;
   await (await take()).release();
 });

@@ -1,11 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-/** Waits for a condition, for 20 s at most, because the machine may be busy. */
+/** Waits for a condition. The limit only finds what hangs: a test of a deadline asserts its own. */
 export async function eventually(
   check: () => boolean | Promise<boolean>,
   what: string,
 ): Promise<void> {
-  for (const until = performance.now() + 20_000; performance.now() < until; ) {
+  for (const until = performance.now() + 110_000; performance.now() < until; ) {
     if (await check()) return;
     await pause(20);
   }

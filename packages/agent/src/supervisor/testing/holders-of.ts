@@ -1,4 +1,4 @@
-import { readdir, readlink } from 'node:fs/promises';
+import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 
 /** The pids of all processes on this machine that have the file open. */
 export async function holdersOf(file: string): Promise<number[]> {
@@ -12,11 +12,16 @@ async function targets(pid: string): Promise<readonly string[]> {
   return Promise.all(fds.map((fd) => readlink(`/proc/${pid}/fd/${fd}`).catch(() => '')));
 }
 
-/** Kills the holder of a lock. Holders change all the time, so one may have ended before. */
-export async function killHolderOf(file: string): Promise<void> {
-  for (;;) {
-    for (const pid of await holdersOf(file)) if (killed(pid)) return;
+/**
+ * Kills the holder of a lock, if it has one. A holder lives for two seconds, and on a busy machine
+ * `holdersOf` takes longer. So this looks only at processes that have a lock.
+ */
+export async function killHolderOf(file: string): Promise<boolean> {
+  const held = new RegExp(`(\\d+) \\w+:\\w+:${(await stat(file)).ino} `, 'g');
+  for (const [, pid = ''] of (await readFile('/proc/locks', 'utf8')).matchAll(held)) {
+    if ((await targets(pid)).includes(file) && killed(Number(pid))) return true;
   }
+  return false;
 }
 
 function killed(pid: number): boolean {
