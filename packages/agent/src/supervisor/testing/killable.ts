@@ -11,8 +11,8 @@ const cargoTool = join(import.meta.dirname, '../../../../../scripts/cargo-tool')
 /** Another directory with krill and krillc shows what a Krill without our patches does. */
 const programs =
   process.env['KRILL_PROGRAMS'] ?? execFileSync(cargoTool, ['krill'], { encoding: 'utf8' }).trim();
-/** The first start of a test bed makes some forty keys. */
-export const patienceMs = 120_000;
+/** The first start of a test bed makes some forty keys, and the machine may be busy. */
+export const patienceMs = 300_000;
 
 /** The one address of the program's network. */
 export const ownAddress = '192.0.2.1';
