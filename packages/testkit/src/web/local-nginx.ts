@@ -18,13 +18,15 @@ const unpacked = join(
   'krillmanager/nginx/root/usr',
 );
 const templates = fileURLToPath(new URL('../../../../templates', import.meta.url));
-const startsWithinMs = 20_000;
+const startsWithinMs = 120_000;
 
 /** The NGINX of a cluster's node, as a process on one loopback address. */
 export class LocalNginx {
   readonly ip: string;
   /** Where an agent would keep `/var/lib/krillmanager/serving`. */
   readonly serving: string;
+  /** Its error log. */
+  log = '';
   readonly #dir: string;
   #nginx: ChildProcess | null = null;
 
@@ -54,12 +56,13 @@ export class LocalNginx {
     const nginx = spawn(join(unpacked, 'sbin/nginx'), argv, {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
-    const said: Buffer[] = [];
-    nginx.stderr.on('data', (chunk: Buffer) => said.push(chunk));
+    nginx.stderr.on('data', (chunk: Buffer) => {
+      this.log += chunk;
+    });
     this.#nginx = nginx;
     await eventually(
       async () => {
-        if (nginx.exitCode !== null) throw new Error(`NGINX ended: ${Buffer.concat(said)}`);
+        if (nginx.exitCode !== null) throw new Error(`NGINX ended: ${this.log}`);
         return fetched(`http://unknown.lab:${settings.ports.http}/`, { ip: this.ip }).catch(
           () => null,
         );
@@ -81,7 +84,7 @@ export class LocalNginx {
   }
 
   /** Loads the files that were written since, and waits until no old worker answers. */
-  async reload(): Promise<void> {
+  async reload(cause = async () => this.signal('SIGHUP')): Promise<void> {
     const workers = async () => {
       const { stdout } = await runProgram('pgrep', ['-P', String(this.#nginx?.pid)], {
         env: process.env,
@@ -90,7 +93,7 @@ export class LocalNginx {
       return stdout.trim().split('\n');
     };
     const old = await workers();
-    this.signal('SIGHUP');
+    await cause();
     await eventually(workers, (now) => !now.some((pid) => old.includes(pid)), startsWithinMs);
   }
 

@@ -1,12 +1,14 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { reloadNginx, withHash } from '@krillmanager/agent/logic';
-import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillmanager/core';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
+
+jest.setTimeout(5 * minuteMs);
 
 const ip = '127.0.17.1';
 const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
@@ -31,6 +33,7 @@ afterAll(async () => {
   await rm(dir, { recursive: true });
 });
 
+/** The deadline runs only after NGINX has logged a refusal, so a busy machine cannot miss it. */
 let now = 0;
 const ports = {
   containers: { signal: async (_name: string, signal: NodeJS.Signals) => nginx.signal(signal) },
@@ -38,8 +41,8 @@ const ports = {
   clock: {
     now: () => now,
     sleep: async (ms: number) => {
-      now += ms;
-      await new Promise((resolve) => setTimeout(resolve, ms / 10));
+      if (nginx.log.includes('unknown directive "nonsense"')) now += 30 * ms;
+      await new Promise((resolve) => setTimeout(resolve, ms));
     },
   },
 };
@@ -47,10 +50,12 @@ const ports = {
 test('the real NGINX says which files it has loaded, and keeps them if the next are not valid', async () => {
   const valid = await readFile(join(nginx.serving, 'nginx.conf'), 'utf8');
   await nginx.write('nginx.conf', withHash(valid, 'h1'));
-  await reloadNginx('h1', ports);
+  // Until they have exited, old workers may answer, too.
+  await nginx.reload(() => reloadNginx('h1', ports));
   await nginx.write('nginx.conf', `${withHash(valid, 'h2')} nonsense;`);
   await expect(reloadNginx('h2', ports)).rejects.toThrow('it refuses its new configuration');
   expect(await ports.nginxStatus()).toBe('ok h1\n');
+  nginx.log = '';
   await nginx.write('nginx.conf', withHash(valid, 'h3'));
   await reloadNginx('h3', ports);
 });
