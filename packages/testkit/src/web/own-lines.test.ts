@@ -18,7 +18,9 @@ const nginx = {
   server: `# add_header X-Comment no;
 add_header X-Server
   "one; {two} #three" always;
-location = /robots.txt { add_header X-Robots yes; return 200 "none"; }`,
+location = /robots.txt { add_header X-Robots yes; return 200 "none"; }
+location ~* (snapshot|notification)\\.xml$ { add_header Access-Control-Allow-Origin *; }
+location ~ \\.tal$ { return 200 "mine"; }`,
 };
 
 describe.each([
@@ -37,7 +39,7 @@ describe.each([
       nginx,
       uris: { ...uris, rsyncModule: 'repo' },
       domains: { krill: name, rrdp: name, rsync: name },
-      krill: { mode: 'own', ca: 'ca' },
+      krill: { mode: 'testbed', cas: 1, roas: 1 },
       access: { ...usualSettings.access, krill: [] },
       release: 'r1',
       nodes: [full, empty].map(parseIp),
@@ -83,6 +85,12 @@ describe.each([
       'cache-control': expect.stringContaining(cached),
     });
     expect(Object.keys(answer.headers).join()).not.toMatch(/x-robots|x-comment/);
+  });
+
+  test("gives the trust anchor, and leaves other files to the operator's pattern", async () => {
+    await nodes[0]?.write('ta/ta.tal', 'anchor');
+    expect((await ask('/ta/ta.tal')).body).toBe('anchor');
+    expect((await ask('/other.tal')).body).toBe('mine');
   });
 
   test('compresses, and refuses as before', async () => {
