@@ -38,7 +38,7 @@ const patienceMs = 600_000;
 
 export interface OrderOptions {
   readonly say: (line: string) => void;
-  /** How long a node has answered challenges wrongly. After 10 minutes, the authority is asked. */
+  /** How long the test challenges have failed. After 10 minutes, the authority is asked. */
   readonly waitedMs?: number;
 }
 
@@ -142,8 +142,9 @@ async function requireAnswers(
   const thumbprint = thumbprintOf(account.key);
   const found = await checkChallenges({ nodes, port: ports.http, names, thumbprint });
   const all = [...found.wrong, ...found.silent];
-  const isHopeless = found.silent.length === nodes.length;
-  if (isHopeless || (found.wrong.length > 0 && waitedMs < patienceMs)) {
+  const wouldFail = found.silent.length === nodes.length || found.wrong.length > 0;
+  // This check may be wrong: a firewall can close port 80 on the cluster's addresses only.
+  if (wouldFail && waitedMs < patienceMs) {
     throw new NotReady(`the certificate authority is not asked yet: ${all.join('; ')}`, {
       hint: 'see "krillmanager status"; the agents go on trying',
     });

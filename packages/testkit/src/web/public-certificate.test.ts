@@ -91,7 +91,7 @@ const files = {
   remove: async (path: string) => void tree.delete(path),
 } as unknown as VolumeFiles;
 
-const obtain = (options: { readonly force?: boolean; readonly atOnce?: boolean } = {}) => {
+const obtain = (options: Partial<Parameters<typeof obtainCertificate>[1]> = {}) => {
   const acme: AcmePorts = {
     files,
     certificates: opensslCertificates({ scratch: dir }),
@@ -167,6 +167,12 @@ describe('a certificate of a public authority', () => {
   test('is ordered although a node is down', async () => {
     change({ nodes: [...settings.nodes, parseIp('127.0.18.3')] });
     expect(await obtain()).toBe('issued');
+  });
+
+  test('is ordered in the end if only the authority reaches port 80', async () => {
+    change({ nodes: [parseIp('127.0.18.3')] });
+    await expect(obtain()).rejects.toThrow('is not asked yet');
+    expect(await obtain({ waitedMs: hourMs })).toBe('issued');
   });
 
   test('is tried again later if the authority cannot reach a name', async () => {
