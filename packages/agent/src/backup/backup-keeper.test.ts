@@ -203,3 +203,14 @@ test('a new server makes no extra backup until its copy of the volume is filled'
   state.complete = true;
   expect(await after(0.1)).toMatchObject({ made: 1 });
 });
+
+test('a refused backup is a note at once, until the next one is made', async () => {
+  const { state, after, kept } = keeper();
+  await after(1);
+  state.fails = true;
+  await after(24);
+  expect(kept.note).toBe('the last backup has failed: the disk is full');
+  state.fails = false;
+  await after(1);
+  expect(kept.note).toBeNull();
+});

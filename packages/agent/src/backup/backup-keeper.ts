@@ -141,6 +141,7 @@ export function backupKeeper(ports: BackupPorts, say: (line: string) => void) {
         faults.push(fault('backup-not-copied', missing, todo));
       else found.note = missing;
     }
+    if (failure !== '' && faults.length === 0) found.note = `the last backup has failed${failure}`;
     return faults;
   };
   const found = Object.assign(

@@ -67,6 +67,19 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
     expect(there()).toHaveLength(4);
   });
 
+  test(
+    'a renamed backup, or one from a clock that was ahead, does not push out the new one',
+    async () => {
+      if (kind !== 's3') return;
+      const [remote, file] = ['store:bucket/odd', join(directory, 'krill.tgz')];
+      const [renamed, ahead] = ['backup-20200101-keep.tgz', 'backup-20990101-000000.tgz'];
+      for (const odd of [renamed, ahead]) await uploadBackup({ remote, keepRemote: 0 }, file, odd);
+      await uploadBackup({ remote, keepRemote: 1 }, file, name(1));
+      expect(server.files(`bucket/odd/${hostname()}`)).toEqual([renamed, name(1), ahead]);
+    },
+    timeoutMs,
+  );
+
   test('a key that may not make buckets is enough', async () => {
     if (kind !== 's3') return;
     // As S3 answers a key for one bucket. The signature covers the headers, so they stay.

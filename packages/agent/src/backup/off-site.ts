@@ -23,7 +23,7 @@ export async function uploadBackups(
     names: newest,
     isSecret: true,
   });
-  await deleteOldest(settings);
+  await deleteOldest(settings, newest.at(-1) ?? '');
   return { isEncrypted: await isEncrypted(settings.remote) };
 }
 
@@ -31,15 +31,23 @@ export async function uploadBackups(
 export async function uploadBackup(settings: BackupSettings, file: string, name: string) {
   const copy = `${remoteBackups(settings.remote)}/${name}`;
   await rclone(['copyto', file, copy], { ...settings, isSecret: true });
-  await deleteOldest(settings);
+  await deleteOldest(settings, name);
   return copy;
 }
 
-async function deleteOldest({ remote, keepRemote, proxy }: BackupSettings): Promise<void> {
+/** A backup that was renamed, or made by a clock that was ahead, neither counts nor is deleted. */
+async function deleteOldest(
+  { remote, keepRemote, proxy }: BackupSettings,
+  newest: string,
+): Promise<void> {
   if (keepRemote === 0) return;
   const place = remoteBackups(remote);
   const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
-  const oldest = listed.split('\n').filter(Boolean).toSorted().slice(0, -keepRemote);
+  const oldest = listed
+    .split('\n')
+    .filter((name) => /^backup-\d{8}-\d{6}\.tgz$/.test(name) && name <= newest)
+    .toSorted()
+    .slice(0, -keepRemote);
   if (oldest.length > 0)
     await rclone(['delete', '--files-from-raw=-', place], { names: oldest, proxy });
 }
