@@ -1,14 +1,16 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  type Clock,
   krillTlsName,
   mebibyte,
   minuteMs,
   nginxHealthPort,
   onVolume,
   UserError,
+  until,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { askHttp } from '@krillmanager/host';
+import { askHttp, systemClock } from '@krillmanager/host';
 
 /** Asks Krill's API below /api/v1/cas/. */
 export type AskKrill = <T>(path: string, method?: string, body?: object) => Promise<T>;
@@ -37,6 +39,7 @@ export async function rejoinParents(
   cas: readonly string[],
   ask: AskKrill,
   say: (line: string) => void,
+  clock: Clock = systemClock,
 ): Promise<void> {
   for (const ca of cas) {
     for (const { handle: parent } of (await ask<Ca>(ca)).parents) {
@@ -44,7 +47,7 @@ export async function rejoinParents(
       if (isLost === null) say(`the parent ${parent} of CA ${ca} does not answer`);
       if (isLost !== true) continue;
       say(`CA ${ca} leaves its parent ${parent}, and joins it again`);
-      await rejoin(ca, parent, ask);
+      await rejoin(ca, parent, ask, clock);
     }
   }
 }
@@ -95,13 +98,21 @@ function lacksKey({ resource_classes: classes }: Ca, parent: string, issued: rea
     .some((key: string) => !issued.some((each) => each.includes(Buffer.from(key, 'base64'))));
 }
 
-async function rejoin(ca: string, parent: string, ask: AskKrill): Promise<void> {
+async function rejoin(ca: string, parent: string, ask: AskKrill, clock: Clock): Promise<void> {
   const { service_uri, parent_handle, child_handle, id_cert } = await ask<Contact>(
     `${ca}/parents/${parent}`,
   );
   const response = { service_uri, parent_handle, child_handle, id_cert: id_cert.base64, tag: null };
   await ask(`${ca}/parents/${parent}`, 'DELETE');
-  await ask(`${ca}/parents`, 'POST', { handle: parent, response });
+  // Krill adds a parent only if it answers, and does not try again by itself.
+  await until(() => ask(`${ca}/parents`, 'POST', { handle: parent, response }).then(() => true), {
+    clock,
+    withinMs: 5 * minuteMs,
+    everyMs: 10_000,
+    failing: () => undefined,
+    what: `the parent ${parent} to take CA ${ca} back`,
+    hint: 'the CA has left this parent, so its ROAs are not valid: run the restore again when the parent answers',
+  });
 }
 
 /** @param reach how a request gets to Krill, and proves its right */
