@@ -37,6 +37,7 @@ import { glusterdKeeper } from './storage/glusterd-keeper.ts';
 import { healingKeeper } from './storage/healing-keeper.ts';
 import { storagePreparation } from './storage/prepare-storage.ts';
 import { storageWatch } from './storage/storage-watch.ts';
+import { settingsWatch } from './trial/settings-risks.ts';
 import { trialPath, trialRoute } from './trial/trial-route.ts';
 
 /** Parts that work beside the loop. Each one gets every view of the node. */
@@ -80,6 +81,7 @@ export function openParts(
     comparison: comparisonKeeper(machine),
     accounts: accountWatch(monotonicMs),
     krillMemory: krillMemoryWatch(machine),
+    settings: settingsWatch(machine.files, monotonicMs),
     krillFiles: krillFilesWatch(),
     origins: originKeeper({ ...machine, resolve: resolveName }),
     modules: moduleWatch(),
@@ -125,6 +127,7 @@ const ofMirror = [
   'logs',
   'logUpload',
   'requests',
+  'settings',
 ] as const;
 
 /** No part fails, and the loop waits for none. */

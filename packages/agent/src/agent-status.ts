@@ -68,6 +68,7 @@ export async function agentStatus(
       servedCertificate.note,
       backups.note,
       parts.accounts.note,
+      ...parts.settings.notes,
       parts.krillMemory.note,
       describeDistance(parts.link.roundTrips()),
       describeReturn(installation),

@@ -41,6 +41,8 @@ export {
   rehearseKrill,
   runKrillRehearsal,
 } from './trial/rehearse-krill.ts';
+export { appliedSecrets, settingsRisks } from './trial/settings-risks.ts';
 export { askForTrial } from './trial/trial-route.ts';
 export { runKrillTrial } from './trial/try-krill.ts';
+export { tryKrillOffline } from './trial/try-krill-offline.ts';
 export { tryServing } from './trial/try-serving.ts';

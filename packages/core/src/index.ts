@@ -1,8 +1,11 @@
 export { configurationText } from './config/configuration-text.ts';
 export { isKrillSecret, krillKeyFaults, whyClusterOwns } from './config/krill-keys.ts';
+export * from './config/krill-users.ts';
 export { nearest } from './config/nearest.ts';
+export * from './config/nginx-risks.ts';
 export * from './config/parse-configuration.ts';
 export type { NamedText } from './config/placed-faults.ts';
+export * from './config/risk.ts';
 export type { Configuration } from './config/schema.ts';
 export { configurationJsonSchema } from './config/schema-tree.ts';
 export * from './config/service-settings.ts';

@@ -34,7 +34,7 @@ export {
 } from './files/given-file.ts';
 export { glusterd, syncGlusterdWrites, takePlace, tuneGlusterd } from './files/glusterd-options.ts';
 export { hashFile } from './files/hash-file.ts';
-export { copyDurably, hostFiles } from './files/host-files.ts';
+export { copyDurably, hostFiles, writeAtomically } from './files/host-files.ts';
 export { hostNames } from './files/host-names.ts';
 export { linesOf } from './files/lines-of.ts';
 export { errorCode, orWhenMissing, readText, recallJson } from './files/read-text.ts';

@@ -46,17 +46,19 @@ export const trialRoute =
   };
 
 /** Krill's container, without Krill's data. */
-function trialSpec(release: Release, { settings }: KrillTrial): ContainerSpec {
+export function trialSpec(
+  release: Release,
+  { settings }: KrillTrial,
+  signers: ContainerSpec['mounts'][number] = writable(
+    `${paths.volume}/${onVolume.trialSigners}`,
+    keptSigners,
+  ),
+): ContainerSpec {
   return {
     ...krillSpec(release, '', settings),
     name: `krill-trial-${randomBytes(4).toString('hex')}`,
     argv: [executable(release), 'krill-trial'],
-    mounts: [
-      writable(`${paths.volume}/${onVolume.trialSigners}`, keptSigners),
-      readable(releaseDir(release)),
-      ...operatorsFiles(settings),
-      tmpfs('/tmp'),
-    ],
+    mounts: [signers, readable(releaseDir(release)), ...operatorsFiles(settings), tmpfs('/tmp')],
     health: null,
   };
 }

@@ -21,6 +21,7 @@ import {
   readConfiguration,
   surroundingsOf,
 } from '../configuration/read-configuration.ts';
+import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import { requireOneFamily, requireQuorum } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 
@@ -42,20 +43,27 @@ export async function configShow(context: Context): Promise<number> {
 export async function configCheck(context: Context): Promise<number> {
   const { configuration } = await read(context);
   const files = readGivenFiles(configuration);
+  const risks = checkOwnSettings(configuration, context);
   await allOrFaults<unknown>([
     (async () => checkNodes(configuration))(),
     checkPresent(configuration, context),
     files,
-    applied(context).then((now) =>
-      readKrillSecrets(configuration.krill, now?.krill, context.machine),
-    ),
+    risks,
   ]);
-  const warnings = (await files).certificate?.warnings ?? [];
+  const warnings = [...((await files).certificate?.warnings ?? []), ...(await risks)];
   const isFine = warnings.length === 0;
   const lines = warnings.map((warning) => `  ! ${warning}\n`).join('');
   const text = `The configuration is valid${isFine ? '.' : ', but check this:'}\n${lines}`;
   context.print({ valid: true, ...(!isFine && { warnings }) }, text);
   return 0;
+}
+
+async function checkOwnSettings(configuration: Configuration, context: Context) {
+  const { machine } = context;
+  const present = await applied(context);
+  const { krillSecrets } = await readKrillSecrets(configuration.krill, present?.krill, machine);
+  const settings = serviceSettings(configuration);
+  return refuseNewRisks({ settings, krillSecrets }, present, machine.files);
 }
 
 /** The same checks as in `init`, where --slave-ips may give another list. */

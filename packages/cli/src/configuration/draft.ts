@@ -17,8 +17,6 @@ export interface Draft extends NamedText {
   readonly applied?: Configuration;
   /** The cluster gets Krill's data next, so no service starts before. */
   readonly awaitsData?: boolean;
-  /** Another command goes on, and prints the result. */
-  readonly isSilent?: boolean;
   /** They stand in for `krill.secretsFile`, which may not be written yet. */
   readonly krillSecrets?: Secret;
   /** Stands in for --join-secret-file. */

@@ -20,6 +20,7 @@ import { readJoinSecret } from '@krillmanager/host';
 import { keepAppliedText } from '../configuration/applied-text.ts';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
+import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import { newerThanFile, recordReplaced } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import { forgetBegun } from '../recover/find-survivors.ts';
@@ -53,6 +54,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   const isUsual = given === undefined && options.config === undefined;
   const draft = isUsual ? await newerThanFile(context) : given;
   let text: string | null = null;
+  const warn = onChange(say);
   let tried: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'init',
@@ -60,6 +62,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     desired: async () => {
       const requested = await requestedCluster(context, draft);
       text = requested.text;
+      warn(requested.warnings.map((each) => `! ${each}`).join('\n') || undefined);
       tried ??= tryOrigins(context, requested.desired.settings);
       await tried;
       return requested.desired;
@@ -83,7 +86,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       if (text !== null) await keepAppliedText(text, machine.files);
       const before = draft?.applied ? serviceSettings(draft.applied) : null;
       await recordReplaced(machine.files, before, servicesOf(desired.settings));
-      if (!draft?.awaitsData && !draft?.isSilent) await printWhenServed(context, desired, steps);
+      if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
     },
   }).catch((error: unknown) => bringFormerBack(context, error));
 }
@@ -186,7 +189,9 @@ async function requestedCluster(context: Context, draft?: Draft) {
   };
   const more = { ...given, ...(joinSecret && { joinSecret }) };
   const desired = desiredCluster(settings, release, { self, slaveDeadlineSeconds, ...more });
-  return { desired, text };
+  // The settings of a backup were applied in its cluster, and must not stop its restore.
+  const applied = draft?.awaitsData ? settings : present;
+  return { desired, text, warnings: await refuseNewRisks(desired, applied, machine.files) };
 }
 
 /** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */

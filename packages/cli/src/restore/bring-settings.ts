@@ -1,25 +1,21 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { appliedSecrets } from '@krillmanager/agent';
 import {
   type ClusterSettings,
-  canonicalJson,
-  configurationText,
   onVolume,
-  parseConfiguration,
-  paths,
-  rootOnly,
+  printable,
   Secret,
   UserError,
+  usageError,
   type VolumeFiles,
 } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { type KrillConf, type OpenedBackup, readKrillConf } from '@krillmanager/krill-data';
-import { readAppliedText } from '../configuration/applied-text.ts';
-import { saveConfiguration } from '../configuration/draft.ts';
-import { initMaster } from '../init/init-master.ts';
-import type { Context } from '../run/context.ts';
+import { refuseNewRisks } from '../configuration/refuse-risks.ts';
+import type { CommandMachine } from '../run/machine.ts';
 
-const secretsFile = '/etc/krillmanager/krill-secrets.toml';
+export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
 
 /**
  * Reads the krill.conf of a Krill that moves in. Its token joins the secrets that the data brings.
@@ -51,6 +47,7 @@ export function withKrillConf<T extends ClusterSettings['krill']>(
     ...(Object.keys(settings).length > 0 && { settings }),
     ...(files.length > 0 && { files }),
     ...(conf.secrets !== null && { secretsFile }),
+    ...(conf.isBgpOff && { bgp: false }),
   };
 }
 
@@ -60,18 +57,20 @@ export function describeKrillConf(conf: KrillConf | null): readonly string[] {
   return [
     ...(taken.length > 0 ? [`of krill.conf, these come along: ${taken.join(', ')}`] : []),
     ...(conf.secrets === null ? [] : [`its secrets go to ${secretsFile}, as krill.secretsFile`]),
+    ...(conf.isBgpOff ? ['the comparison with BGP stays off, as krill.bgp: false'] : []),
+    ...[...conf.translated].map(
+      ([user, role]) => `the user ${user} gets the role ${role} instead of inc_cas`,
+    ),
     ...conf.left.map(([key, why]) => `${key} does not come along: ${why}`),
-  ];
+  ].map(printable);
 }
 
 /** The cluster has one file of secrets. A signer or a login would lose its own. */
-export async function refuseOtherSecrets(
-  conf: KrillConf | null,
-  { krill }: ClusterSettings,
-  files: VolumeFiles,
-) {
-  if (conf === null || conf.secrets === null || krill.secretsFile === undefined) return;
-  if ((await files.read(onVolume.krillSecrets)) === conf.secrets) return;
+async function refuseOtherSecrets(conf: KrillConf, { krill }: ClusterSettings, files: VolumeFiles) {
+  if (conf.secrets === null || krill.secretsFile === undefined) return;
+  const copy = await files.read(onVolume.krillSecrets);
+  // An interrupted restore has published the settings, but not yet their secrets.
+  if (copy === conf.secrets || (copy === null && krill.secretsFile === secretsFile)) return;
   throw new UserError(
     `krill.conf has secrets, and the cluster has others in ${krill.secretsFile}`,
     {
@@ -80,21 +79,26 @@ export async function refuseOtherSecrets(
   );
 }
 
-/** Applies them as `edit` does, so that the next `init` keeps them. */
-export async function bringSettings(context: Context, present: ClusterSettings, conf: KrillConf) {
-  const { machine } = context;
-  const isSame = canonicalJson(withKrillConf(present.krill, conf)) === canonicalJson(present.krill);
-  if (isSame && conf.secrets === null) return;
-  const name = paths.configuration;
-  const before = await readAppliedText(present, machine);
-  const applied = parseConfiguration({ file: { name, text: before } });
-  const defaults = { ...applied, krill: withKrillConf(applied.krill, conf) };
-  const text = configurationText(parseConfiguration({ file: null, defaults }), before);
-  const accept = async (): Promise<void> => {
-    if (conf.secrets !== null) await machine.local.write(secretsFile, conf.secrets, rootOnly);
-    if ((await machine.local.read(name)) !== null)
-      await saveConfiguration(machine.local, { name, text });
-  };
-  const secrets = conf.secrets !== null && { krillSecrets: new Secret(conf.secrets) };
-  await initMaster(context, { name, text, applied, accept, isSilent: true, ...secrets });
+/**
+ * Checks the users of a krill.conf, and lets a real Krill read its keys. It changes nothing.
+ * @param settings with those of `conf`
+ * @param present null before there is a cluster
+ * @throws UserError
+ */
+export async function checkKrillConf(
+  conf: KrillConf,
+  settings: ClusterSettings,
+  present: ClusterSettings | null,
+  { files, tryKrillOffline }: Pick<CommandMachine, 'files' | 'tryKrillOffline'>,
+): Promise<void> {
+  if (present !== null) await refuseOtherSecrets(conf, present, files);
+  if (Object.keys(conf.settings).length === 0) return;
+  const secrets = conf.secrets ?? (await appliedSecrets(settings, files)) ?? '';
+  await refuseNewRisks({ settings, krillSecrets: new Secret(secrets) }, present, files);
+  const refusal = await tryKrillOffline(settings, secrets);
+  if (refusal === null) return;
+  throw usageError(
+    `Krill does not work with this krill.conf: ${refusal}`,
+    'nothing was changed; correct or remove that key in a copy of the file, and name the copy with --krill-conf',
+  );
 }

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { rehearseKrill } from '@krillmanager/agent';
 import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
 import { minuteMs } from '@krillmanager/core';
-import { checkData, copyForTrial, findOtherParties } from '@krillmanager/krill-data';
+import { checkData, copyForTrial, findOtherParties, readKrillConf } from '@krillmanager/krill-data';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { krillApi, rejoinParents } from './rejoin-parents.ts';
 
@@ -152,4 +152,53 @@ test('a CA from before a key roll gets a certificate again; a current one keeps 
   expect(await eventually(published, (names) => names.includes(`${key}.cer`), minuteMs)).toContain(
     `${key}.cer`,
   );
+});
+
+test('a rehearsal takes data whose only CA cannot publish, as a plain Krill does', async () => {
+  const settings = settingsWith({ mode: 'own', ca: 'lone' });
+  const krill = await startLocalKrill(settings, join(root, 'lone'));
+  try {
+    run(
+      krill,
+      'pubserver server init --rrdp https://rrdp.lab/rrdp/ --rsync rsync://rsync.lab/repo/',
+    );
+    run(krill, 'add --ca lone');
+    const request = saved('lone.xml', run(krill, 'repo request --ca lone'));
+    const response = saved('lone.xml', run(krill, `pubserver publishers add --request ${request}`));
+    run(krill, `repo configure --ca lone --response ${response}`);
+    run(krill, 'pubserver publishers remove --publisher lone');
+    const data = await copyOf(krill);
+    expect(
+      await rehearseKrill(settings, { data, trustAnchor: '', work: join(data, '..') }),
+    ).toEqual({
+      refusal: null,
+      warnings: [expect.stringContaining('CA lone does not publish')],
+    });
+  } finally {
+    await krill.stop();
+  }
+});
+
+test('Krill takes the krill.conf of 0.14, and keeps a translated role to its CA', async () => {
+  const { settings, translated } = readKrillConf(
+    `bgp_risdumps_enabled = false
+     auth_private_attributes = ["inc_cas"]
+     auth_users.jo.attributes = { role = "readwrite", inc_cas = "mine" }`,
+    'krill.conf',
+  );
+  const { auth_users: _, ...keys } = settings;
+  const own = settingsWith({ mode: 'own', ca: 'mine', settings: keys });
+  const krill = await startLocalKrill(own, join(root, 'roles'), {
+    unix_users: { root: translated.get('jo') },
+  });
+  try {
+    for (const ca of ['mine', 'other']) run(krill, `add --ca ${ca}`);
+    expect(run(krill, 'list').trim()).toBe('mine');
+    const remove = (ca: string) => () =>
+      run(krill, `roas update --ca ${ca} --remove 192.0.2.0/24=>64496`);
+    expect(remove('mine')).toThrow(/unknown/i);
+    expect(remove('other')).toThrow(/forbidden|permission/i);
+  } finally {
+    await krill.stop();
+  }
 });

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { messageOf, type VolumeFiles } from '@krillmanager/core';
 import { backupList, hashesOf } from '../../../krill-data/src/archive/backup-list.ts';
 import { openBackup } from '../../../krill-data/src/archive/open-backup.ts';
 import { readOrigin } from './read-origin.ts';
@@ -14,7 +15,12 @@ beforeEach(async () => {
 });
 afterEach(() => rm(work, { recursive: true }));
 
-const untried = async () => ({ others: { withParents: [], children: [], publishers: [] } });
+const others = { withParents: [], children: [], publishers: [] };
+const untried: Parameters<typeof readOrigin>[2] = {
+  files: {} as VolumeFiles,
+  rehearseData: async () => ({ others, formerAddress: null, warnings: [], gone: [] }),
+  tryKrillOffline: async ({ krill }) => (krill.settings?.['typo'] ? 'unknown field `typo`' : null),
+};
 
 const dataOf = (version: string): string =>
   fileURLToPath(
@@ -59,4 +65,27 @@ test("a backup brings its cluster's configuration, without its nodes and files",
   expect(configuration.domains).toEqual(settings.domains);
   expect(configuration.krill).toEqual(settings.krill);
   expect(configuration.nginx).toEqual(settings.nginx);
+});
+
+async function withConf(text: string) {
+  const data = join(work, 'plain');
+  await mkdir(join(data, 'cas/ca'), { recursive: true });
+  await writeFile(join(data, 'krill.conf'), text);
+  return readOrigin(data, work, untried);
+}
+
+test('the wizard gets translated keys, and what to say about them', async () => {
+  const { configuration, notes } = await withConf(`bgp_risdumps_enabled = false
+    admin_token = "tiny"
+    auth_users.jo.attributes = { role = "readonly", inc_cas = "ca" }`);
+  const settings = { auth_users: { jo: { role: 'readonly:ca' } } };
+  expect(configuration.krill).toMatchObject({ bgp: false, settings });
+  expect(notes?.join()).toMatch(/BGP stays off.*user jo.*admin_token does not come along/);
+});
+
+test.each([
+  ['typo = 1', 'unknown field `typo`'],
+  ['auth_users.jo.attributes = { role = "admin", exc_cas = "ca" }', 'the user jo'],
+])('the wizard refuses %s before it forms a cluster', async (text, message) => {
+  expect(await withConf(text).catch(messageOf)).toContain(message);
 });

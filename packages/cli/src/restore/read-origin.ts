@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import {
-  type ClusterSettings,
   type Configuration,
   onVolume,
   openSettings,
@@ -13,15 +12,21 @@ import {
 import { orWhenMissing, readText } from '@krillmanager/host';
 import {
   isTestBed,
+  type KrillConf,
   listCas,
   type OpenedBackup,
-  type OtherParties,
   openBackup,
   readRepositoryUris,
 } from '@krillmanager/krill-data';
 import { appliedText } from '../configuration/applied-text.ts';
 import { isPublicName } from '../configuration/read-configuration.ts';
-import { openKrillConf, withKrillConf } from './bring-settings.ts';
+import type { CommandMachine } from '../run/machine.ts';
+import {
+  checkKrillConf,
+  describeKrillConf,
+  openKrillConf,
+  withKrillConf,
+} from './bring-settings.ts';
 
 /** Where a backup comes from, so that a new cluster can take it. */
 export interface BackupOrigin {
@@ -35,12 +40,9 @@ export interface BackupOrigin {
   /** Its Krill talks to a parent or a repository elsewhere. */
   readonly isLive: boolean;
   readonly krillSecrets?: Secret;
+  /** What becomes of the keys of its krill.conf. */
+  readonly notes?: readonly string[];
 }
-
-type Rehearse = (
-  backup: OpenedBackup,
-  settings: ClusterSettings,
-) => Promise<{ readonly others: OtherParties }>;
 
 /**
  * Reads from a backup, or from a plain Krill's data, which cluster can take it.
@@ -50,7 +52,7 @@ type Rehearse = (
 export async function readOrigin(
   file: string,
   work: string,
-  rehearse: Rehearse,
+  machine: Pick<CommandMachine, 'files' | 'rehearseData' | 'tryKrillOffline'>,
 ): Promise<BackupOrigin> {
   const backup = await openBackup(file, work);
   const read = (path: string) => orWhenMissing(null, readText(join(backup.secrets, path)));
@@ -62,15 +64,15 @@ export async function readOrigin(
           file,
           appliedText(openSettings(JSON.parse(settings)), await read(onVolume.configuration)),
         );
-  const { secrets = await read(onVolume.krillSecrets), ...origin } = found;
-  const { others } = await rehearse(backup, {
-    ...serviceSettings(origin.configuration),
-    release: '',
-    nodes: [],
-  });
+  const { conf, ...origin } = found;
+  const secrets = conf?.secrets ?? (await read(onVolume.krillSecrets));
+  const wanted = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
+  if (conf !== null) await checkKrillConf(conf, wanted, null, machine);
+  const { others } = await machine.rehearseData(backup, work, wanted);
   return {
     ...origin,
     file,
+    notes: describeKrillConf(conf),
     madeAtMs: backup.madeAtMs,
     isLive: others.withParents.length > 0 || origin.configuration.krill.mode === 'third-party',
     ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
@@ -78,14 +80,14 @@ export async function readOrigin(
 }
 
 type Found = Pick<BackupOrigin, 'configuration' | 'text' | 'cas'> & {
-  readonly secrets?: string | null;
+  readonly conf: KrillConf | null;
 };
 
 function ownOrigin(file: string, text: string): Found {
   const { krill, ...others } = parseConfiguration({ file: { name: file, text } });
   // The file with the token may be lost. The backup has the token itself.
   const { adminTokenFile: _, ...withoutFile } = krill;
-  return { configuration: { ...others, krill: withoutFile }, text, cas: [] };
+  return { configuration: { ...others, krill: withoutFile }, text, cas: [], conf: null };
 }
 
 async function plainOrigin(backup: OpenedBackup): Promise<Found> {
@@ -104,7 +106,7 @@ async function plainOrigin(backup: OpenedBackup): Promise<Found> {
   );
   const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
-  return { configuration, text: null, cas, secrets: conf?.secrets ?? null };
+  return { configuration, text: null, cas, conf };
 }
 
 /** What every certificate of a Krill contains; null if it has no repository. */

@@ -5,14 +5,15 @@ import {
   imagesToLoad,
   installedRelease,
   loadImages,
+  type Machine,
   type Rehearsal,
   rehearsalPlaces,
+  tryKrillOffline,
 } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   type Containers,
   executable,
-  type HostFiles,
   hardwareSigners,
   krillSpec,
   onVolume,
@@ -37,19 +38,28 @@ import {
   type OtherParties,
 } from '@krillmanager/krill-data';
 
+type Ports = Pick<Machine, 'containers' | 'local' | 'clock'>;
+
+async function loadedRelease(ports: Ports): Promise<Release> {
+  const release = await installedRelease();
+  // Before `init`, no agent has loaded Krill's image.
+  const missing = await imagesToLoad([release.images.krill], ports);
+  const all = Object.values(release.images);
+  if (missing.length > 0) await loadImages(await release.imageArchive(), all, ports);
+  return release;
+}
+
+export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, secrets: string) =>
+  tryKrillOffline(settings, secrets, await loadedRelease(ports), ports);
+
 /**
  * Makes unpacked data fit for this cluster, and tries it with a real Krill that has no network.
  * @param work gets a copy for a while
  * @throws UserError that names the file, the key or the CA
  */
 export const rehearseHere =
-  (ports: { readonly containers: Containers; readonly local: HostFiles }) =>
-  async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
-    const release = await installedRelease();
-    // Before `init`, no agent has loaded it.
-    const missing = await imagesToLoad([release.images.krill], ports);
-    const all = Object.values(release.images);
-    if (missing.length > 0) await loadImages(await release.imageArchive(), all, ports);
+  (ports: Ports) => async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
+    const release = await loadedRelease(ports);
     const { containers } = ports;
     const { data } = backup;
     const { domains, uris } = settings;

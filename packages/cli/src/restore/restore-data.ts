@@ -7,6 +7,7 @@ import {
   isSound,
   KrillDoesNotStart,
   listFormerData,
+  messageOf,
   onVolume,
   paths,
   patienceMs,
@@ -30,16 +31,14 @@ import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 import { checkNames } from '../status/check-names.ts';
 import {
-  bringSettings,
+  checkKrillConf,
   describeKrillConf,
   openKrillConf,
-  refuseOtherSecrets,
   withKrillConf,
 } from './bring-settings.ts';
 import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
 import { describeOthers, originalMustBeOff } from './describe-others.ts';
-
-const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
+import { settingsChange, started } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
 export async function restoreData(context: Context, file: string): Promise<number> {
@@ -55,26 +54,41 @@ export async function restoreData(context: Context, file: string): Promise<numbe
       work,
       settings,
     );
+    const brought = await settingsChange(machine, settings, conf);
     if (options.dryRun && !options.json) machine.stdout.write(`${lost.join('\n')}\n`);
-    let confirmed: Promise<void> | undefined;
-    const confirm = (): Promise<void> =>
-      (confirmed ??= context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }));
-    if (conf !== null && !options.dryRun) {
-      await confirm();
-      await bringSettings(context, settings, conf);
-    }
+    // Otherwise the question has them.
+    else if (options.yes) describeKrillConf(conf).forEach(say);
+    const result = { ...change, ...(conf && { keysLeft: Object.fromEntries(conf.left) }) };
     const { data, trustAnchor, madeAtMs, secrets } = backup;
     const from = { data, trustAnchor, madeAtMs, ...(inherits && { secrets }) };
     const id = randomUUID();
+    const bytes = await bytesToRestore(data);
+    const former = brought && { krill: settings.krill };
+    const unsaved = (error: unknown) =>
+      say(`! ${paths.configuration} may be outdated: ${messageOf(error)}`);
     return changeCluster(context, {
       name: 'restore',
-      scope: restoreOnly({ id, from, bytes: await bytesToRestore(data), cas: others.withParents }),
-      desired: () => presentCluster(machine, started),
-      planFields: { ...change, others },
-      confirm,
+      scope: restoreOnly({
+        id,
+        from,
+        bytes,
+        cas: others.withParents,
+        hasSettings: brought !== null,
+      }),
+      desired: () => brought?.desired() ?? presentCluster(machine, started),
+      planFields: { ...result, others },
+      confirm: async () => {
+        await context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' });
+        await brought?.begin();
+      },
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
-      finish: (_desired, steps) => printRestored(context, change, steps),
-    }).catch((error: unknown) => bringDataBack(context, id, error));
+      finish: async (_desired, steps) => {
+        await brought?.end();
+        await printRestored(context, result, steps);
+      },
+    }).catch((error: unknown) =>
+      rollBack(context, id, former, error).finally(() => brought?.end().catch(unsaved)),
+    );
   });
 }
 
@@ -90,9 +104,9 @@ async function judgeData(
   const uris = await readRepositoryUris(backup.data);
   if (uris !== null) refuseOtherNames(uris, settings);
   const conf = await openKrillConf(backup, options.krillConf);
-  await refuseOtherSecrets(conf, settings, machine.files);
   say('Trying it with a Krill that has no network …');
   const wanted = { ...settings, krill: withKrillConf(settings.krill, conf) };
+  if (conf !== null) await checkKrillConf(conf, wanted, settings, machine);
   const { formerAddress, warnings, others, gone } = await machine.rehearseData(
     backup,
     work,
@@ -119,8 +133,16 @@ async function judgeData(
 const inherited =
   "the backup is from another cluster: its administrator's token, private authority, certificate and ACME account replace those of this one";
 
-/** @throws in any case: the error, or one that says what was done */
-async function bringDataBack(context: Context, id: string, error: unknown): Promise<never> {
+/**
+ * @param former the settings from before, if the restore changes them
+ * @throws in any case: the error, or one that says what was done
+ */
+async function rollBack(
+  context: Context,
+  id: string,
+  former: Pick<ClusterSettings, 'krill'> | null,
+  error: unknown,
+): Promise<never> {
   const { machine, say } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
   const record = await readJson<RestoreRecord>(machine.files, onVolume.restore);
@@ -129,10 +151,11 @@ async function bringDataBack(context: Context, id: string, error: unknown): Prom
   await changeCluster(context, {
     name: 'restore',
     scope: formerDataOnly(id),
-    desired: () => presentCluster(machine, started),
+    desired: () => presentCluster(machine, (now) => started({ ...now, ...former })),
     finish: () => undefined,
   });
-  throw new UserError(`${error.message}. It runs with its former data again`, {
+  const what = former === null ? 'data' : 'data and settings';
+  throw new UserError(`${error.message}. It runs with its former ${what} again`, {
     hint: 'see why in "krillmanager logs krill", or take another backup',
     cause: error,
   });

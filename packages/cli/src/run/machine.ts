@@ -45,7 +45,7 @@ import {
 import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
-import { rehearseHere } from '../restore/rehearse-here.ts';
+import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
 import { clustersKrill, rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
@@ -116,6 +116,7 @@ export function openCommandMachine() {
     krillData: openKrillData(paths.volume, machine.files),
     checkData,
     rehearseData: rehearseHere(machine),
+    tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
       rejoinParents(cas, clustersKrill(machine.files), say),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {

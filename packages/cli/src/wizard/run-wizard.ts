@@ -158,11 +158,7 @@ async function look(
     isInitialised: (await readKrillState(machine).catch(() => 'absent')) !== 'absent',
     backups: await newestBackups(),
     readBackup: (file) =>
-      machine.withWorkDirectory((work) =>
-        readOrigin(resolve(file), work, (backup, settings) =>
-          machine.rehearseData(backup, work, settings),
-        ),
-      ),
+      machine.withWorkDirectory((work) => readOrigin(resolve(file), work, machine)),
     resolve: network.resolve,
     isReady: async (ip: Ip) => (await agents.recruit(ip)) !== null,
     addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses, network),

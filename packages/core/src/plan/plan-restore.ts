@@ -4,6 +4,7 @@ import { finding, type UserError } from '../model/user-error.ts';
 import { onVolume, paths } from '../paths.ts';
 import type { UnpackedData } from '../ports/krill-data.ts';
 import { type CommandScope, checkRunning, planRunning } from './command-scope.ts';
+import { planKrillTrials } from './plan-own-settings.ts';
 import type { Plan, Step } from './step.ts';
 
 export interface WantedRestore {
@@ -14,6 +15,8 @@ export interface WantedRestore {
   readonly bytes: number;
   /** Its CAs with a parent elsewhere. */
   readonly cas: readonly string[];
+  /** It brings settings for Krill. They are published while Krill is stopped. */
+  readonly hasSettings: boolean;
 }
 
 /** `restore`: other data for Krill, and all services run. */
@@ -26,13 +29,18 @@ export const restoreOnly = (wanted: WantedRestore): CommandScope => ({
   asks: ['docker'],
 });
 
-function planRestore(observed: Observed, desired: Desired, { id, from, cas }: WantedRestore): Plan {
+function planRestore(
+  observed: Observed,
+  desired: Desired,
+  { id, from, cas, hasSettings }: WantedRestore,
+): Plan {
   const record = observed.contents?.restore;
   const done = record?.id === id ? record.done : null;
   const isReplaced = done !== null && done !== 'data.stage';
   const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
   const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
   const steps: Step[] = [];
+  if (done === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
   if (done === null) steps.push({ kind: 'data.stage', id, from });
   if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
   steps.push(...start.steps);

@@ -27,6 +27,11 @@ export interface KrillData {
   ): Promise<void>;
   /** Marks the staged manifests that Krill has replaced since then. Call it when Krill has stopped. */
   outdateChanged(sinceMs: number): Promise<void>;
+  /** Gives data that was moved aside higher manifest numbers than Krill's. Call it when Krill has stopped. */
+  raiseFormer(
+    former: string,
+    times: { readonly nowMs: number; readonly issuedBeforeMs: number },
+  ): Promise<void>;
   /** A file of `from.secrets`; null if there is none. */
   readSecret(from: UnpackedData, path: string): Promise<string | null>;
   /** The version of the Krill that has written the data on the volume; null if it is unknown. */

@@ -9,7 +9,7 @@ import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './co
 import { messageBytes } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { mirrorOptions, originAuthority, originAuthorityFile, originsOf } from './mirror.ts';
-import { headerDirectives } from './nginx-headers.ts';
+import { headerDirectives } from './nginx-directives.ts';
 import {
   executable,
   type Release,

@@ -38,3 +38,20 @@ test('a fault has its place, and no secret', () => {
     /^k.conf:2:\d+ is not valid TOML$/,
   );
 });
+
+test('keys of earlier Krills are renamed, or stay behind', () => {
+  const { settings, left, isBgpOff } = readKrillConf(
+    `bgp_risdumps_v4_uri = "https://dumps.example.net/4.gz"
+     bgp_risdumps_enabled = true
+     retention_archive = false
+     auth_policies = []`,
+    'krill.conf',
+  );
+  expect(settings).toEqual({ bgp_riswhois_v4_uri: 'https://dumps.example.net/4.gz' });
+  expect(left.map(([key]) => key)).toEqual([
+    'bgp_risdumps_enabled',
+    'retention_archive',
+    'auth_policies',
+  ]);
+  expect(isBgpOff).toBe(false);
+});

@@ -1,5 +1,6 @@
-import { isKrillSecret, usageError, whyClusterOwns } from '@krillmanager/core';
+import { isKrillSecret, translateUsers, usageError, whyClusterOwns } from '@krillmanager/core';
 import { parse, stringify, TomlError } from 'smol-toml';
+import { presentName, switchesBgpOff, whyRetired } from './earlier-keys.ts';
 
 type Table = Record<string, unknown>;
 
@@ -12,6 +13,9 @@ export interface KrillConf {
   /** For `krill.files`: what its signers name. */
   readonly files: readonly string[];
   readonly token: string | null;
+  readonly isBgpOff: boolean;
+  /** The users whose `inc_cas` has become a role, with this role. */
+  readonly translated: ReadonlyMap<string, string>;
   /** The host of `service_uri`. */
   readonly name: string | null;
   /** The keys that do not come along, each with the reason. */
@@ -22,14 +26,20 @@ const tokenKeys = ['admin_token', 'auth_token'];
 
 /** No message quotes the text. @throws UserError (usage) */
 export function readKrillConf(text: string, file: string): KrillConf {
-  const keys = parseToml(text, file);
+  const { keys, translated } = translateUsers(parseToml(text, file));
   const given = tokenKeys.map((key) => keys[key]).find((each) => typeof each === 'string');
   const token = given !== undefined && /^[!#-[\]-~]{16,}$/.test(given) ? given : null;
-  const left = Object.keys(keys).flatMap((key) => {
-    const why = tokenKeys.includes(key) ? (token === null ? weakToken : null) : whyClusterOwns(key);
-    return why === null ? [] : [[key, why] as const];
-  });
-  const taken = Object.entries(keys).filter(([key]) => whyClusterOwns(key) === null);
+  const entries = Object.entries(keys);
+  const whyNoSetting = (key: string) => whyClusterOwns(key) ?? whyRetired(key, keys[key]);
+  const left = entries
+    .filter((entry) => !switchesBgpOff(entry))
+    .flatMap(([key]) => {
+      const why = tokenKeys.includes(key) ? (token === null ? weakToken : null) : whyNoSetting(key);
+      return why === null ? [] : [[key, why] as const];
+    });
+  const taken = entries
+    .filter(([key]) => whyNoSetting(key) === null)
+    .map(([key, value]) => [presentName(key), value]);
   const [open, secret] = split(Object.fromEntries(taken), []) as [Table, Table | undefined];
   const signers: readonly Table[] = Array.isArray(open['signers']) ? open['signers'] : [];
   const elsewhere = signers.filter((signer) => 'keys_storage_uri' in signer);
@@ -41,12 +51,15 @@ export function readKrillConf(text: string, file: string): KrillConf {
       .flatMap((signer) => Object.entries(signer))
       .flatMap(([key, path]) => (key.endsWith('_path') ? [String(path)] : [])),
     token,
+    isBgpOff: entries.some(switchesBgpOff),
+    translated,
     name: URL.parse(String(keys['service_uri']))?.hostname ?? null,
     left: [...left, ...elsewhere.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
   };
 }
 
-const weakToken = 'a token needs 16 printable characters, without space, " and \\';
+const weakToken =
+  'the cluster keeps its own token, because a token needs 16 printable characters, without space, " and \\';
 const ownKeys = "Krill's keys lie in its data; copy them to the directory keys there";
 
 function parseToml(text: string, file: string): Table {

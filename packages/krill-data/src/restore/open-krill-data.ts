@@ -6,7 +6,7 @@ import {
   readableToAll,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
+import { filesBelow, orWhenMissing, readText, writeAtomically } from '@krillmanager/host';
 import { readRepository } from '../repository.ts';
 import { listPublishingTasks } from '../tasks.ts';
 import { readKrillVersion } from '../version.ts';
@@ -31,6 +31,14 @@ export function openKrillData(
       await putData(data, restored, owner, progress);
     },
     outdateChanged: (sinceMs) => outdateChanged(restored, present, sinceMs),
+    raiseFormer: (former, times) =>
+      // There is no other copy of these files.
+      raiseManifests(
+        join(volume, former),
+        present,
+        { ...times, madeAtMs: times.nowMs },
+        (path, text) => writeAtomically(path, text, { ...owner, mode: 0o600 }),
+      ),
     readSecret: async ({ secrets }, path) =>
       secrets === undefined ? null : orWhenMissing(null, readText(join(secrets, path))),
     version: () => readKrillVersion(present),

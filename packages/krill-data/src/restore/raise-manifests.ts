@@ -30,12 +30,14 @@ interface Times {
  * Relying parties refuse a manifest whose number is not higher than the last one. So older data gets
  * higher numbers. A manifest that relying parties have replaced seems to end, so Krill issues another.
  * @param present Krill's data until now, which may be missing or damaged
+ * @param write replaces a file of `data`
  * @throws UnknownData
  */
 export async function raiseManifests(
   data: string,
   present: string,
   { madeAtMs, nowMs, issuedBeforeMs }: Times,
+  write: (path: string, text: string) => Promise<void> = writeFile,
 ): Promise<void> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
@@ -46,7 +48,7 @@ export async function raiseManifests(
     }
   };
   let outdated = 0;
-  for await (const { file, revisions, save } of manifestsOfCas(data)) {
+  for await (const { file, revisions, text } of manifestsOfCas(data)) {
     const served = numbersOf(await readCa(present, file).catch(() => ({ revisions: [] })));
     if (served.join() !== numbersOf({ revisions }).join()) {
       const round = Math.floor(outdated / manifestsPerRound);
@@ -54,11 +56,11 @@ export async function raiseManifests(
       letEnd(revisions, nowMs + issuedBeforeMs + round * roundMs);
     }
     raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
-    await save();
+    await write(join(data, file), text());
   }
-  for await (const { revisions, save } of manifestsOfAnchor(data)) {
+  for await (const { file, revisions, text } of manifestsOfAnchor(data)) {
     raise(revisions, 0);
-    await save();
+    await write(join(data, file), text());
   }
   await askForManifests(join(data, layout.pendingTasks));
 }
@@ -103,7 +105,7 @@ const readCa = async (data: string, file: string) =>
 async function* manifestsOfCas(data: string) {
   for (const file of await filesIn(data, layout.caObjects)) {
     const { revisions, text } = await readCa(data, file);
-    yield { file, revisions, save: () => writeFile(join(data, file), text()) };
+    yield { file, revisions, text };
   }
 }
 
@@ -116,7 +118,7 @@ async function* manifestsOfAnchor(data: string) {
     const { revisions, text } = parseAnchorManifests(stored, file);
     if (revisions.length === 0) continue;
     isFound = true;
-    yield { revisions, save: () => writeFile(join(data, file), text()) };
+    yield { file, revisions, text };
   }
   if (!isFound) throw new UnknownData(layout.anchorSigner, 'it has no manifest');
 }

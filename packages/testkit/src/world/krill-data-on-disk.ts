@@ -33,10 +33,12 @@ export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): 
       await rm(volume, { recursive: true });
     }
   };
-  const staging = (change: (real: KrillData) => Promise<void>): Promise<void> =>
+  const staging = (
+    change: (real: KrillData) => Promise<void>,
+    staged: string = onVolume.krillRestored,
+  ): Promise<void> =>
     onDisk(async (real, volume) => {
       await change(real);
-      const staged = onVolume.krillRestored;
       await files.remove(staged);
       for (const file of await filesBelow(join(volume, staged))) {
         const path = `${staged}/${file}`;
@@ -48,6 +50,7 @@ export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): 
     publishedObjects: () => onDisk((real) => real.publishedObjects()),
     version: () => onDisk((real) => real.version()),
     stage: (...given) => staging((real) => real.stage(...given)),
+    raiseFormer: (former, times) => staging((real) => real.raiseFormer(former, times), former),
     outdateChanged: (sinceMs) => staging((real) => real.outdateChanged(sinceMs)),
   };
 }

@@ -148,6 +148,7 @@ export function simulatedMachine(
     },
     tryServing: async () => null,
     tryKrill: async () => null,
+    tryKrillOffline: async () => null,
 
     // An archive of a release has the name of the release.
     release: async (directory = paths.release) =>

@@ -86,9 +86,11 @@ async function takeOver(
       say(fitTerminal((await describeName(name, nodes, resolve)).note, 2));
     }
   }
+  for (const note of backup.notes ?? []) say(fitTerminal(note, 2));
   const taken = { ...answers, backup, krill, domains };
   if (backup.text !== null) return { ...taken, tls, clients };
-  return { ...taken, krill: withVendorFiles(krill, answers.krill) };
+  const bgp = answers.krill.bgp === false && { bgp: false };
+  return { ...taken, krill: { ...withVendorFiles(krill, answers.krill), ...bgp } };
 }
 
 /** krill.conf names the library of an HSM, but not what that library needs. */

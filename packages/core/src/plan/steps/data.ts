@@ -2,6 +2,7 @@ import { awaitPublished, awaitServed } from '../../execute/await-clients.ts';
 import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
+import { messageOf } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
@@ -104,13 +105,20 @@ async function replaceData(
   }
 }
 
-async function returnData(id: string, { ports }: StepContext): Promise<void> {
-  const { swarm, files } = ports;
+async function returnData(id: string, { ports, desired, progress }: StepContext): Promise<void> {
+  const { swarm, files, krillData, clock } = ports;
   const replaced = await recorded(files, id);
   if (replaced.before === null) throw new Error('Krill had no data before');
   await swarm.removeService('krill');
   const locks = await ports.holdKrill(patienceMs.krillEnded);
   try {
+    // Krill may have published before it crashed. Relying parties then refuse lower numbers.
+    const times = { nowMs: clock.now(), issuedBeforeMs: manifestRenewalMs(desired.settings) };
+    await krillData
+      .raiseFormer(replaced.before, times)
+      .catch((error: unknown) =>
+        progress(`its manifest numbers are not raised: ${messageOf(error)}`),
+      );
     // The restored data stays, too, because it shows why Krill has failed.
     await moveDataAside(ports);
     locks.requireHeld();

@@ -1,0 +1,34 @@
+/** A comment, a word in quotes, a sign that ends a directive, or a plain word such as a${b}c. */
+const token = /#[^\n]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[;{}]|(?:\$\{\w+\}|\\.|[^\s;{])+/gs;
+
+export interface Directive {
+  /** Its name and arguments, with their quotes. */
+  readonly words: readonly string[];
+  readonly block: readonly Directive[];
+}
+
+/** Reads an operator's lines. NGINX itself reports wrong syntax. */
+export function parseDirectives(text: string): readonly Directive[] {
+  const top: Directive[] = [];
+  const open = [top];
+  let words: string[] = [];
+  for (const [word] of text.matchAll(token)) {
+    if (word.startsWith('#')) continue;
+    if (![';', '{', '}'].includes(word)) {
+      words.push(word);
+      continue;
+    }
+    const block: Directive[] = [];
+    if (word === '}') open.pop();
+    else open.at(-1)?.push({ words, block });
+    if (word === '{') open.push(block);
+    words = [];
+  }
+  return top;
+}
+
+/** The `add_header` directives in an operator's lines, without those in blocks such as `location`. */
+export const headerDirectives = (text: string): readonly string[] =>
+  parseDirectives(text)
+    .filter(({ words }) => words[0] === 'add_header')
+    .map(({ words }) => `${words.join(' ')};`);
