@@ -14,7 +14,7 @@ import { krillAnswerAt, startKrill } from '../supervisor/krill-process.ts';
 export interface Rehearsal {
   /** Why this data cannot work; null if it does. */
   readonly refusal: string | null;
-  /** What fails for some CAs only. One broken CA must not keep all others from coming back. */
+  /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
   readonly warnings: readonly string[];
 }
 
@@ -112,8 +112,7 @@ async function tryCas(cas: readonly string[], ask: Api, address: string): Promis
     const why = await whyNotPublished(ca, ask);
     if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
   }
-  const isHopeless = warnings.length > 0 && warnings.length === cas.length;
-  return isHopeless ? { refusal: warnings[0] ?? null, warnings: [] } : { refusal: null, warnings };
+  return { refusal: null, warnings };
 }
 
 /** Krill does one task at a time, and may first renew the manifests of all CAs. */

@@ -167,6 +167,12 @@ test('a rehearsal takes data whose only CA cannot publish, as a plain Krill does
     const response = saved('lone.xml', run(krill, `pubserver publishers add --request ${request}`));
     run(krill, `repo configure --ca lone --response ${response}`);
     run(krill, 'pubserver publishers remove --publisher lone');
+    const asked = saved('lone.xml', run(krill, 'parents request --ca lone'));
+    const added = `children add --ca testbed --child lone --asn AS64496 --request ${asked}`;
+    const answer = saved('lone.xml', run(registry, added));
+    run(krill, `parents add --ca lone --parent registry --response ${answer}`);
+    const status = async () => run(krill, '--format json repo status --ca lone');
+    await eventually(status, (text) => text.includes('Failure'), minuteMs);
     const data = await copyOf(krill);
     expect(
       await rehearseKrill(settings, { data, trustAnchor: '', work: join(data, '..') }),
