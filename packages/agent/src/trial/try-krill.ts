@@ -11,8 +11,11 @@ import { krillEnvironment, krillKeys } from '../supervisor/krill-configuration.t
 import { krillAnswerAt, startKrill } from '../supervisor/krill-process.ts';
 import { type KrillKeys, parseKrillSecrets, secretValues } from '../supervisor/krill-secrets.ts';
 
-/** `onVolume.trialSigners` as the container of a trial sees it. */
-export const keptSigners = '/var/krill';
+/**
+ * `onVolume.trialSigners` as the container of a trial sees it. The image must not have this
+ * directory, because a tmpfs over it would take its mode.
+ */
+export const keptSigners = '/kept-signers';
 
 /** Krill asks an HSM again for 30 s. */
 const trialMs = 90_000;

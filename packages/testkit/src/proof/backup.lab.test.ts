@@ -91,11 +91,13 @@ test('a plain Krill with other paths moves in, and krillmanager can start after 
     'h1',
     `mkdir -p /srv/krill; cp -r ${volume}/data ${volume}/ta /srv/krill
     sed -i 's|/var/krill/data/*repo|/srv/krill/data/repo|' /srv/krill/data/pubd_objects/0/snapshot.json
+    printf 'bgp_risdumps_enabled = false\\ntiming_publish_next_hours = 72\\n' >/srv/krill/krill.conf
     rm /srv/krill/data/ssl/*; tar -C /srv -cJf /root/plain.tar.xz krill`,
   );
   const { objects } = await backUp('/root/stopped.tgz');
   expect(objects).toBeGreaterThan(first);
   await restore('/root/plain.tar.xz');
+  expect(await lab.sh('h1', 'krillmanager config show')).toContain('timing_publish_next_hours: 72');
   await cluster.wellAgain('h1');
   const { vrps } = await cluster.validate('h1', 'rpki-client', 'rrdp');
   expect(vrps.length).toBeGreaterThanOrEqual(first);
