@@ -112,12 +112,15 @@ test('it has /ready, metrics and the status page, and no Krill', async () => {
 });
 
 test("a client with a node's newer notification gets its files from the mirror", async () => {
-  await onMirror('docker pause krillmanager-krillsync');
+  // Docker calls a paused container unhealthy at once, and the agent may restart it.
+  const krillsync = await onMirror('docker top krillmanager-krillsync -o pid,args');
+  const pids = krillsync.match(/^\d+(?=.*--watch)/gm)?.join(' ');
+  await onMirror(`kill -STOP ${pids}`);
   await publish();
   const notification = await lab.sh(node, `cat ${paths.publish}/rrdp/notification.xml`);
   const [, snapshot = ''] = /<snapshot uri="([^"]+)"/.exec(notification) ?? [];
   const codes = [await codeOf(snapshot), await codeOf(snapshot.replace(/\/\d+\//, '/999/'))];
-  await onMirror('docker unpause krillmanager-krillsync');
+  await onMirror(`kill -CONT ${pids}`);
   expect(codes).toEqual(['200', '404']);
   const serial = await serialOn(node);
   await eventually(
@@ -199,7 +202,7 @@ describe('a former cluster of one server, as the mirror of another publication s
     const { stderr } = await init(members);
     expect(stderr).toContain('still has the volume');
     await lab.sh(node, `${/"(gluster [^"]+)"/.exec(stderr)?.[1]}; rm -r ${paths.brick}`);
-    expect(await init(members)).toMatchObject({ code: 0 });
+    expect(await init(members)).toEqual(expect.objectContaining({ code: 0 }));
     expect((await cluster.wellAgain(node)).uris.rrdp).toBe(origin.uri);
     const get = (what: string) => lab.sh(node, `curl -fsSki --connect-to ::127.0.0.1: '${what}'`);
     const notification = await get(origin.uri);
