@@ -5,6 +5,8 @@ import {
   type ContainerSpec,
   type Desired,
   nginxSpec,
+  originsForNginx,
+  originsOf,
   paths,
   readable,
   rsyncdSpec,
@@ -39,7 +41,13 @@ export const tryServing = (
     // A new cluster has no certificate yet.
     const { certificate, key } = await ports.certificates.authority('trial', 1);
     const standIns = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
-    await mkdir(join(work, 'tls'));
+    for (const name of ['tls', 'origin']) await mkdir(join(work, name));
+    const origins = originsOf(settings).map((origin) => ({ ...origin, addresses: [] }));
+    await writeFile(join(work, 'origins.conf'), originsForNginx(origins));
+    // A mirror's NGINX reads the CAs of its origins at their path on the host.
+    const originCas = settings.originAuthorities
+      ? readable(work, paths.serving)
+      : readable(paths.authorities);
     for (const { to } of serving.follows.filter((file) => file.to.startsWith('tls/'))) {
       await writeFile(join(work, to), Reflect.get(standIns, to.split('.').at(-1) ?? ''));
     }
@@ -48,7 +56,11 @@ export const tryServing = (
       ...checks[service].spec(release, settings),
       name: `${service}-trial-${process.pid}`,
       argv: checks[service].argv,
-      mounts: [readable(work, '/serving'), ...['/tmp', '/run', '/logs'].map((at) => tmpfs(at))],
+      mounts: [
+        readable(work, '/serving'),
+        ...(settings.publication ? [originCas] : []),
+        ...['/tmp', '/run', '/logs'].map((at) => tmpfs(at)),
+      ],
       health: null,
     };
     const refusal = await runTrial(spec, null, ports);

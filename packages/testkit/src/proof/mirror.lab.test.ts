@@ -179,7 +179,11 @@ describe('a former cluster of one server, as the mirror of another publication s
   let origin: Awaited<ReturnType<typeof foreignOrigin>>;
   const init = (extra?: string) =>
     lab.tryExec(node, ['sh', '-c', `cat >${paths.configuration}; krillmanager --yes init`], {
-      stdin: JSON.stringify({ ...origin.configuration, rsync: { extra } }),
+      stdin: JSON.stringify({
+        ...origin.configuration,
+        rsync: { extra },
+        nginx: { server: 'add_header X-Site one;' },
+      }),
       deadlineMs: 5 * minuteMs,
     });
   const members = '[members]\npath = /publish/rsync/current/';
@@ -206,7 +210,7 @@ describe('a former cluster of one server, as the mirror of another publication s
     expect((await cluster.wellAgain(node)).uris.rrdp).toBe(origin.uri);
     const get = (what: string) => lab.sh(node, `curl -fsSki --connect-to ::127.0.0.1: '${what}'`);
     const notification = await get(origin.uri);
-    expect(notification).toContain('max-age=60,');
+    expect(notification).toMatch(/max-age=60,.*x-site: one/is);
     expect(await get(/<snapshot uri="([^"]+)"/.exec(notification)?.[1] ?? '')).toContain('b.roa');
     for (const path of ['repo/top/a.cer', 'members/m1/b.roa']) {
       expect(
