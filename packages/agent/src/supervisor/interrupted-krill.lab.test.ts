@@ -125,6 +125,16 @@ test('a CA whose first command was not stored is none', async () => {
   await succeeds('add --ca half');
 });
 
+test('a key rollover ends although the child has missed the revocation of its old key', async () => {
+  await succeeds(`keyroll init --ca ${ca}`);
+  await krill.rests();
+  await killAt(krill.root, [1, '/cas/testbed/']);
+  await krill.krillc(`keyroll activate --ca ${ca}`);
+  expect(await krill.rests()).toBe(false);
+  await krill.restart();
+  expect(await krill.describe(ca)).toMatchObject({ keys: [['active']] });
+});
+
 test('a pending command that cannot be read does not stop the start', async () => {
   await writeFile(join(krill.data, `cas/pending-${ca}`), '{"half');
   await krill.restart();
