@@ -1,4 +1,6 @@
 # Krill and its client, laid out as in the official image: user 1012, /var/krill/data, tini.
+# GnuTLS, libgcrypt, libcom-err and libunistring2 are for the library of an HSM. The image of
+# Debian 12 had them, so no operator has put them beside that library.
 ARG BASE
 ARG APT
 FROM ${APT} AS packages
@@ -15,6 +17,9 @@ RUN groupadd --gid 1012 krill \
  # A tmpfs over a directory takes this directory's mode, and root as its owner.
  && install --directory --mode=1777 /var/krill/data/repo/rsync \
  && rm -f /etc/passwd- /etc/group- /etc/shadow- /etc/gshadow- \
+ # The supervisor puts this directory before an operator's LD_LIBRARY_PATH.
+ && mkdir /usr/local/lib/krill \
+ && dpkg --listfiles libc6 libssl3t64 libgcc-s1 | grep 'gnu/lib[^/]*$' | xargs ln -s -t /usr/local/lib/krill \
  # Fails here, and not in a cluster, if the machine that built them has newer libraries.
  && krill --version && krillc --version
 USER 1012:1012

@@ -11,9 +11,17 @@ debian_sources() {
       '$1 == "Debian" && sub("^" own, suite, $3) { print "deb [signed-by=" keyring "] " $2, $3, $4 }' | sort -u
 }
 
-# Prints the proxy settings of this machine's apt, in the form of apt.conf.
+# image_sources LOCK: the sources of the images. One library comes from the former Debian.
+image_sources() {
+  local suite
+  for suite in $(jq -r '.base | .suite, .former' "$1"); do
+    debian_sources "$suite" | grep . || echo "deb http://deb.debian.org/debian $suite main"
+  done
+}
+
+# Prints what this machine's apt needs to use its mirrors, in the form of apt.conf.
 apt_proxies() {
-  apt-config dump | grep -E '^Acquire::https?::.*Proxy' || true
+  apt-config dump | grep -E '^Acquire::(https?::.*Proxy|Check-Valid-Until)' || true
 }
 
 # Writes a minimal Debian of suite $1 with the packages $3 (by comma) to the archive $2.
@@ -24,6 +32,7 @@ make_base() {
   debian_sources "$suite" >"$scratch/sources"
   [ -s "$scratch/sources" ] || echo "deb http://deb.debian.org/debian $suite main" >"$scratch/sources"
   apt_proxies >"$scratch/proxies"
+  # shellcheck disable=SC2016 # mmdebstrap gives each hook the directory.
   if ! nice mmdebstrap --variant=minbase --format=tar --aptopt="$scratch/proxies" \
     --include="$packages" --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
     --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \

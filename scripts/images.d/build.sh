@@ -53,7 +53,7 @@ provide_debian() {
 provide_apt() {
   local machine=$builder_dir/context/apt/machine
   mkdir -p "$machine/sources.list.d" "$machine/apt.conf.d"
-  debian_sources "$(jq -r .base.suite "$lock")" >"$machine/sources.list.d/machine.list"
+  image_sources "$lock" >"$machine/sources.list.d/machine.list"
   apt_proxies >"$machine/apt.conf.d/machine"
   if [ -f /etc/ssl/certs/ca-certificates.crt ]; then
     cp /etc/ssl/certs/ca-certificates.crt "$machine/machine-ca.crt"

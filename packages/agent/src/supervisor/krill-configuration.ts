@@ -96,7 +96,19 @@ export function krillAddresses({ nodes }: ClusterSettings, addresses: readonly I
 export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
   ...proxyEnvironment(proxy),
   ...krill.environment,
+  ...loaderEnvironment(krill),
 });
+
+/** Lets the library of an HSM load, although it was made for an older Debian than the image. */
+function loaderEnvironment({ files = [], environment = {} }: ClusterSettings['krill']) {
+  // From 2.41 on, glibc refuses a library that wants an executable stack.
+  const { LD_LIBRARY_PATH: path, GLIBC_TUNABLES = 'glibc.rtld.execstack=2' } = environment;
+  return {
+    ...(files.length > 0 && { GLIBC_TUNABLES }),
+    // The image's own libc and OpenSSL come first: with an older one, no program starts.
+    ...(path && { LD_LIBRARY_PATH: `/usr/local/lib/krill:${path}` }),
+  };
+}
 
 /**
  * Each serial means a new snapshot on every node, which keeps it for two hours. A snapshot of this
