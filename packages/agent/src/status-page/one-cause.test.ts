@@ -155,8 +155,8 @@ test('an update that all nodes hold is one problem, even if one has a later seri
   });
   expect(problemsOf(...reports)).toEqual([
     expect.objectContaining({
-      what: 'an update is held: serial 7 would remove 40 of 100 objects',
-      todo: 'If Krill is right, run "krillmanager accept".',
+      what: expect.stringMatching(/^40 of 100 objects would vanish, so serial 7 is held; /),
+      todo: 'If Krill is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before the removal.',
     }),
   ]);
 });

@@ -194,7 +194,7 @@ describe('what relying parties get over RRDP', () => {
   test.each([
     ['a path elsewhere', 404, 'https://rrdp.lab/', []],
     ['a condition that fails', 412, notification, ['--header', 'If-Match: "x"']],
-    ['a header too long', 400, notification, ['--header', `X: ${'x'.repeat(9000)}`, '--http1.1']],
+    ['a header too long', 400, notification, ['--header', `X: ${'x'.repeat(33_000)}`, '--http1.1']],
   ])('no cache keeps the answer to %s', async (_, wanted, uri, curl) => {
     const { status, headers } = await ask(uri, { curl });
     expect([status, headers['cache-control']]).toEqual([wanted, 'no-store']);
