@@ -57,22 +57,23 @@ export function httpsFetcher(given: HttpsOptions) {
     maxSockets: 4,
     minVersion,
     rejectUnauthorized: !insecure,
-    ...(caFile === undefined ? {} : { ca: [...getCACertificates(), readAuthority(caFile)] }),
     proxyEnv: Object.fromEntries(proxyNames.map((name) => [name, env[name]])),
   };
-  let agent = new Agent(options);
+  const trusting = (more: readonly string[]): Agent => {
+    const ca = [...new Set([...getCACertificates(), ...more])];
+    // Created once, because each connection would otherwise parse hundreds of authorities.
+    return new Agent({ ...options, secureContext: createSecureContext({ ca, minVersion }) });
+  };
+  const own = caFile === undefined ? [] : [readAuthority(caFile)];
+  let agent = own.length > 0 ? trusting(own) : new Agent(options);
   let knowsSystem = false;
 
   /** Adds the system's authorities only if needed, because reading them is slow. False if done. */
   const trustSystem = (): boolean => {
     if (knowsSystem) return false;
     knowsSystem = true;
-    const { ca = getCACertificates() } = options;
-    const all = new Set([ca, getCACertificates('system')].flat());
     agent.destroy();
-    // Created once, because each connection would otherwise parse hundreds of authorities.
-    const secureContext = createSecureContext({ ca: [...all], minVersion });
-    agent = new Agent({ ...options, secureContext });
+    agent = trusting([...own, ...getCACertificates('system')]);
     return true;
   };
 
