@@ -8,11 +8,12 @@ skipped=()
 
 # check NAME CMD…: runs one check and shows its output only if it fails.
 check() {
-  local name=$1 output
+  local name=$1 began=$SECONDS output
   shift
-  say "$name"
+  say "$name …"
   if output=$("$@" 2>&1); then
     passed=$((passed + 1))
+    say "✓ $name: $((SECONDS - began)) s"
   else
     printf '%s\n' "$output"
     failed=$((failed + 1))
@@ -25,7 +26,7 @@ jq_tests='
   def tests($status): .assertionResults[] | select(.status | test($status));
   def faults: select(.status == "failed") | [tests("failed") | { name: .fullName, why: .failureMessages[0] }] as $all
     | if $all == [] then { name, why: .message } else $all[] end;
-  def is_late: [faults] | length > 0 and all(.why // "" | test("Exceeded timeout of|i/o timeout|Error: (not within|never came)"));'
+  def is_late: [faults] | length > 0 and all(.why // "" | test("Exceeded timeout of|i/o timeout|Error: not within"));'
 
 # count_jest NAME FILE: adds Jest's results for a suite. A suite without results has failed.
 count_jest() {
@@ -64,10 +65,20 @@ count_or_repeat() {
   [[ $(jq '.testResults | length' "$first.others") -eq 0 ]] || count_jest "$name" "$first.others"
 }
 
+report_skipped() { [[ ${#skipped[@]} -eq 0 ]] || printf '! skipped: %s\n' "${skipped[@]}"; }
+
+# give_up WHY
+give_up() {
+  failed=$((failed + 1))
+  failures+=("$1")
+  report
+  exit 1
+}
+
 # The end of a long output names all that a reader must know.
 report() {
   local line
-  for line in "${skipped[@]}"; do printf '! skipped: %s\n' "$line"; done
+  report_skipped
   for line in "${repeated[@]}"; do printf '! repeated after a missed deadline: %s\n' "$line"; done
   for line in "${failures[@]}"; do printf '✗ %s\n' "$line"; done
   say 'done'

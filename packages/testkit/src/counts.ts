@@ -1,6 +1,9 @@
 /** True for the long counts and all cases of each list. `scripts/test --full` sets it. */
 export const isFull = process.env['KRILLMANAGER_FULL'] === '1';
 
+/** True in `scripts/test` without options. CI runs the tests that it leaves out. */
+export const isQuick = process.env['KRILLMANAGER_QUICK'] === '1';
+
 export const counts = {
   /** Rounds of a client that fetches the notification from one node and the files from others. */
   mixedRounds: isFull ? 10_000 : 300,

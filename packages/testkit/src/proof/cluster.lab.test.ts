@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isQuick } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { fetched } from '../web/fetched.ts';
 import { describeBalanced } from './balanced-proof.ts';
@@ -11,6 +12,7 @@ import { describeHeldUpdate } from './held-update.ts';
 import { describeMixing } from './mixing-proof.ts';
 import { describeRotatedLogs } from './rotated-logs.ts';
 import { describeServing } from './serving-proof.ts';
+import { describeSurvival } from './survival-proof.ts';
 import { eventually } from './until.ts';
 
 const dir = '/var/tmp/krillmanager-lab-proof';
@@ -150,6 +152,8 @@ test('access logs outlive the containers, and leave out the agent', async () => 
   expect(transfers).not.toContain('(127.0.0.2)');
 });
 
+describeSurvival(cluster, hosts);
+
 describeRotatedLogs(cluster, hosts);
 
 describe('a second init', () => {
@@ -211,15 +215,13 @@ describe('two at once', () => {
   });
 });
 
-describeMixing(cluster, hosts);
-
-describeBalanced(cluster, hosts);
-
-describeServing(cluster, hosts);
-
-describeHeldUpdate(cluster);
-
-describeHarmlessUpdate(cluster, hosts);
+if (!isQuick) {
+  describeMixing(cluster, hosts);
+  describeBalanced(cluster, hosts);
+  describeServing(cluster, hosts);
+  describeHeldUpdate(cluster);
+  describeHarmlessUpdate(cluster, hosts);
+}
 
 describe('another list of nodes', () => {
   const newcomers: readonly LabHost[] = ['h4', 'h5'];
@@ -237,7 +239,7 @@ describe('another list of nodes', () => {
     expect(await cluster.initWith(['h2', 'h3', 'h4', 'h5'])).toContain('5 nodes');
     for (const host of newcomers) {
       for (const transport of ['rrdp', 'rsync'] as const) {
-        const { vrps } = await cluster.validate(host, 'routinator', transport);
+        const { vrps } = await cluster.validate(host, isQuick ? 'fort' : 'routinator', transport);
         expect(vrps).toEqual(published);
       }
     }

@@ -219,9 +219,6 @@ export class Cluster {
       names,
       authority: this.authority,
       tal: `${this.#place.dir}/shared/testbed.tal`,
-      routinator: execFileSync(`${root}scripts/cargo-tool`, ['routinator'], {
-        encoding: 'utf8',
-      }).trim(),
     };
   }
 

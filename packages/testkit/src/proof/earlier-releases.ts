@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../run-program.ts';
 
-/** A rollback to this one has to work. scripts/test.d/suites.sh names the releases, too. */
+/** A rollback to this one has to work. scripts/test.d/prepare.sh names the releases, too. */
 export const lastRelease = '5c30b340';
 /** The releases whose volumes, files and commands later ones have to go on with. */
 const commits = ['9a20383', '85a6ef85', lastRelease] as const;

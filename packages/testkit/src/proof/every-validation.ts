@@ -1,3 +1,4 @@
+import { isQuick } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import type { RelyingPartyName, Transport } from './relying-party.ts';
 
@@ -7,10 +8,15 @@ export interface WantedValidation {
   readonly transport: Transport;
 }
 
+/** Routinator has to be compiled. */
+const validators: readonly RelyingPartyName[] = isQuick
+  ? ['rpki-client', 'fort']
+  : ['rpki-client', 'fort', 'routinator'];
+
 /** All combinations of validator, transport and host. */
 export const everyValidation = (hosts: readonly LabHost[]): readonly WantedValidation[] =>
   hosts.flatMap((host) =>
-    (['rpki-client', 'fort', 'routinator'] as const).flatMap((name) =>
+    validators.flatMap((name) =>
       (['rrdp', 'rsync'] as const).map((transport) => ({ host, name, transport })),
     ),
   );

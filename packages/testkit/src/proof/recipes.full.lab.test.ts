@@ -10,6 +10,7 @@ import { unpacked } from '../unpacked.ts';
 import { Cluster, ownPackage } from './cluster.ts';
 import { openKrill } from './krill-login.ts';
 import { blocksOf } from './manual.ts';
+import { routinator } from './relying-party.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { eventually } from './until.ts';
 
@@ -168,11 +169,7 @@ test('a key is rolled, and the ROA stays valid', async () => {
 
 test('an ASPA object is published, changed and withdrawn', async () => {
   const [add, change, remove] = blocksOf('aspa.md', 'sh');
-  await lab.push(
-    'h3',
-    `${cluster.repositoryAt('').routinator}/routinator`,
-    '/usr/local/bin/routinator',
-  );
+  await lab.push('h3', routinator(), '/usr/local/bin/routinator');
   const script = `routinator --no-rir-tals --extra-tals-dir=${paths.serving}/ta --allow-dubious-hosts --fresh \
     --rrdp-root-cert=${paths.serving}/tls/authority.pem -r /tmp/routinator --enable-aspa vrps --format json`;
   const providers = (wanted: string) =>

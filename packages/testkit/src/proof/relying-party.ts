@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,8 +15,6 @@ export interface Repository {
   /** PEM file of the authority that signed NGINX's certificate. */
   readonly authority: string;
   readonly tal: string;
-  /** The directory of the routinator program. */
-  readonly routinator: string;
 }
 
 export interface Validation {
@@ -28,6 +26,14 @@ export interface Validation {
 }
 
 const deadlineMs = 120_000;
+const cargoTool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
+let routinatorDirectory: string | undefined;
+
+/** The path of the program. The first call on a machine compiles it. */
+export function routinator(): string {
+  routinatorDirectory ??= execFileSync(cargoTool, ['routinator'], { encoding: 'utf8' }).trim();
+  return join(routinatorDirectory, 'routinator');
+}
 
 /** Runs a real validator once, with an empty cache. */
 export async function validate(
@@ -60,16 +66,12 @@ export class RelyingParty {
   /** @param stop ends the validator early */
   async run(stop?: AbortSignal): Promise<Validation> {
     const { name, transport } = this;
-    const { authority, routinator } = this.#repository;
+    const { authority } = this.#repository;
     rmSync(join(this.#scratch, 'out/csv'), { force: true });
     const script = command(name, transport, this.#scratch);
     const began = performance.now();
     const finished = await runProgram('unshare', unshared(this.#scratch, script), {
-      env: {
-        ...process.env,
-        SSL_CERT_FILE: authority,
-        PATH: `${routinator}:${process.env['PATH']}`,
-      },
+      env: { ...process.env, SSL_CERT_FILE: authority },
       deadlineMs,
       ...(stop && { stop }),
     });
@@ -144,7 +146,7 @@ function command(name: RelyingPartyName, transport: Transport, at: string): stri
       return `exec fort --mode=standalone --tal=${at}/tals/test.tal --local-repository=${at}/cache \
         --output.roa=${at}/out/csv --validation-log.enabled --http.ca-path=${at}/cas --${rsync ? 'http' : 'rsync'}.enabled=false`;
     case 'routinator':
-      return `exec routinator --no-rir-tals --extra-tals-dir=${at}/tals --repository-dir=${at}/cache \
+      return `exec ${routinator()} --no-rir-tals --extra-tals-dir=${at}/tals --repository-dir=${at}/cache \
         --allow-dubious-hosts --rrdp-root-cert=${at}/ca.pem --rrdp-fallback=never -v \
         --disable-${rsync ? 'rrdp' : 'rsync'} vrps --format=csv --output=${at}/out/csv`;
   }

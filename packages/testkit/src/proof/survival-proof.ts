@@ -1,0 +1,58 @@
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { minuteMs } from '@krillmanager/core';
+import type { LabHost } from '../lab.ts';
+import { sessionAt } from './added-roas.ts';
+import type { Cluster } from './cluster.ts';
+import { expectUndisturbed } from './undisturbed.ts';
+import { eventually } from './until.ts';
+
+/** The three cases that a cluster is there for. The drill and the suite `backup` go deeper. */
+export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): void {
+  const { lab } = cluster;
+  const vrpsOn = async (host: LabHost) =>
+    (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps;
+  let saved: readonly string[];
+  let session: string | undefined;
+
+  async function expectVrps(on: readonly LabHost[], ...more: readonly string[]): Promise<void> {
+    const wanted = [...saved, ...more].toSorted();
+    const isWanted = (vrps: readonly string[]) => vrps.join() === wanted.join();
+    for (const host of on) await eventually(() => vrpsOn(host), isWanted, 3 * minuteMs);
+  }
+
+  describe('the ROAs survive', () => {
+    const added = '10.0.1.0/24 => AS64980';
+
+    beforeAll(async () => {
+      [saved, session] = [await vrpsOn('h1'), await sessionAt(cluster, 'h1')];
+      await lab.exec('h1', ['krillmanager', 'backup', '/root/saved.tgz']);
+    });
+
+    test("a failover: another server takes a change after Krill's has lost its power", async () => {
+      const dead = cluster.hostOf((await cluster.wellAgain()).krill.node ?? '');
+      const others = hosts.filter((host) => host !== dead);
+      const krillc = (...argv: string[]) => cluster.krillc(others[0] ?? 'h1', ...argv);
+      await expectUndisturbed('failover', cluster, others, async () => {
+        await lab.kill(dead);
+        await eventually(() => krillc('list'), Boolean, 3 * minuteMs);
+      });
+      await krillc('roas', 'update', '--ca=benchmark-1', `--add=${added.replace('AS', '')}`);
+      await expectVrps(others, added);
+    });
+
+    test('a power cut of all servers, with the same session', async () => {
+      await lab.kill(...hosts);
+      await lab.up(hosts.length);
+      await cluster.wellAgain('h1', 4 * minuteMs);
+      await expectVrps(hosts, added);
+      expect(await sessionAt(cluster, 'h1')).toBe(session);
+    });
+
+    test('a restore, as they were at the backup', async () => {
+      const restore = ['krillmanager', 'restore', '--yes', '/root/saved.tgz'];
+      await lab.exec('h1', restore, { deadlineMs: 4 * minuteMs });
+      await expectVrps(hosts);
+      await cluster.wellAgain();
+    });
+  });
+}
