@@ -1,8 +1,12 @@
+const all = [process.env.KRILLMANAGER_FULL, process.env.KRILLMANAGER_ALL].includes('1');
 const lab = process.env.KRILLMANAGER_LAB === '1';
-const full = process.env.KRILLMANAGER_FULL === '1';
+
+// Many tests start a Node that would otherwise strip the types of the same files again.
+process.env.NODE_COMPILE_CACHE ??= `${import.meta.dirname}/node_modules/.cache/node`;
 
 /** @type {import('jest').Config} */
 export default {
+  testEnvironment: './jest.environment.config.js',
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '\\.ts$': [
@@ -14,13 +18,13 @@ export default {
   maxWorkers: '100%',
   workerIdleMemoryLimit: '400MB',
   // Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own.
-  testTimeout: 30_000,
+  testTimeout: 120_000,
   roots: ['<rootDir>/packages', '<rootDir>/scripts'],
-  // Lab suites need root and real hosts; scripts/test runs them apart, one after the other.
+  // Lab suites need root and real hosts; scripts/test runs each by itself.
   testMatch: lab ? ['**/*.lab.test.ts'] : ['**/*.test.ts'],
   testPathIgnorePatterns: [
     '/node_modules/',
     ...(lab ? [] : ['\\.lab\\.test\\.ts$']),
-    ...(full ? [] : ['\\.full\\.lab\\.test\\.ts$']),
+    ...(all ? [] : ['\\.full\\.lab\\.test\\.ts$']),
   ],
 };

@@ -12,6 +12,7 @@ import {
   noAudit,
 } from '@krillmanager/core';
 import { readCaConfiguration } from '@krillmanager/krill-data';
+import { eventually } from '../../testkit/src/proof/until.ts';
 import type { Audited } from './audit-cas.ts';
 import { configuredRoa } from './roa-text.ts';
 import { repository, startTestBed } from './testing/test-bed.ts';
@@ -26,14 +27,9 @@ const later = { now: () => Date.now() + 2 * hourMs };
 const ofCa = async (given: Partial<Audited> = {}) =>
   (await bed.audit({ ...later, ...given })).find(({ handle }) => handle === ca) as CaAudit;
 
-async function until(isDone: () => Promise<boolean>): Promise<void> {
-  const endMs = Date.now() + 2 * minuteMs;
-  // Krill replaces its files meanwhile.
-  while (!(await isDone().catch(() => false))) {
-    if (Date.now() > endMs) throw new Error(`not within 2 min: ${JSON.stringify(await ofCa())}`);
-    await sleep(500);
-  }
-}
+/** Errors do not count, because Krill replaces its files meanwhile. */
+const until = (isDone: () => Promise<boolean>) =>
+  eventually(isDone, Boolean, 2 * minuteMs, () => String(isDone));
 
 const settled = (configured: number) =>
   until(async () => {

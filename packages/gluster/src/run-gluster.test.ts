@@ -7,4 +7,4 @@ test('child processes of gluster, as for "heal info", end with it at the deadlin
   const { exitCode } = await runGluster(['sh', '-c', 'sleep 20 & wait'], { deadlineMs: 300 });
   expect(exitCode).toBe(-1);
   expect(performance.now() - before).toBeLessThan(15_000);
-}, 30_000);
+});

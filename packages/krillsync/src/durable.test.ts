@@ -43,7 +43,7 @@ test('a file is on disk before it gets its final name', async () => {
   const named = steps.lastIndexOf(`fsync ${join('rrdp', snapshot, '..')}`);
   expect(named).toBeGreaterThan(steps.indexOf('rename rrdp/.krillsync/0'));
   expect(named).toBeLessThan(steps.indexOf('rename rrdp/.krillsync/notification'));
-}, 60_000);
+});
 
 describe('directories', () => {
   test('are created with their parents, and may exist', () => {
@@ -67,5 +67,5 @@ describe('directories', () => {
       code: 1,
       stderr: expect.stringContaining("ENOENT: no such file or directory, mkdir '/proc/state'"),
     });
-  }, 30_000);
+  });
 });

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost } from './lab.ts';
+import { waitUntil } from './proof/until.ts';
 import { runProgram } from './run-program.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-test', net: '10.56.0', net6: 'fd56::' };
@@ -94,7 +95,7 @@ describe('a running lab', () => {
 
   test('a cut host keeps its addresses and runs on, and is reached again after join', async () => {
     await listen('h2', 8001);
-    expect(await eventually(() => reaches('fd56::2', 8001))).toBe(true);
+    await waitUntil(() => reaches('fd56::2', 8001));
     await lab.cut('h2');
     expect(await stateOf('h2')).toBe('cut');
     expect(await reaches('10.56.0.2', 8001)).toBe(false);
@@ -103,8 +104,8 @@ describe('a running lab', () => {
       'curl -s -o /dev/null http://10.56.0.2:8001/ && curl -s -o /dev/null "http://[fd56::2]:8001/"',
     );
     await lab.join('h2');
-    expect(await eventually(() => reaches('10.56.0.2', 8001))).toBe(true);
-    expect(await eventually(() => reaches('fd56::2', 8001))).toBe(true);
+    await waitUntil(() => reaches('10.56.0.2', 8001));
+    await waitUntil(() => reaches('fd56::2', 8001));
   });
 
   test(
@@ -148,7 +149,7 @@ describe('a running lab', () => {
     expect(readFileSync(count, 'utf8')).toBe(before);
     expect((await lab.tryExec('h2', ['true'])).code).toBe(125);
     await lab.thaw('h2');
-    expect(await eventually(async () => readFileSync(count, 'utf8') !== before)).toBe(true);
+    await waitUntil(async () => readFileSync(count, 'utf8') !== before);
   });
 
   test(
@@ -256,14 +257,6 @@ const stateOf = async (host: LabHost) => (await statusOf(host)).state;
 
 const listen = (host: LabHost, port: number) =>
   lab.sh(host, `systemd-run --unit=listen python3 -m http.server --bind :: ${port}`);
-
-async function eventually(check: () => Promise<boolean>): Promise<boolean> {
-  for (let tries = 0; tries < 50; tries++) {
-    if (await check()) return true;
-    await sleep(100);
-  }
-  return false;
-}
 
 const reaches = (address: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {

@@ -3,12 +3,11 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { eventually } from '../supervisor/testing/eventually.ts';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { isAlive, KrillStage } from '../supervisor/testing/krill-stage.ts';
 
 let stage: KrillStage;
-jest.setTimeout(120_000);
 beforeEach(async () => {
   stage = await KrillStage.prepare();
 });
@@ -33,7 +32,7 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
   const { supervisor, krill } = await stage.running();
   await writeFile(join(stage.places.data, 'cas/ca/command-0.json'), '{"first":"command"}');
   await addLargeFile();
-  await eventually(() => existsSync(stage.places.exports), 'the socket');
+  await waitUntil(() => existsSync(stage.places.exports), 'the socket');
   const answers = await Promise.all([copy(), copy()]);
   expect(answers.map(({ statusCode }) => statusCode).toSorted()).toEqual([200, 409]);
   const texts = await Promise.all(answers.map((answer) => text(answer)));
@@ -45,12 +44,12 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
 test('Krill goes on if the reader disappears, and ends with its supervisor', async () => {
   const { supervisor, krill } = await stage.running();
   await addLargeFile();
-  await eventually(() => existsSync(stage.places.exports), 'the socket');
+  await waitUntil(() => existsSync(stage.places.exports), 'the socket');
   (await copy()).destroy();
   await supervisor.says("Krill's data was not copied");
   expect(stateOf(krill)).not.toBe('T');
   process.kill(krill, 'SIGSTOP');
-  await eventually(() => stateOf(krill) === 'T', 'the standstill');
+  await waitUntil(() => stateOf(krill) === 'T', 'the standstill');
   supervisor.kill('SIGKILL');
-  await eventually(() => !isAlive(krill), 'the end of a Krill that stands still');
+  await waitUntil(() => !isAlive(krill), 'the end of a Krill that stands still');
 });

@@ -16,7 +16,7 @@ import {
   type StandStill,
   writeExport,
 } from '@krillmanager/krill-data';
-import { eventually } from '../supervisor/testing/eventually.ts';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { standStillOf } from './stand-still.ts';
 
 let root: string;
@@ -122,7 +122,7 @@ test('copies of a busy program are always as after a power cut', async () => {
     thaw: () => void busy.kill('SIGCONT'),
   };
   try {
-    await eventually(() => existsSync(join(data, 'cas/a/command-1.json')), 'the first command');
+    await waitUntil(() => existsSync(join(data, 'cas/a/command-1.json')), 'the first command');
     for (let round = 0; round < 5; round += 1) {
       await pause(50);
       const copy = await copied(standStillOf(krill));
@@ -140,7 +140,7 @@ test('copies of a busy program are always as after a power cut', async () => {
     busy.kill('SIGKILL');
     await once(busy, 'close');
   }
-}, 60_000);
+});
 
 test('an export from a local disk has a change that came while it was read', async () => {
   await store('ca_objects/a.json', 'old');

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import {
   type CertificateSource,
   type Certificates,
@@ -18,9 +18,6 @@ import { certificateKeeper } from './certificate-keeper.ts';
 
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];
 const [krill = '', rrdp = '', rsync = ''] = names;
-
-// The openssl program makes real certificates. This is slow on a busy machine.
-jest.setTimeout(60_000);
 
 let dir = '';
 let authority: KeyPair;

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { type RequestOptions, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { monotonicMs } from '../node/periodic.ts';
 import { type ClusterPort, dial, openClusterPort } from './cluster-port.ts';
 import { startHeartbeats } from './heartbeats.ts';
@@ -113,12 +113,6 @@ describe('the cluster port', () => {
 });
 
 describe('heartbeats', () => {
-  const until = async (check: () => boolean): Promise<void> => {
-    for (const end = Date.now() + 20_000; !check(); await pause(20)) {
-      if (Date.now() > end) throw new Error(`never came: ${check}`);
-    }
-  };
-
   test('see a node while it runs and after it is back; a gap restarts the count', async () => {
     const said: string[] = [];
     const records: MajorityRecord[] = [];
@@ -132,14 +126,14 @@ describe('heartbeats', () => {
       say: (line) => said.push(line),
     });
     heartbeats.setOthers([first]);
-    await until(() => heartbeats.seesMajority() && records.length > 3);
+    await waitUntil(() => heartbeats.seesMajority() && records.length > 3);
     expect(heartbeats.sight.of(first)).toMatchObject({ state });
     expect(Math.abs(heartbeats.sight.of(first)?.skewMs ?? 9999)).toBeLessThan(1000);
     expect(new Set(records.map(({ since }) => since)).size).toBe(1);
     other.close();
-    await until(() => !heartbeats.seesMajority());
+    await waitUntil(() => !heartbeats.seesMajority());
     other = await openAt(first, identities[0] as Identity, there);
-    await until(() => heartbeats.seesMajority() && said.length === 3);
+    await waitUntil(() => heartbeats.seesMajority() && said.length === 3);
     expect(records.at(-1)?.since).toBeGreaterThan(records[0]?.seenAt ?? 0);
     expect(said.map((line) => line.split(':')[0])).toEqual([
       '127.0.0.1 is seen',
@@ -148,5 +142,5 @@ describe('heartbeats', () => {
     ]);
     heartbeats.close();
     other.close();
-  }, 60_000);
+  });
 });

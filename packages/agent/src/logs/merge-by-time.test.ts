@@ -63,7 +63,7 @@ describe('logs of several nodes', () => {
     }
     expect(seen).toEqual(['a', 'b', 'c', 'd']);
     expect(performance.now() - startedAt).toBeLessThan(9000);
-  }, 20_000);
+  });
 
   test('more than fits into the queues', async () => {
     const many = Array.from({ length: 2500 }, (_, at) => String(at).padStart(5, '0'));

@@ -1,4 +1,4 @@
-import { beforeAll, expect, jest, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import {
   type HostFiles,
   type KeyPair,
@@ -9,9 +9,6 @@ import {
 } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
 import { servingFiles } from './serving-files.ts';
-
-// The openssl program makes real certificates. This is slow on a busy machine.
-jest.setTimeout(60_000);
 
 let [old, renewed, cutOff]: readonly (KeyPair | undefined)[] = [];
 beforeAll(async () => {

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { placesBelow } from '../supervisor/paths.ts';
 import { reportKilled } from '../supervisor/records.ts';
-import { eventually } from '../supervisor/testing/eventually.ts';
 import { watchKrillsEnd } from './watch-krills-end.ts';
 
 let directory: string;
@@ -26,7 +26,7 @@ test.each([
   }, directory);
   try {
     // A new watcher looks once, and compares later changes with that.
-    await eventually(() => {
+    await waitUntil(() => {
       reportKilled(places, 'the volume does not answer');
       return heard > 0;
     }, 'a word of its end');

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { contend } from './contend.ts';
-import { eventually } from './testing/eventually.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
@@ -18,7 +18,7 @@ test('a supervisor that waits long for the locks reports that to the agent', asy
   const first = await contend(contender);
   const second = contend(contender, 0);
   const told = () => stage.refusal().then(({ because }) => because, String);
-  await eventually(async () => (await told()).includes('another Krill holds the locks'), 'a word');
+  await waitUntil(async () => (await told()).includes('another Krill holds the locks'), 'a word');
   expect(await stage.refusal()).toMatchObject({ startOver: false, waits: true });
   await first.release();
   await (await second).release();

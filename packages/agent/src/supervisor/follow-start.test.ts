@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { readKrillStart } from '../node/read-reports.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
-import { eventually } from './testing/eventually.ts';
 
 let directory: string;
 
@@ -20,9 +20,9 @@ const places = () => ({ start: join(directory, 'start.json') });
 test('the agent gets the progress of Krill until Krill answers', async () => {
   const over = new AbortController();
   const stuck = followStart(async () => '3 of 5', places(), over.signal);
-  await eventually(async () => (await told()) === '3 of 5', 'the record');
+  await waitUntil(async () => (await told()) === '3 of 5', 'the record');
   over.abort();
-  await eventually(() => !existsSync(places().start), 'the end of the record');
+  await waitUntil(() => !existsSync(places().start), 'the end of the record');
   expect(stuck.aborted).toBe(false);
 });
 
@@ -36,9 +36,9 @@ test('a Krill that does nothing for long is killed, and one that makes progress 
     over.signal,
     1,
   );
-  await eventually(() => stuck.aborted, 'the end of patience');
+  await waitUntil(() => stuck.aborted, 'the end of patience');
   expect(String(stuck.reason)).toContain('it has done nothing for');
-  await eventually(() => count > 2, 'more looks');
+  await waitUntil(() => count > 2, 'more looks');
   expect(busy.aborted).toBe(false);
   over.abort();
 });

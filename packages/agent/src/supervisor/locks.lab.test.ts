@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { minuteMs, volumeOptions } from '@krillmanager/core';
 import { counts } from '../../../testkit/src/counts.ts';
 import { inLabHost, Lab, type LabHost } from '../../../testkit/src/lab.ts';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-locks', net: '10.61.0', net6: 'fd61::' });
 const hosts = ['h1', 'h2', 'h3'] as const;
@@ -267,10 +268,4 @@ async function answering(host: LabHost): Promise<void> {
   await until(async () => (await lab.tryExec(host, look)).code === 0);
 }
 
-async function until(check: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = now() + 30_000;
-  while (!(await check())) {
-    if (now() > deadlineMs) throw new Error(`never came: ${check}`);
-    await pause(50);
-  }
-}
+const until = (check: () => Promise<boolean>) => waitUntil(check, String(check), 30_000);

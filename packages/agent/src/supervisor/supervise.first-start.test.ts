@@ -2,14 +2,11 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { eventually } from './testing/eventually.ts';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { isAlive, KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
-
-// A busy machine needs long to start a supervisor.
-jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();
@@ -51,7 +48,7 @@ describe('the first start', () => {
     const encoded = await readFile(join(trustAnchor, 'ta.cer.b64'), 'utf8');
     expect(Buffer.from(encoded, 'base64').toString()).toBe('certificate');
     expect((await stat(join(trustAnchor, 'ta.tal'))).mode & 0o777).toBe(0o644);
-    await eventually(() => !existsSync(stage.places.waiting), 'the end of waiting');
+    await waitUntil(() => !existsSync(stage.places.waiting), 'the end of waiting');
   });
 
   const begun = (mode: string) => stage.write(stage.places.state, { state: 'initialising', mode });

@@ -2,15 +2,12 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { FaultCode } from '@krillmanager/core';
-import { eventually } from './testing/eventually.ts';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
-
-// A busy machine needs long to start a supervisor.
-jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();
@@ -72,9 +69,9 @@ describe('Krill is not started', () => {
     expect(told).toContain(because);
     expect(code).toBe(faultCode);
     const saidAnew = async () => (await stage.refusal()).atMs > atMs;
-    await eventually(saidAnew, 'the same said again');
+    await waitUntil(saidAnew, 'the same said again');
     const waiting = () => readFile(stage.places.waiting, 'utf8').catch(() => '');
-    await eventually(async () => (await waiting()).includes(because), 'the sign for health');
+    await waitUntil(async () => (await waiting()).includes(because), 'the sign for health');
     supervisor.kill('SIGTERM');
     expect(await supervisor.ended).toBe(0);
     expect(await stage.krills()).toEqual([]);
@@ -103,7 +100,7 @@ test('data that is restored beside its place is not touched before it takes it',
   const restored = join(krill, 'data-restored');
   await mkdir(join(restored, 'cas', 'ca'), { recursive: true });
   const { atMs } = await stage.refusal();
-  await eventually(async () => (await stage.refusal()).atMs > atMs, 'another look');
+  await waitUntil(async () => (await stage.refusal()).atMs > atMs, 'another look');
   await rename(restored, data);
   expect(await refused.ended).toBe(1);
   await stage.start().says('starting Krill');

@@ -3,16 +3,13 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { renewalOverdueMs } from './policy.ts';
-import { eventually } from './testing/eventually.ts';
 import { killHolderOf } from './testing/holders-of.ts';
 import { adminToken, isAlive, KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
-
-// A busy machine needs long to start a supervisor.
-jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();
@@ -82,8 +79,8 @@ describe('a running Krill', () => {
     const { supervisor, krill } = await stage.running();
     const before = performance.now();
     supervisor.kill('SIGKILL');
-    await eventually(() => !isAlive(krill), 'the death of Krill');
-    await eventually(() => stage.locksAreFree(), 'the locks');
+    await waitUntil(() => !isAlive(krill), 'the death of Krill');
+    await waitUntil(() => stage.locksAreFree(), 'the locks');
     expect(performance.now() - before).toBeLessThan(20_000);
   });
 
@@ -93,7 +90,7 @@ describe('a running Krill', () => {
     await pause(renewalOverdueMs + 500);
     const before = performance.now();
     supervisor.kill('SIGCONT');
-    await eventually(() => !isAlive(krill), 'the death of Krill');
+    await waitUntil(() => !isAlive(krill), 'the death of Krill');
     expect(performance.now() - before).toBeLessThan(5000);
     expect(await supervisor.ended).not.toBe(0);
     expect(supervisor.said).toContain('Krill is killed: no lock could be renewed for');
@@ -132,7 +129,7 @@ test('after a failed write, Krill starts again in the same container', async () 
   );
   const supervisor = stage.start();
   const again = /Krill has ended: exit code 74\n\d+ starting Krill/;
-  await eventually(() => again.test(supervisor.said), 'the second start');
+  await waitUntil(() => again.test(supervisor.said), 'the second start');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
 });

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { eventually } from './testing/eventually.ts';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 import { type HeldLock, tryLock } from './two-locks.ts';
 
@@ -32,7 +32,7 @@ test('a lock can be taken once, and again after its release', async () => {
 
 test('the loss is reported if the process that holds it dies', async () => {
   const lock = await take();
-  await eventually(() => killHolderOf(file), 'a holder');
+  await waitUntil(() => killHolderOf(file), 'a holder');
   await lock.lost;
   await (await take()).release();
 });

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { type Places, placesBelow } from './paths.ts';
-import { eventually } from './testing/eventually.ts';
 import { judgeCa, watchCa } from './watch-ca.ts';
 
 const nowMs = Date.parse('2026-12-01T00:00:00Z');
@@ -105,7 +105,7 @@ describe('while Krill runs', () => {
   afterAll(() => rm(root, { recursive: true }));
 
   const reported = (lacks: string | null) =>
-    eventually(async () => {
+    waitUntil(async () => {
       const text = await readFile(places.ca, 'utf8').catch(() => '{}');
       return JSON.parse(text).lacks === lacks;
     }, `a report that the CA lacks ${lacks}`);
@@ -121,7 +121,7 @@ describe('while Krill runs', () => {
     become(empty);
     await reported('parent');
     const again = async () => (await readFile(places.childRequest, 'utf8')).includes('again');
-    await eventually(again, 'the new request');
+    await waitUntil(again, 'the new request');
     become(certified(yearLater, prefixes));
     await reported('roas');
     answers.set('/api/v1/cas/main/routes', '[{}]');

@@ -1,15 +1,12 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
-import { eventually } from './testing/eventually.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
-
-// A busy machine needs long to start a supervisor.
-jest.setTimeout(120_000);
 
 beforeEach(async () => {
   stage = await KrillStage.prepare();
@@ -26,7 +23,7 @@ test('a serial that a killed Krill did not write is published by the next one', 
   const { supervisor } = await stage.running();
   await supervisor.says('Krill is at serial 11, but its files are at serial 10: publishing again');
   const asked = async () => (await stage.log()).includes('POST /api/v1/bulk/cas/force_publish');
-  await eventually(asked, 'the request');
+  await waitUntil(asked, 'the request');
 });
 
 test('a Krill that ends repeatedly is reported, until one runs for a while', async () => {
@@ -39,13 +36,13 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   await stage.program('krill', '#!/bin/sh\nexec sleep 60\n');
   await rm(stage.places.troubles);
   const supervisor = stage.start();
-  await eventually(async () => (await troubles()).includes('2 times so far'), 'what went before');
+  await waitUntil(async () => (await troubles()).includes('2 times so far'), 'what went before');
   // A real Krill does its tasks.
   await rm(join(stage.places.data, 'tasks'), { recursive: true });
   const answers = answersOfKrill({});
   for (const [path, text] of answers) await stage.answers(path, text);
   await stage.published(answers.get('/rrdp/notification.xml') ?? '');
-  await eventually(async () => (await troubles()).includes('"problems":[]'), 'the end of it');
+  await waitUntil(async () => (await troubles()).includes('"problems":[]'), 'the end of it');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
   expect(existsSync(stage.places.troubles)).toBe(false);
@@ -83,7 +80,7 @@ test('empty files are also found if Krill runs with them', async () => {
   await stage.published(answers.get('/rrdp/notification.xml') ?? '');
   await putEmpty('keys/6A0D', ...harmless);
   await stage.running();
-  await eventually(async () => (await troubles()).includes('keys/6A0D is empty'), 'the report');
+  await waitUntil(async () => (await troubles()).includes('keys/6A0D is empty'), 'the report');
 });
 
 test.each([
@@ -95,7 +92,7 @@ test.each([
   await stage.write(stage.places.ends, { times: 1, how: '', atMs: Date.now() });
   await stage.program('krill', `#!/bin/sh\n${end}\n`);
   stage.start();
-  await eventually(async () => /again and again|damage/.test(await troubles()), 'the report');
+  await waitUntil(async () => /again and again|damage/.test(await troubles()), 'the report');
   expect(await troubles()).toContain(told);
   expect(existsSync(stage.places.refusal)).toBe(false);
 });
@@ -106,7 +103,7 @@ test('an interrupted deletion is reported until it is finished', async () => {
   await mkdir(ca, { recursive: true });
   await writeFile(join(ca, 'deleting.json'), '"2026-12-01T12:00:00Z"');
   await stage.running();
-  await eventually(async () => (await troubles()).includes('krillc delete --ca old'), 'the report');
+  await waitUntil(async () => (await troubles()).includes('krillc delete --ca old'), 'the report');
   await rm(ca, { recursive: true });
-  await eventually(async () => !(await troubles()).includes('ca-half-deleted'), 'its end');
+  await waitUntil(async () => !(await troubles()).includes('ca-half-deleted'), 'its end');
 });

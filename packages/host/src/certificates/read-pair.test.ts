@@ -2,13 +2,11 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, messageOf } from '@krillmanager/core';
 import { authorityExtensions, serverExtensions } from './openssl-certificates.ts';
 import { readPair } from './read-pair.ts';
 import { type Chain, issueChain, publicPolicy } from './testing/issue-chain.ts';
-
-jest.setTimeout(60_000);
 
 const domains = ['krill.example.net', 'rrdp.example.net'];
 let dir = '';

@@ -88,5 +88,5 @@ describe('firewalld takes every change, once and again', () => {
     expect(narrowed).toContain(
       'rule family="ipv6" source address="fd55::3" port port="24007-24008" protocol="tcp" accept',
     );
-  }, 120_000);
+  });
 });

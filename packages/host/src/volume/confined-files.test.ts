@@ -35,7 +35,7 @@ test('every call succeeds although a directory is stale at its first attempt', a
   );
   expect(stdout).toBe('a text\n');
   expect(stderr.match(/INJECTED/g)).toHaveLength(7);
-}, 60_000);
+});
 
 test('files are removed although one copy says that their directory is missing', async () => {
   const { stdout } = await runInjured(
@@ -45,4 +45,4 @@ test('files are removed although one copy says that their directory is missing',
     console.log(String(await files.read('node/record')));`,
   );
   expect(stdout).toBe('null\n');
-}, 60_000);
+});

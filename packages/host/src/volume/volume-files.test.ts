@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { UserError, type VolumeFiles } from '@krillmanager/core';
 import type { Argv } from '../run.ts';
 import { volumeFiles } from './volume-files.ts';
@@ -19,7 +19,6 @@ const access = { mode: 0o600, uid: process.getuid?.() ?? 0, gid: process.getgid?
 
 let root: string;
 let files: VolumeFiles;
-jest.setTimeout(30_000);
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'volume-files-'));

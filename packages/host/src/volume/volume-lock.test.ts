@@ -2,14 +2,12 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { lockFile, thisHolder } from '../lock/lock-file.ts';
 import type { Argv } from '../run.ts';
 import { type HeldVolumeLock, volumeLock } from './volume-lock.ts';
 
 const module = join(import.meta.dirname, 'run-volume-child.ts');
-// Each lock is a separate process, which starts slowly on a busy machine.
-jest.setTimeout(120_000);
 
 /** The lock is renewed after this time. */
 const freshMs = 100;

@@ -40,4 +40,4 @@ test('two servers with one state directory, copied, get two names and wait for e
   await sleep(1500);
   expect(isShown).toBe(false);
   await Promise.all([shown, barriers[1]?.staged(version, wait)]);
-}, 60_000);
+});

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import type { Log } from '../command/log.ts';
 import { MarkerProcess } from './marker-process.ts';
 import { PeerBarrier } from './peer-barrier.ts';
@@ -38,15 +39,9 @@ function node(name: string, deadlineMs: number, argv?: readonly [string, ...stri
   return barrier;
 }
 
-async function eventually(isSo: () => boolean): Promise<void> {
-  for (const end = performance.now() + 30_000; !isSo(); await sleep(50)) {
-    if (performance.now() > end) throw new Error('not in 30 s');
-  }
-}
-
 test('three nodes in three processes show a version together', async () => {
   const nodes = ['a', 'b', 'c'].map((name) => node(name, 60_000));
-  await eventually(() => nodes.every((node) => node.report().peers === 2));
+  await waitUntil(() => nodes.every((node) => node.report().peers === 2));
   const shown: string[] = [];
   const staged = nodes.map((node, i) => async () => {
     shown.push(`${i} has it`);
@@ -61,7 +56,7 @@ test('three nodes in three processes show a version together', async () => {
   await Promise.all([first, second, staged[2]?.()]);
   expect(shown).toEqual(['0 has it', '1 has it', '2 has it', ...Array(3).fill('shown at 1002')]);
   expect(nodes.map((node) => node.report().alone)).toEqual([0, 0, 0]);
-}, 60_000);
+});
 
 test('a child that hangs from the start delays neither the deadline nor the end', async () => {
   const only = node('a', 1000, ['/bin/sleep', '1000']);
@@ -69,29 +64,29 @@ test('a child that hangs from the start delays neither the deadline nor the end'
   await only.staged({ session, serial: 1, time: 5 }, wait);
   expect(performance.now() - began).toBeGreaterThan(900);
   expect(only.report().alone).toBe(1);
-}, 60_000);
+});
 
 test('a child that hangs later is left behind, and another one started', async () => {
   const script = `echo '{"markers":[]}'; echo >> ${dir}/starts; exec sleep 1000`;
   node('a', 1000, ['/bin/sh', '-c', script]);
   const starts = () => readFileSync(join(dir, 'starts'), 'utf8').length;
-  await eventually(() => warnings.some((message) => message.includes('does not answer')));
-  await eventually(() => starts() > 1);
-}, 60_000);
+  await waitUntil(() => warnings.some((message) => message.includes('does not answer')));
+  await waitUntil(() => starts() > 1);
+});
 
 test('a child that is killed in the middle of a report is replaced', async () => {
   const report = `'{"markers":[],"accepted":{"session":"s","serial":7}}'`;
   const once = `test -e ${dir}/killed || { : > ${dir}/killed; printf '{"mark'; kill -9 $$; }`;
   const argv = ['/bin/sh', '-c', `${once}; echo ${report}; exec sleep 1000`] as const;
   const exchange = new MarkerProcess({ dir, log, argv });
-  await eventually(() => exchange.accepted?.serial === 7);
+  await waitUntil(() => exchange.accepted?.serial === 7);
   exchange.close();
-}, 60_000);
+});
 
 test('a missing directory is reported once', async () => {
   rmSync(dir, { recursive: true });
   const only = node('a', 500);
-  await eventually(() => warnings.some((message) => message.includes('ENOENT')));
+  await waitUntil(() => warnings.some((message) => message.includes('ENOENT')));
   await only.staged({ session, serial: 1, time: 5 }, wait);
   expect(warnings.filter((message) => message.includes('ENOENT'))).toHaveLength(1);
-}, 60_000);
+});

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { runKrillsync } from '../command/command.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';
 import { type NodeOnDisk, notificationUri } from '../testing/node-on-disk.ts';
@@ -44,8 +44,8 @@ beforeEach(async () => {
   for (let i = 0; i < 40; i += 1) repository.publish(uri(`ca/${i}.roa`), String(i));
   repository.commit();
   servers = names.map((name) => start(name));
-  await eventually(() => servers.every(({ node }) => shows(node)));
-  await eventually(() => readdirSync(barrierDir).length === names.length);
+  await waitUntil(() => servers.every(({ node }) => shows(node)));
+  await waitUntil(() => readdirSync(barrierDir).length === names.length);
 }, 250_000);
 
 afterEach(async () => {
@@ -53,12 +53,6 @@ afterEach(async () => {
   await Promise.all(servers.map(({ ended }) => ended));
   scene.remove();
 });
-
-async function eventually(isSo: () => boolean): Promise<void> {
-  for (const end = performance.now() + 100_000; !isSo(); await sleep(20)) {
-    if (performance.now() > end) throw new Error('not within 100 s');
-  }
-}
 
 function shows(node: NodeOnDisk): boolean {
   try {
@@ -74,7 +68,7 @@ const times = (): readonly number[] =>
 
 /** On a busy machine, a server may show a version a second later than the others. */
 async function agreedTime(): Promise<number> {
-  await eventually(() => new Set(times()).size === 1);
+  await waitUntil(() => new Set(times()).size === 1);
   return times()[0] ?? 0;
 }
 
@@ -82,7 +76,7 @@ test('show every serial, with the same time, and each serial with a later one', 
   const shown = [await agreedTime()];
   for (let i = 0; i < 4; i += 1) {
     repository.publish(uri(`ca/new${i}.roa`), 'new').commit();
-    await eventually(() => servers.every(({ node }) => shows(node)));
+    await waitUntil(() => servers.every(({ node }) => shows(node)));
     shown.push(await agreedTime());
   }
   expect(shown).toEqual([...new Set(shown)].toSorted((x, y) => x - y));
@@ -96,24 +90,24 @@ test('all take the time of a server that shows a serial late', async () => {
   await away.ended;
   for (let i = 0; i < 3; i += 1) {
     repository.publish(uri(`ca/new${i}.roa`), 'new').commit();
-    await eventually(() => servers.slice(1).every(({ node }) => shows(node)));
+    await waitUntil(() => servers.slice(1).every(({ node }) => shows(node)));
   }
-  await eventually(() => Date.now() > Math.max(...times()));
+  await waitUntil(() => Date.now() > Math.max(...times()));
   const behindUntil = Date.now();
   servers[0] = start('a');
-  await eventually(() => servers.every(({ node }) => shows(node)));
+  await waitUntil(() => servers.every(({ node }) => shows(node)));
   expect(await agreedTime()).toBeGreaterThan(behindUntil);
 }, 250_000);
 
 test('rsync does not wait for its interval if an operator waits for the version', async () => {
   const slow = start('d', '3600');
   servers.push(slow);
-  await eventually(() => shows(slow.node));
+  await waitUntil(() => shows(slow.node));
   repository.publish(uri('ca/new.roa'), 'new').commit();
-  await eventually(() => shows(slow.node));
+  await waitUntil(() => shows(slow.node));
   expect(slow.node.rsyncView().has('ca/new.roa')).toBe(false);
   writeFileSync(join(barrierDir, `awaited~${repository.session}~${repository.serial}`), '');
-  await eventually(() => slow.node.rsyncView().has('ca/new.roa'));
+  await waitUntil(() => slow.node.rsyncView().has('ca/new.roa'));
   expectServes(slow.node, repository);
 }, 250_000);
 
@@ -129,13 +123,13 @@ test('all hold a mass removal, and publish it together after it was accepted', a
       return false;
     }
   };
-  await eventually(() => servers.every(isHeld));
+  await waitUntil(() => servers.every(isHeld));
   for (const { node } of servers) expect(node.notification().serial).toBe(before);
   const [first] = servers;
   if (!first) throw new Error('no server');
   writeFileSync(join(barrierDir, 'accepted.json'), readFileSync(held(first)));
-  await eventually(() => servers.every(({ node }) => shows(node)));
+  await waitUntil(() => servers.every(({ node }) => shows(node)));
   for (const { node } of servers) expectServes(node, repository);
   // The note is removed after clients get the version.
-  await eventually(() => !servers.some(isHeld));
+  await waitUntil(() => !servers.some(isHeld));
 }, 250_000);

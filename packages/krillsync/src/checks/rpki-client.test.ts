@@ -1,13 +1,10 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { krillsync, placesOf } from '../testing/run-command.ts';
 import { Scene } from '../testing/scene.ts';
 import { type SignedObjects, signedObjects } from '../testing/signed-objects.ts';
-
-// The tests create keys and run validators.
-jest.setTimeout(60_000);
 
 const scene = new Scene();
 const path = process.env.PATH;

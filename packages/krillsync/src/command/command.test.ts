@@ -168,7 +168,7 @@ describe('the command', () => {
       env: { ...process.env, NODE_OPTIONS: '' },
     });
     expect(node.notification().serial).toBe(2);
-  }, 30_000);
+  });
 
   test('prints help and version and exits with 0', async () => {
     expect(await krillsync('--version')).toEqual({ code: 0, out: '1.2.3\n', err: '' });

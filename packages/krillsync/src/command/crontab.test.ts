@@ -2,11 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-
-// The program starts slowly if it is not built.
-jest.setTimeout(60_000);
 
 const dir = mkdtempSync(join(tmpdir(), 'krill-sync-'));
 const program = join(dir, 'krill-sync');

@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { expectServes } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { krillsync, placesOf, stateDirOf } from '../testing/run-command.ts';
@@ -48,13 +48,7 @@ describe('--watch', () => {
   const healthFile = () => join(stateDirOf(node), 'health.json');
   const health = () => JSON.parse(readFileSync(healthFile(), 'utf8'));
 
-  async function until(what: () => boolean): Promise<void> {
-    for (let i = 0; i < 400; i += 1) {
-      if (what()) return;
-      await sleep(25);
-    }
-    throw new Error(`it did not happen; log:\n${log}`);
-  }
+  const until = (what: () => boolean) => waitUntil(what, () => log);
 
   test('survives a missing source, follows it later, and ends at once', async () => {
     const errorIs = (text: string | null) => () =>
@@ -88,7 +82,7 @@ describe('--watch', () => {
       .map((line) => JSON.parse(line));
     const absent = lines.filter(({ msg }) => msg.includes('ENOENT'));
     expect(absent).toHaveLength(1);
-  }, 20_000);
+  });
 
   function startAnew(more: readonly string[], env: NodeJS.ProcessEnv = {}): void {
     daemon.kill('SIGKILL');
@@ -117,13 +111,13 @@ describe('--watch', () => {
     expect(existsSync(join(node.rrdpDir, 'notification.xml'))).toBe(false);
     writeFileSync(join(scene.root, 'go'), '');
     await until(isTold(`${ready}--status=serving session ${repository.session} serial 1\n`));
-  }, 20_000);
+  });
 
   test('does not start when its directories cannot be made', async () => {
     startAnew(['--rrdp-dir', '/dev/null/rrdp']);
     expect(await once(daemon, 'exit')).toEqual([1, null]);
     expect(log).toContain('/dev/null/rrdp');
-  }, 20_000);
+  });
 
   test('serves metrics, and looks at everything again on SIGHUP', async () => {
     repository.commit();
@@ -141,5 +135,5 @@ describe('--watch', () => {
     daemon.kill('SIGHUP');
     await until(() => existsSync(object));
     expect(node.rsyncView()).toEqual(byPath(repository.objects));
-  }, 20_000);
+  });
 });

@@ -5,16 +5,13 @@ import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { expectServes, publishTwo } from '../testing/first-publication.ts';
 import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import { type NodeOnDisk, namesBelow, notificationUri } from '../testing/node-on-disk.ts';
 import { krillsync } from '../testing/run-command.ts';
-
-// The tests start processes, which takes time.
-jest.setTimeout(30_000);
 
 let scene: HttpsScene;
 let node: NodeOnDisk;

@@ -1,8 +1,9 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { runKrillsync } from '../command/command.ts';
 import { watch } from '../daemon/watch.ts';
 import { expectServes, publishTwo, uri } from '../testing/first-publication.ts';
@@ -10,9 +11,6 @@ import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import { type NodeOnDisk, namesBelow, notificationUri } from '../testing/node-on-disk.ts';
 import { krillsync } from '../testing/run-command.ts';
-
-// The tests start processes, which takes time.
-jest.setTimeout(30_000);
 
 let scene: HttpsScene;
 let node: NodeOnDisk;
@@ -123,7 +121,7 @@ describe('an https source', () => {
     };
     const watching = watch(setup, { pollMs: 50, updated });
     const until = async (wanted: number) => {
-      for (let i = 0; i < 400 && serial < wanted; i += 1) await sleep(25);
+      await waitUntil(() => serial >= wanted);
       expect(serial).toBe(wanted);
     };
     await until(1);

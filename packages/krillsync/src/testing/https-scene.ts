@@ -15,7 +15,7 @@ export interface Trust {
   readonly isImpatient?: boolean;
 }
 
-const impatient = { connectMs: 500, idleMs: 900, totalMs: 2500 };
+const impatient = { idleMs: 900, totalMs: 2500 };
 
 /** A publication server's files behind https, and nodes that read them there. */
 export class HttpsScene extends Scene {

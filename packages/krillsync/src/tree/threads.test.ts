@@ -1,15 +1,12 @@
 import { statSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
 import type { Setup } from '../setup.ts';
 import { expectServes } from '../testing/first-publication.ts';
 import { type NodeOnDisk, namesBelow } from '../testing/node-on-disk.ts';
 import { Scene } from '../testing/scene.ts';
 import { ThreadPool } from './thread-pool.ts';
-
-// Threads start slowly if they are not built.
-jest.setTimeout(60_000);
 
 const uri = (n: number): string => `rsync://repo.example.net/repo/ca${n % 7}/${n % 3}/${n}.roa`;
 const { signal } = new AbortController();

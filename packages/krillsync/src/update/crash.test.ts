@@ -91,7 +91,7 @@ describe.each(cases)('an update that is killed: $update', ({ shows, prepare, new
     await prepare?.(repository, before);
     news?.(repository);
     calls = await changesBelow(copy('whole'), updateOf(join(scene.root, 'whole')), env);
-  }, 60_000);
+  });
 
   afterAll(() => scene.remove());
 

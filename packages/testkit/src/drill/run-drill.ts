@@ -9,6 +9,8 @@ export interface DrillPlan {
   readonly seed: number;
   /** No round begins after this time. */
   readonly minutes: number;
+  /** But rounds go on until Krill has accepted this many changes. A busy machine needs longer. */
+  readonly leastChanges?: number;
   readonly among: readonly Fault[];
   readonly say: (line: string) => void;
   /** No round begins after it, and the last checks follow. */
@@ -18,11 +20,16 @@ export interface DrillPlan {
 export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
 /** Runs rounds until the time is over, or until a rule is broken. */
-export async function runDrill(drill: Drill, { seed, minutes, among, say, stop }: DrillPlan) {
+export async function runDrill(drill: Drill, plan: DrillPlan) {
+  const { seed, minutes, leastChanges = 0, among, say, stop } = plan;
+  const countOf = (outcome: string): number =>
+    drill.history.entries.filter((each) => each.kind === 'write' && each.outcome === outcome)
+      .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
   for (const faults of dealFaults(among, seeded(`faults ${seed}`))) {
-    if (Date.now() > endMs || stop?.aborted || drill.violations.length > 0) break;
+    const isDone = Date.now() > endMs && countOf('accepted') >= leastChanges;
+    if (isDone || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);
     const cured = round.cures.map((line) => `, by "${line}"`).join('');
@@ -31,10 +38,6 @@ export async function runDrill(drill: Drill, { seed, minutes, among, say, stop }
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;
-  const writes = drill.history.entries.flatMap((entry) =>
-    entry.kind === 'write' ? entry.outcome : [],
-  );
-  const countOf = (outcome: string): number => writes.filter((each) => each === outcome).length;
   return {
     ok: violations.length === 0,
     seed,

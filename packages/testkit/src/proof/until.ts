@@ -1,8 +1,31 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { isNativeError } from 'node:util/types';
 
 /**
- * Repeats a question until its answer satisfies the condition. Fails with the last answer, as
- * `told` shows it.
+ * Waits for a condition. The default limit only finds what hangs: a test of a deadline has its own.
+ * @param what for the message if it never holds
+ */
+export async function waitUntil(
+  holds: () => boolean | Promise<boolean>,
+  what: string | (() => string) = String(holds),
+  withinMs = 110_000,
+): Promise<void> {
+  const deadlineMs = performance.now() + withinMs;
+  for (;;) {
+    const askedMs = performance.now();
+    if (await holds()) return;
+    const nowMs = performance.now();
+    if (nowMs > deadlineMs) {
+      throw new Error(`not within ${withinMs} ms: ${typeof what === 'string' ? what : what()}`);
+    }
+    // A costly question, such as "status", must leave the processor to what it waits for.
+    await pause(Math.min(20 + 3 * (nowMs - askedMs), 1500, deadlineMs - nowMs));
+  }
+}
+
+/**
+ * Repeats a question, also after an error, until its answer satisfies the condition. Fails with the
+ * last answer, as `told` shows it.
  */
 export async function eventually<T>(
   ask: () => Promise<T>,
@@ -10,15 +33,15 @@ export async function eventually<T>(
   withinMs: number,
   told: (answer: T) => string = JSON.stringify,
 ): Promise<T> {
-  const deadline = Date.now() + withinMs;
-  for (;;) {
-    // Errors of Node's own modules are no instances of the Error that tests see.
-    const answer = await ask().catch((error: unknown) => error as T);
-    if (!isNativeError(answer) && satisfies(answer)) return answer;
-    if (Date.now() > deadline) {
-      const last = isNativeError(answer) ? answer.message : told(answer);
-      throw new Error(`not within ${withinMs} ms: ${last}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
+  let answer!: T;
+  await waitUntil(
+    async () => {
+      answer = await ask().catch((error: unknown) => error as T);
+      // Errors of Node's own modules are no instances of the Error that tests see.
+      return !isNativeError(answer) && satisfies(answer);
+    },
+    () => (isNativeError(answer) ? answer.message : told(answer)),
+    withinMs,
+  );
+  return answer;
 }

@@ -1,5 +1,5 @@
 /*
- * Creates real RSA keys quickly, for a Krill that makes a registry for tests. If preloaded, it
+ * Creates real RSA keys quickly, for a Krill in a test or a benchmark. If preloaded, it
  * replaces OpenSSL's generator. Each key is the product of another pair from a few primes. So two
  * keys are enough to break both.
  */

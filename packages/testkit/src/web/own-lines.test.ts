@@ -57,7 +57,7 @@ describe.each([
     const certificates = await servingCertificates([name]);
     nodes = [full, empty].map((ip) => new LocalNginx(ip, join(dir, ip)));
     for (const node of nodes) await node.start(settings, certificates);
-  }, 60_000);
+  });
   afterAll(async () => {
     for (const node of nodes) await node.stop();
     await rm(dir, { recursive: true });

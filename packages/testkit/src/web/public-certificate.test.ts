@@ -20,9 +20,6 @@ import { Pebble } from './pebble.ts';
 import { type ServingCertificates, servingCertificates } from './serving-certificates.ts';
 import { startProxy } from './tinyproxy.ts';
 
-// Processes of other programs start slowly on a busy machine.
-jest.setTimeout(120_000);
-
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'] as const;
 const [first, second] = ['127.0.18.1', '127.0.18.2'];
 const ports = { ...usualSettings.ports, http: 18_081, https: 18_444 };

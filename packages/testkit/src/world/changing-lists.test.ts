@@ -84,4 +84,4 @@ test('lists of nodes that change again and again, while servers die and runs are
     for (const each of changes) present = await undergo(world, present, lost, each);
   };
   await fc.assert(fc.asyncProperty(lots, undergoAll), { numRuns: 15 });
-}, 120_000);
+});

@@ -181,11 +181,11 @@ describe('init that dies comes to the same end when it is run again, and then ch
       const troubles = [{ end, restMs: 0, reboots: null }];
       await requireSameEnd({ ...wish, troubles, agentsActEvery: 1000, agentDeaths: [] });
     }
-  }, 60_000);
+  });
 
   test('anywhere, any number of times, with agents that die and nodes that lose their power', async () => {
     await fc.assert(fc.asyncProperty(fate, requireSameEnd), { numRuns: 100 });
-  }, 120_000);
+  });
 });
 
 test('a worker that joins while init looks is not taken for another Swarm’s', async () => {

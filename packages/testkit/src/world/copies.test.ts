@@ -105,4 +105,4 @@ test('status is never well while a growth is unfinished', async () => {
       todo: expect.stringContaining('"krillmanager init"'),
     });
   }
-}, 60_000);
+});

@@ -100,7 +100,7 @@ describe('another list of nodes', () => {
       expect(await bricks(world)).toEqual([h1, h3, h4].map(hostName));
       expect(await swarmAddresses(world)).toEqual([h1, h3, h4]);
     }
-  }, 60_000);
+  });
 
   test.each([true, false])(
     'with yet another instead, after a run that was interrupted anywhere (the first one lives: %s)',
@@ -145,7 +145,7 @@ describe('another list of nodes', () => {
       });
     }
     expect(refused.length).toBeGreaterThan(0);
-  }, 60_000);
+  });
 });
 
 describe('a server that does not see the volume', () => {
@@ -166,7 +166,7 @@ describe('a server that does not see the volume', () => {
       await world.settle();
       expect(await containersOf(world, h4)).toContain('nginx');
     }
-  }, 60_000);
+  });
 
   test('and was removed while it had no power leaves within half a minute', async () => {
     const world = await formed();
@@ -193,5 +193,5 @@ describe('a server that does not see the volume', () => {
       await world.settle();
       expect({ at, runs: await containersOf(world, h3) }).toEqual({ at, runs: [] });
     }
-  }, 60_000);
+  });
 });

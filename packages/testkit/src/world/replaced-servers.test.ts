@@ -67,5 +67,5 @@ describe('a dead server is replaced by one init on another manager', () => {
       await initOnSecond(other, [h1, h2, h4]);
       await requireWhole(other, [h1, h2, h4]);
     }
-  }, 120_000);
+  });
 });

@@ -156,7 +156,7 @@ describe('a cluster without TLS', () => {
       },
     });
     expect(changes).toBeGreaterThan(5);
-  }, 120_000);
+  });
 });
 
 test('replace-keys leaves no old key in use, wherever it dies', async () => {
@@ -182,4 +182,4 @@ test('replace-keys leaves no old key in use, wherever it dies', async () => {
       expect(await initWith(world, three)).toBe(0);
     },
   });
-}, 120_000);
+});

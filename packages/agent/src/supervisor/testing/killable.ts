@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitUntil } from '../../../../testkit/src/proof/until.ts';
+import { quickKeys } from '../../../../testkit/src/registry/quick-keys.ts';
 import { runProgram } from '../../../../testkit/src/run-program.ts';
 import { compileCache } from './staged-supervisor.ts';
 
@@ -43,7 +44,7 @@ export function startKillable(root: string, argv: readonly string[]) {
   const [library, order] = [join(root, 'kill.so'), join(root, 'kill')];
   const source = join(import.meta.dirname, 'kill-at-write.c');
   if (!existsSync(library)) execFileSync('gcc', ['-shared', '-fPIC', '-o', library, source]);
-  const script = `echo '${network}' | ip -batch -; trap '' XFSZ; LD_PRELOAD=${library} exec "$@"`;
+  const script = `echo '${network}' | ip -batch -; trap '' XFSZ; LD_PRELOAD=${library}:${quickKeys()} exec "$@"`;
   const child = spawn(
     'unshare',
     ['--net', 'setpriv', '--pdeathsig', 'KILL', 'sh', '-c', script, 'sh', ...argv],
@@ -72,11 +73,13 @@ export function startKillable(root: string, argv: readonly string[]) {
     said: () => said,
     /** @returns false if the program has ended first */
     reaches: async (condition: () => boolean | Promise<boolean>): Promise<boolean> => {
-      for (const until = Date.now() + patienceMs; runs(); await pause(30)) {
-        if (await condition()) return true;
-        if (Date.now() > until) throw new Error(`never came: ${condition}\n${said}`);
-      }
-      return false;
+      let isReached = false;
+      const isOver = async () => {
+        isReached = runs() && (await condition());
+        return isReached || !runs();
+      };
+      await waitUntil(isOver, () => `${condition}\n${said}`, patienceMs);
+      return isReached;
     },
     kill: async (): Promise<void> => {
       child.kill('SIGKILL');

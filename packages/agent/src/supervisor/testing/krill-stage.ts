@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
+import { waitUntil } from '../../../../testkit/src/proof/until.ts';
 import { type Places, placesBelow } from '../paths.ts';
 import { TwoLocks } from '../two-locks.ts';
-import { eventually } from './eventually.ts';
 import { StagedSupervisor } from './staged-supervisor.ts';
 
 const clusterId = 'cluster-1';
@@ -119,8 +119,8 @@ export class KrillStage {
     await this.answers('health', 'yes');
     const before = (await this.krills()).length;
     const supervisor = this.start();
-    await eventually(async () => (await this.krills()).length > before, supervisor.said);
-    await eventually(() => !existsSync(this.places.waiting), 'the end of waiting');
+    await waitUntil(async () => (await this.krills()).length > before, supervisor.said);
+    await waitUntil(() => !existsSync(this.places.waiting), 'the end of waiting');
     return { supervisor, krill: (await this.krills()).at(-1) ?? 0 };
   }
 
@@ -143,7 +143,7 @@ export class KrillStage {
 
   /** The supervisor's report to the agent. */
   async refusal(): Promise<KrillRefusal> {
-    await eventually(() => existsSync(this.places.refusal), 'the report of a refusal');
+    await waitUntil(() => existsSync(this.places.refusal), 'the report of a refusal');
     return JSON.parse(await readFile(this.places.refusal, 'utf8'));
   }
 
@@ -161,7 +161,7 @@ export class KrillStage {
   async end(): Promise<void> {
     for (const supervisor of this.#started) supervisor.kill('SIGKILL');
     await Promise.all(this.#started.map(({ ended }) => ended));
-    await eventually(async () => !(await this.krills()).some(isAlive), 'the end of every Krill');
+    await waitUntil(async () => !(await this.krills()).some(isAlive), 'the end of every Krill');
     await rm(this.root, { recursive: true });
   }
 }

@@ -3,16 +3,18 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
 import { stringify } from 'smol-toml';
+import { quickKeys } from '../../../../testkit/src/registry/quick-keys.ts';
 import { awaitAnswer } from '../initialise.ts';
 import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
 import { krillAnswerAt, startKrill } from '../krill-process.ts';
 
 const tool = join(import.meta.dirname, '../../../../../scripts/cargo-tool');
 
-/** Puts the real Krill into this process's PATH. */
+/** Puts the real Krill into this process's PATH. Its keys are good for tests only. */
 export function useRealKrill(): void {
   const programs = execFileSync(tool, ['krill'], { encoding: 'utf8' }).trim();
   process.env['PATH'] = `${programs}:${process.env['PATH']}`;
+  process.env['LD_PRELOAD'] = quickKeys();
 }
 
 /** The settings of a new cluster. Its Krill asks for a dump only if the caller says so. */

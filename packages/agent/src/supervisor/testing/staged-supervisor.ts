@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { eventually } from './eventually.ts';
+import { waitUntil } from '../../../../testkit/src/proof/until.ts';
 
 const supervisor = fileURLToPath(new URL('./stage-supervisor.ts', import.meta.url));
 
@@ -38,6 +38,6 @@ export class StagedSupervisor {
 
   /** Waits for a message of the supervisor. The error contains its other messages. */
   async says(words: string): Promise<void> {
-    await eventually(() => this.said.includes(words), `"${words}" in "${this.said}"`);
+    await waitUntil(() => this.said.includes(words), `"${words}" in "${this.said}"`);
   }
 }
