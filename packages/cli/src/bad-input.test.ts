@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { runProgram } from './program.ts';
 import { asksForJson, reportError } from './render/report-error.ts';
 import { openCommandMachine } from './run/machine.ts';
@@ -57,7 +57,7 @@ async function writePairs(): Promise<void> {
 
 let dir = '';
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'bad-input-'));
+  dir = temporaryDirectory();
   await writePairs();
   await writeFile(join(dir, 'open'), 'a'.repeat(40), { mode: 0o644 });
   await writeFile(join(dir, 'ten.yaml'), tenErrors);
@@ -69,7 +69,6 @@ beforeAll(async () => {
   await writeFile(join(dir, 'three.yaml'), three);
   await writeFile(join(dir, 'broken.yaml'), 'domains: {');
 });
-afterAll(() => rm(dir, { recursive: true }));
 
 const failed = (error: unknown, argv: readonly string[]): number =>
   reportError(error, {

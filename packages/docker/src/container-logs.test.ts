@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { containerLogs } from './container-output.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'krillmanager-logs-'));
+const directory = temporaryDirectory();
 const socketPath = join(directory, 'docker.sock');
 let dockerd: Server;
 let asked: URLSearchParams;
@@ -33,7 +32,6 @@ beforeEach(() => {
 afterAll(() => {
   dockerd.closeAllConnections();
   dockerd.close();
-  rmSync(directory, { recursive: true });
 });
 
 async function read(id: string, follow: boolean): Promise<string> {

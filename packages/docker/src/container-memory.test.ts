@@ -1,9 +1,8 @@
 import { once } from 'node:events';
-import { mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { containerMemory } from './container-memory.ts';
 
 test.each([
@@ -11,7 +10,7 @@ test.each([
   [{ inactive_file: 5, total_inactive_file: 30 }, 70],
   [{}, 100],
 ])('memory that the kernel can free does not count: %j', async (stats, usedBytes) => {
-  const socketPath = join(mkdtempSync(join(tmpdir(), 'docker-')), 'docker.sock');
+  const socketPath = join(temporaryDirectory(), 'docker.sock');
   const memory = { memory_stats: { usage: 100, limit: 200, stats } };
   const docker = createServer(({ url }, answer) => {
     answer.setHeader('content-type', 'application/json');

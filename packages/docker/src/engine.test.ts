@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { agreedVersion, Engine, statusOf } from './engine.ts';
 
 let directory: string;
@@ -10,7 +9,7 @@ let server: Server | undefined;
 const asked: string[] = [];
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'krillmanager-docker-'));
+  directory = temporaryDirectory();
   asked.length = 0;
 });
 
@@ -18,7 +17,6 @@ afterEach(() => {
   server?.closeAllConnections();
   server?.close();
   server = undefined;
-  rmSync(directory, { recursive: true });
 });
 
 const socketPath = () => join(directory, 'docker.sock');

@@ -1,20 +1,18 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 
 const program = fileURLToPath(new URL('end-process.ts', import.meta.url));
 let dir: string;
 let pipe: string;
 
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'krillsync-end-'));
+  dir = temporaryDirectory();
   pipe = join(dir, 'pipe');
   execFileSync('mkfifo', [pipe]);
 });
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Starts a process that begins something and ends itself with code 3. */
 const ends = (begins: string): Promise<{ code: number | null; signal: string | null }> =>

@@ -1,18 +1,16 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { runProgram } from './run-program.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const script = fileURLToPath(new URL('../../../scripts/release/install', import.meta.url));
 const image = (tag: string): string => `127.0.0.1:9/krillmanager/nginx:${tag}`;
@@ -34,7 +32,7 @@ let functions: string;
 
 /** The releases, and the script with all its paths in a temporary directory. */
 beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'install-'));
+  dir = temporaryDirectory();
   for (const release of ['new', 'previous', 'running', 'old']) {
     const place = join(dir, 'releases', release);
     mkdirSync(place, { recursive: true });
@@ -51,8 +49,6 @@ beforeAll(() => {
     .replaceAll('/var/lib/krillmanager', `${dir}/state`)
     .replace(/main "\$@"\n$/, '');
 });
-
-afterAll(() => rmSync(dir, { recursive: true }));
 
 /** Runs `calls` after the script has defined its functions. */
 function install(calls: string) {

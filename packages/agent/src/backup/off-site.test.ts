@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
-import { hostname, tmpdir } from 'node:os';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { RemoteServer, remoteKinds } from '../testing/remote-server.ts';
 import { uploadBackup, uploadBackups } from './off-site.ts';
 
@@ -19,7 +20,7 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   let server: RemoteServer;
 
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'backup-remote-'));
+    directory = temporaryDirectory();
     await mkdir(join(directory, 'backups'));
     for (const day of [1, 2, 3, 4, 5]) {
       await writeFile(join(directory, 'backups', name(day)), `the backup of day ${day}`);
@@ -29,7 +30,6 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   }, timeoutMs);
   afterAll(async () => {
     await server.stop();
-    await rm(directory, { recursive: true });
   });
 
   const copy = (...days: number[]) =>

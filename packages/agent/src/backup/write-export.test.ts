@@ -1,13 +1,12 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, truncateSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import {
   changedFiles,
   type ExportList,
@@ -17,18 +16,18 @@ import {
   writeExport,
 } from '@krillmanager/krill-data';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { standStillOf } from './stand-still.ts';
 
 let root: string;
 let data: string;
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'copy-test-'));
+  root = temporaryDirectory();
   data = join(root, 'data');
   for (const name of ['cas/a', 'ca_objects', '.tmp', 'repo/rrdp', 'ssl']) {
     await mkdir(join(data, name), { recursive: true });
   }
 });
-afterEach(() => rm(root, { recursive: true }));
 
 /** As Krill stores a value. */
 async function store(path: string, text: string): Promise<void> {

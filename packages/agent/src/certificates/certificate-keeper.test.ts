@@ -1,7 +1,6 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import {
   type CertificateSource,
   type Certificates,
@@ -12,6 +11,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { isPair, isSignedBy, opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { View } from '../node/view.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { certificateKeeper } from './certificate-keeper.ts';
@@ -23,11 +23,10 @@ let dir = '';
 let authority: KeyPair;
 let operators: KeyPair;
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'keeper-'));
+  dir = temporaryDirectory();
   authority = await certificatesAt(0).authority('a test', 3650);
   operators = await certificatesAt(0).authority('an operator', 3650);
 });
-afterAll(() => rm(dir, { recursive: true }));
 
 const certificatesAt = (days: number): Certificates =>
   opensslCertificates({ scratch: dir, now: () => Date.now() + days * dayMs });

@@ -1,10 +1,10 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { rm } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
 import { pino } from 'pino';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../node/testing/settled-node.ts';
 import type { View } from '../node/view.ts';
 import { problemIn } from '../testing/problem-in.ts';
@@ -14,7 +14,7 @@ import { clusterLink, type LinkPorts } from './cluster-link.ts';
 const self = parseIp('192.0.2.1');
 
 test('a node that cannot open its port reports that, because Krill cannot run there', async () => {
-  const scratch = await mkdtemp(join(tmpdir(), 'link-'));
+  const scratch = temporaryDirectory();
   const authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
   const certificates = nodeCertificates(scratch);
   const key = await certificates.newKey();

@@ -1,11 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { type RequestOptions, request } from 'node:https';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { monotonicMs } from '../node/periodic.ts';
 import { type ClusterPort, dial, openClusterPort } from './cluster-port.ts';
 import { startHeartbeats } from './heartbeats.ts';
@@ -26,7 +24,7 @@ let server: ClusterPort;
 let port: number;
 
 beforeAll(async () => {
-  scratch = await mkdtemp(join(tmpdir(), 'port-'));
+  scratch = temporaryDirectory();
   authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
   identities = await Promise.all(
     [first, second, stranger].map((ip) => identityOf(ip, authority, scratch)),
@@ -34,9 +32,8 @@ beforeAll(async () => {
   server = await openAt(first, identities[0] as Identity);
   port = server.port;
 });
-afterAll(async () => {
+afterAll(() => {
   server.close();
-  await rm(scratch, { recursive: true });
 });
 
 const openAt = (self: Ip, identity: Identity, at = 0): Promise<ClusterPort> =>

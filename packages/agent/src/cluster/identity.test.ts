@@ -1,9 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { dayMs, onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
 import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type IdentityPorts, keepIdentity, readIdentity } from './identity.ts';
 import { signCertificate } from './leadership.ts';
 
@@ -29,7 +27,7 @@ const unreachable: VolumeFiles = {
 };
 
 beforeEach(async () => {
-  scratch = await mkdtemp(join(tmpdir(), 'identity-'));
+  scratch = temporaryDirectory();
   nowMs = Date.now();
   disk = new Map();
   volume = new Map();
@@ -41,7 +39,6 @@ beforeEach(async () => {
   };
   await newAuthority();
 });
-afterEach(() => rm(scratch, { recursive: true }));
 
 async function newAuthority(): Promise<void> {
   const made = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);

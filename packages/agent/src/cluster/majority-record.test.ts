@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { monotonicMs } from '../node/periodic.ts';
 import { majoritySeenIn } from '../supervisor/lock-keeper.ts';
 import { type MajorityRecord, parseMajority, prolonged, writeMajority } from './majority-record.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'majority-'));
+const directory = temporaryDirectory();
 const path = join(directory, 'majority.json');
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each<[MajorityRecord | null, number, MajorityRecord, string]>([
   [null, 100, { seenAt: 100, since: 100 }, 'the first'],

@@ -1,16 +1,15 @@
-import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { LogStream } from './log-entry.ts';
 import { fileLog } from './log-file.ts';
 
 const name = 'nginx.log';
 let directory: string;
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'file-log-'));
+  directory = temporaryDirectory();
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const at = (second: number): string => `2026-11-21T20:10:${String(second).padStart(2, '0')}`;
 const line = (second: number): string => `192.0.2.1 [${at(second)}.000+00:00] "GET /${second}"\n`;

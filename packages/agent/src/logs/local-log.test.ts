@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import type { ContainerState } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type LogPorts, localLog } from './local-log.ts';
 import type { LogQuery } from './log-entry.ts';
 
@@ -117,7 +117,7 @@ describe('a log that is followed', () => {
 });
 
 test('requests come from the access log, errors from the container', async () => {
-  const logDirectory = mkdtempSync(join(tmpdir(), 'local-log-'));
+  const logDirectory = temporaryDirectory();
   const access = [
     '1 [2026-11-21T20:10:01.000+00:00] one',
     '3 [2026-11-21T20:10:03.000+00:00] three',
@@ -130,5 +130,4 @@ test('requests come from the access log, errors from the container', async () =>
   expect(await read({ ports: { ...ports, logDirectory, containers: silent }, gone }, query)).toBe(
     access.join(' '),
   );
-  rmSync(logDirectory, { recursive: true });
 });

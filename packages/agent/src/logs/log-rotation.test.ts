@@ -1,6 +1,5 @@
 import {
   appendFileSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -8,11 +7,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { type ContainerState, dayMs, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
 
@@ -34,7 +33,7 @@ const signalled = () => signals.splice(0);
 const path = (name: string) => join(directory, name);
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'log-rotation-'));
+  directory = temporaryDirectory();
   nowMs = noon;
   signals = [];
   containers = [container('nginx'), container('krillsync')];
@@ -51,7 +50,6 @@ beforeEach(async () => {
   await look();
   expect(signalled()).toEqual(['nginx SIGUSR1']);
 });
-afterEach(() => rmSync(directory, { recursive: true }));
 
 test('a log that is small and of today stays', async () => {
   appendFileSync(path('nginx.log'), line);

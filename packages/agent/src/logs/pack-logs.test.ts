@@ -1,15 +1,8 @@
-import {
-  appendFileSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type Packing, packLogs } from './pack-logs.ts';
 
 let root: string;
@@ -40,7 +33,7 @@ const messages = () =>
     .map((line) => JSON.parse(line).message);
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'pack-logs-'));
+  root = temporaryDirectory();
   from = mkdtempSync(join(root, 'access-'));
   saved = { next: 1, packed: {} };
   packing = {
@@ -55,7 +48,6 @@ beforeEach(() => {
     },
   };
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 test('each hour has a file, in which each line is a record', async () => {
   write('nginx.log', request('09:59:59.100', '/a'), request('10:00:00.000', '/b'));

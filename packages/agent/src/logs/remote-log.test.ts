@@ -1,13 +1,11 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { type ContainerState, parseIp } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type ClusterPort, type Dial, openClusterPort } from '../cluster/cluster-port.ts';
 import { identityOf } from '../cluster/testing/identity-of.ts';
 import type { LogPorts } from './local-log.ts';
@@ -30,7 +28,7 @@ let way: Dial;
 let answer: (to: ServerResponse) => Promise<void>;
 
 beforeEach(async () => {
-  scratch = await mkdtemp(join(tmpdir(), 'remote-log-'));
+  scratch = temporaryDirectory();
   const authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
   const identity = await identityOf(self, authority, scratch);
   server = await openClusterPort({
@@ -43,9 +41,8 @@ beforeEach(async () => {
   });
   way = { self, peer: self, port: server.port, identity };
 });
-afterEach(async () => {
+afterEach(() => {
   server.close();
-  await rm(scratch, { recursive: true });
 });
 
 test('goes on for longer than an answer may take to begin', async () => {

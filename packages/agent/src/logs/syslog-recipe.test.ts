@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { homedir, tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 
 const [ip, port] = ['127.0.18.13', 5514];
 const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
@@ -14,7 +15,7 @@ const unpacked = join(cache, 'krillmanager/rsyslog/root/usr');
 const libraries = join(unpacked, 'lib/x86_64-linux-gnu');
 
 test("rsyslog forwards access logs with the manual's configuration", async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'syslog-'));
+  const directory = temporaryDirectory();
   const log = join(directory, 'nginx.log');
   const manual = await readFile('docs/logs.md', 'utf8');
   const [recipe = ''] = /^module\(load="imfile"\)\n[^`]*/m.exec(manual) ?? [];

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { appendFile, mkdir, mkdtemp, readdir, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { appendFile, mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { RemoteServer } from '../testing/remote-server.ts';
 import { uploadLogs } from './upload-logs.ts';
 
@@ -15,7 +15,7 @@ let server: RemoteServer;
 let nowMs = Date.now();
 
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'upload-logs-'));
+  directory = temporaryDirectory();
   for (const name of ['access', 'messages/rfc8181/ca/sent']) {
     await mkdir(join(directory, name), { recursive: true });
   }
@@ -24,7 +24,6 @@ beforeAll(async () => {
 }, timeoutMs);
 afterAll(async () => {
   await server.stop();
-  await rm(directory, { recursive: true });
 });
 
 const upload = (now = () => nowMs) =>

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type Monitored, monitoringRoutes } from './monitoring-routes.ts';
 
 const status = {
@@ -32,7 +32,7 @@ const settings = {
 } as unknown as ReturnType<Monitored['settings']>;
 
 function scene(found: Partial<Monitored> = {}) {
-  const publish = mkdtempSync(join(tmpdir(), 'metrics-'));
+  const publish = temporaryDirectory();
   mkdirSync(join(publish, 'state'));
   const health = { validUntil: '2026-12-24T00:00:00Z', expiredManifests: { count: 2 }, objects: 8 };
   writeFileSync(join(publish, 'state/health.json'), JSON.stringify(health));

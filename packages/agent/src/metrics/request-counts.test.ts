@@ -1,7 +1,7 @@
-import { appendFileSync, mkdtempSync, renameSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { metricsText } from './metrics-text.ts';
 import { requestCounts } from './request-counts.ts';
 
@@ -25,7 +25,7 @@ const https = ({
 const rsync = (text: string, process = 7): string => `2026/12/23 06:40:12 [${process}] ${text}\n`;
 
 async function scene() {
-  const directory = mkdtempSync(join(tmpdir(), 'requests-'));
+  const directory = temporaryDirectory();
   const clock = { now: () => 0, sleep: async () => undefined };
   const counts = requestCounts(clock, directory);
   const log = (name: 'nginx' | 'rsyncd') => join(directory, `${name}.log`);

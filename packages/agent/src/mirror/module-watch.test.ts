@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { moduleWatch } from './module-watch.ts';
 
 test.each([
@@ -13,7 +13,7 @@ test.each([
   [['members', 'repo'], '# [members]', /not serve members/],
   [['members', 'repo'], 'timeout = 9\r\n [ members ]\r\npath = /publish/rsync/current/', null],
 ])('a mirror of the modules %j, with rsync.extra %j', async (modules, extra, said) => {
-  const state = mkdtempSync(join(tmpdir(), 'modules-'));
+  const state = temporaryDirectory();
   writeFileSync(join(state, 'health.json'), JSON.stringify({ modules }));
   const watch = moduleWatch(state);
   const settings = { ...usualSettings, rsync: { ...usualSettings.rsync, extra } };

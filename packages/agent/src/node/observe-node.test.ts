@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { type Release, type ServingSpec, servingSpec, usualSettings } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { drainedSpec, observeLag, observeNode, withoutIpv6 } from './observe-node.ts';
@@ -106,7 +106,7 @@ const well = { error: null, at: '2026-01-01T00:00:30Z', sourceSeenAt: '2026-01-0
 const held = { session: 's', serial: 2, of: 20, removed: 15, points: [] };
 
 async function inDirectory<T>(files: Readonly<Record<string, string>>, look: (dir: string) => T) {
-  const dir = await mkdtemp(join(tmpdir(), 'lag-'));
+  const dir = temporaryDirectory();
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
   return Promise.resolve(look(dir)).finally(() => rm(dir, { recursive: true }));
 }

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readAgeing } from './read-ageing.ts';
 
 const nowMs = Date.UTC(2026, 0, 2, 12);
@@ -19,9 +19,8 @@ const expired = expect.objectContaining({
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'ageing-'));
+  dir = temporaryDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true }));
 
 test.each<[what: string, health: unknown, ageing: object]>([
   ['Krill goes on, and krillsync refuses it', refused, { behind, expired: null }],

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readHeldUpdate } from './read-reports.ts';
 
 const held = { session: 's', serial: 7, of: 100, removed: 40, points: ['rsync://a/b/c/'] };
@@ -9,10 +9,9 @@ let dir: string;
 let file: string;
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'held-'));
+  dir = temporaryDirectory();
   file = join(dir, 'held.json');
 });
-afterEach(() => rmSync(dir, { recursive: true }));
 
 test('what krillsync holds', async () => {
   writeFileSync(file, `${JSON.stringify(held)}\n`);

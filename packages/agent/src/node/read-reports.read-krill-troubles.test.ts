@@ -1,8 +1,8 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { placesBelow } from '../supervisor/paths.ts';
 import { reportTroubles } from '../supervisor/records.ts';
 import { readCaReport, readKrillTroubles } from './read-reports.ts';
@@ -12,10 +12,9 @@ const file = () => join(directory, 'troubles.json');
 const read = (nowMs = Date.now()) => readKrillTroubles(nowMs, directory);
 const nothing = { faults: [], notes: [] };
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'troubles-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 const ends = (what: string) => fault('krill-ends', what, 'see its log');
 const report = (...problems: readonly string[]): Promise<void> =>

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readKrillRefusal } from './read-reports.ts';
 
 const refusal = {
@@ -15,10 +15,9 @@ let directory: string;
 const file = () => join(directory, 'refusal.json');
 const read = (nowMs = 101_000) => readKrillRefusal(nowMs, directory);
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'refusal-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 test('a refusal of the supervisor is read while it lasts', async () => {
   expect(await read()).toBe(null);

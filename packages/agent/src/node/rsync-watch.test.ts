@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { rsyncPlaces, rsyncWatch } from './rsync-watch.ts';
 import { settled } from './testing/settled-node.ts';
@@ -12,11 +12,10 @@ let publish: string;
 let nowMs: number;
 let watch: ReturnType<typeof rsyncWatch>;
 beforeEach(() => {
-  publish = mkdtempSync(join(tmpdir(), 'publish-'));
+  publish = temporaryDirectory();
   nowMs = 0;
   watch = rsyncWatch(() => nowMs, publish);
 });
-afterEach(() => rmSync(publish, { recursive: true }));
 
 function offer(rrdp: number, rsync: number, files: readonly string[] = ['ca']): void {
   mkdirSync(join(publish, 'rrdp'), { recursive: true });

@@ -1,17 +1,16 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, test } from '@jest/globals';
+import { beforeEach, test } from '@jest/globals';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { placesBelow } from '../supervisor/paths.ts';
 import { reportKilled } from '../supervisor/records.ts';
 import { watchKrillsEnd } from './watch-krills-end.ts';
 
 let directory: string;
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'krills-end-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 test.each([
   ['for the first time', false],

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeStatus, ReleaseChange } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { changeRelease, copyChecked, runInstall } from './change-release.ts';
 
 const change: ReleaseChange = { id: 'o', from: '1', to: '2', sha256: 'abc', state: 'trying' };
@@ -83,21 +83,19 @@ test('an earlier release only has to answer', async () => {
 });
 
 test('a failed installation gives its reason in one line', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'release-'));
+  const dir = temporaryDirectory();
   const script =
     '#!/bin/sh\necho "Job failed." >&2; echo "✗ no agent\n  see the log" >&2; exit 1\n';
   await writeFile(join(dir, 'install'), script, { mode: 0o755 });
   await expect(runInstall(dir)).rejects.toThrow(/^no agent$/);
-  await rm(dir, { recursive: true });
 });
 
 test('only the ordered archive is unpacked', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'release-'));
+  const dir = temporaryDirectory();
   const [from, to] = [join(dir, 'from'), join(dir, 'to')];
   await writeFile(from, 'release');
   const hash = createHash('sha256').update('release').digest('hex');
   await copyChecked(from, to, hash);
   expect(await readFile(to, 'utf8')).toBe('release');
   await expect(copyChecked(from, to, 'abc')).rejects.toThrow('not the archive that was ordered');
-  await rm(dir, { recursive: true });
 });

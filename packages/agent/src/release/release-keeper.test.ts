@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { installationOf } from './installation.ts';
 import {
@@ -78,7 +78,7 @@ test('status says why a release was not kept', async () => {
 });
 
 test('the previous release is the one that was installed last before the present one', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'releases-'));
+  const dir = temporaryDirectory();
   const [releases, packaged] = [join(dir, 'opt'), join(dir, 'lib')];
   for (const [at, name] of ['1', '3', '2', 'sync'].entries()) {
     await mkdir(join(releases, name), { recursive: true });
@@ -89,7 +89,6 @@ test('the previous release is the one that was installed last before the present
   await mkdir(packaged);
   await writeFile(join(packaged, 'release.json'), '{"release":"3"}');
   expect(await installationOf('3', releases, packaged)).toMatchObject({ by: 'package' });
-  await rm(dir, { recursive: true });
 });
 
 test('a release that install removes after the start of the agent is no way back', async () => {

@@ -1,8 +1,8 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, type NodeStatus, servingNames, summarise } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { nodeStatus, type StatusSources } from '../node/node-status.ts';
 import { readAgeing } from '../node/read-ageing.ts';
 import { container, running, settings, settled, unmounted } from '../node/testing/settled-node.ts';
@@ -24,7 +24,7 @@ interface Seen {
 
 /** What the agent of a node reports if it sees this. */
 async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: Seen = {}) {
-  const state = await mkdtemp(join(tmpdir(), 'one-cause-'));
+  const state = temporaryDirectory();
   // Each node notices it at another moment.
   const errorSince = ago(300 + ips.indexOf(ip));
   const failure = syncError && { fault: 'source', error: syncError, errorSince };

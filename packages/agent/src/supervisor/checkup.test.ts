@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { checkup } from './checkup.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
@@ -16,7 +16,7 @@ let look: ReturnType<typeof checkup>;
 let data: string;
 
 beforeEach(() => {
-  data = mkdtempSync(join(tmpdir(), 'data-'));
+  data = temporaryDirectory();
   for (const directory of ['repo/rrdp', 'tasks/pending']) {
     mkdirSync(join(data, directory), { recursive: true });
   }
@@ -31,7 +31,6 @@ beforeEach(() => {
   const options = { answer, say: () => undefined, publishes: true, places: { data }, delayMs: 0 };
   look = checkup(options, startedMs);
 });
-afterEach(() => rmSync(data, { recursive: true }));
 
 async function looks(times: number): Promise<readonly string[] | null> {
   let found: readonly Fault[] | null = null;

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs } from '@krillmanager/core';
 import { isFull } from '../../../testkit/src/counts.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { placesBelow } from './paths.ts';
 import {
   type Killable,
@@ -17,7 +17,7 @@ import {
 } from './testing/killable.ts';
 
 const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
-const root = await mkdtemp(join(tmpdir(), 'initialise-'));
+const root = temporaryDirectory();
 const places = placesBelow(root);
 let supervisor: Killable | undefined;
 
@@ -25,7 +25,6 @@ jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
 
 afterAll(async () => {
   await supervisor?.kill();
-  await rm(root, { recursive: true });
 });
 
 /** Prepares Krill's directories as `init` does for a mode. They need not be on a volume. */

@@ -1,7 +1,6 @@
-import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import {
   type ClusterSettings,
   defaultsVersion,
@@ -11,6 +10,7 @@ import {
   usualSettings,
   whyClusterOwns,
 } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 import { placesBelow } from './paths.ts';
 
@@ -67,10 +67,9 @@ test('a cluster of an earlier release asks for no dump, and keeps its deltas as 
 
 let data: string;
 
-beforeEach(async () => {
-  data = await mkdtemp(join(tmpdir(), 'data-'));
+beforeEach(() => {
+  data = temporaryDirectory();
 });
-afterEach(() => rm(data, { recursive: true }));
 
 const own = { mode: 'own', ca: 'main' } as const;
 

@@ -1,16 +1,16 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
 import { isFull } from '../../../testkit/src/counts.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { unpacked } from '../../../testkit/src/unpacked.ts';
 import { tryKrill } from '../trial/try-krill.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
@@ -22,13 +22,12 @@ beforeAll(useRealKrill, 30 * minuteMs);
 let dir: string;
 let ends: (() => unknown)[];
 beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'krill-'));
+  dir = temporaryDirectory();
   await mkdir(join(dir, 'kept'));
   ends = [];
 });
 afterEach(async () => {
   for (const end of ends) await end();
-  await rm(dir, { recursive: true });
 });
 
 type Krill = Partial<ClusterSettings['krill']>;

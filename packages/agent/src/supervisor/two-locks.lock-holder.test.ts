@@ -1,8 +1,8 @@
-import { mkdtemp, readdir, readlink, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 import { type HeldLock, tryLock } from './two-locks.ts';
 
@@ -10,11 +10,10 @@ const wanted = new AbortController().signal;
 let directory: string;
 let file: string;
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'lock-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
   file = join(directory, 'a');
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 async function take(): Promise<HeldLock> {
   const attempt = await tryLock(file, wanted);

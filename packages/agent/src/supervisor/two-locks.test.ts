@@ -1,9 +1,8 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { counts } from '../../../testkit/src/counts.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { contendEveryMs } from './policy.ts';
 import { holdersOf } from './testing/holders-of.ts';
 import { TwoLocks, tryLock } from './two-locks.ts';
@@ -15,11 +14,10 @@ let files: readonly [string, string];
 
 jest.setTimeout(300_000);
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'locks-'));
+beforeEach(() => {
+  directory = temporaryDirectory();
   files = [join(directory, 'a'), join(directory, 'b')];
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 async function hold(): Promise<TwoLocks> {
   const outcome = await TwoLocks.contend(files, wanted);

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type Places, placesBelow } from './paths.ts';
 import { judgeCa, watchCa } from './watch-ca.ts';
 
@@ -87,7 +87,7 @@ describe('while Krill runs', () => {
   let watched: Promise<void>;
 
   beforeAll(async () => {
-    root = await mkdtemp(join(tmpdir(), 'ca-'));
+    root = temporaryDirectory();
     places = placesBelow(root);
     for (const path of [places.ca, places.childRequest]) {
       await mkdir(dirname(path), { recursive: true });
@@ -102,7 +102,6 @@ describe('while Krill runs', () => {
     const krill = { mode: 'third-party', ca: 'renamed' } as const;
     watched = watchCa({ places, lookEveryMs: 50, answer }, krill, over.signal);
   });
-  afterAll(() => rm(root, { recursive: true }));
 
   const reported = (lacks: string | null) =>
     waitUntil(async () => {

@@ -1,9 +1,9 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { messageOf, parseConfiguration, UserError } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readGivenFiles } from './given-files.ts';
 
 const names = ['krill.lab', 'rrdp.lab'];
@@ -12,7 +12,7 @@ let dir = '';
 const at = (name: string): string => join(dir, name);
 
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'given-'));
+  dir = temporaryDirectory();
   const now = opensslCertificates({ scratch: dir });
   const past = opensslCertificates({ scratch: dir, now: () => Date.now() - yearMs });
   const later = opensslCertificates({ scratch: dir, now: () => Date.now() + yearMs });
@@ -40,8 +40,6 @@ beforeAll(async () => {
 
 const asWindowsSaves = (text: string): Buffer =>
   Buffer.from(`\ufeff${text.trimEnd().replaceAll('\n', '\r\n')}`, 'utf16le');
-
-afterAll(() => rm(dir, { recursive: true }));
 
 const configuration = (certificate: string, key: string, token?: string) =>
   parseConfiguration({

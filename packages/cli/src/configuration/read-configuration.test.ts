@@ -1,8 +1,8 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { Options } from '../given-options.ts';
 import { noConfiguration, readConfiguration, type Surroundings } from './read-configuration.ts';
 
@@ -113,7 +113,7 @@ describe('without a file', () => {
 });
 
 test('--slave-ips replaces the nodes of the file before the checks', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'read-'));
+  const dir = temporaryDirectory();
   const config = join(dir, 'km.yaml');
   const file = `domains: a.example
 nodes: [10.0.0.1, 10.0.0.2]
@@ -124,11 +124,10 @@ tls: { mode: private }
   const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
   await expect(read({ config }, surroundings())).rejects.toThrow('is not one of the nodes');
   expect(await read({ config }, { ...surroundings(), nodes })).toMatchObject({ nodes });
-  await rm(dir, { recursive: true });
 });
 
 test("--use-lets-encrypt-staging asks Let's Encrypt's test server, with tls.mode acme only", async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'read-'));
+  const dir = temporaryDirectory();
   const config = join(dir, 'km.yaml');
   const options = { config, useLetsEncryptStaging: true };
   await writeFile(config, 'domains: a.example\ntls: { mode: acme, email: a@a.example }\n');
@@ -139,14 +138,12 @@ test("--use-lets-encrypt-staging asks Let's Encrypt's test server, with tls.mode
   await expect(read(options, surroundings())).rejects.toThrow(
     '--use-lets-encrypt-staging tls.directory: is not known with tls.mode: "private"',
   );
-  await rm(dir, { recursive: true });
 });
 
 test('a file is read as Windows programs save it', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'read-'));
+  const dir = temporaryDirectory();
   const config = join(dir, 'km.yaml');
   const text = '\ufeffdomains:\u00a0a.example\r\ntls:\r\n  mode: private';
   await writeFile(config, Buffer.from(text, 'utf16le'));
   expect(await read({ config }, surroundings())).toMatchObject({ domains: { krill: 'a.example' } });
-  await rm(dir, { recursive: true });
 });

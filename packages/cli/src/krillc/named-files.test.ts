@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { copyDescriptors, namedFiles } from './krillc-command.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'named-'));
+const root = temporaryDirectory();
 const here = join(root, 'here');
 mkdirSync(here);
 for (const name of ['request.xml', 'here/delta']) writeFileSync(join(root, name), '');
-afterAll(() => rmSync(root, { recursive: true }));
 
 const request = join(root, 'request.xml');
 const delta = join(here, 'delta');

@@ -12,7 +12,6 @@ import {
 import type { RequestListener } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { type AddressInfo, connect, createServer as createTcpServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
@@ -22,6 +21,7 @@ import { knownAuthorities, opensslCertificates } from '@krillmanager/host';
 import * as reader from '@krillmanager/krillsync';
 import { manifest } from '../../../krillsync/src/testing/manifest.ts';
 import { RrdpRepository } from '../../../testkit/src/rrdp-repository.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { fetchFrom } from './fetch-from-address.ts';
 import { probeText } from './print-probe.ts';
 import { probe } from './probe.ts';
@@ -31,8 +31,7 @@ const addresses = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const [first = '', second = '', third = ''] = addresses;
 const hourAgo = Date.now() / 1000 - 3600;
 
-const root = mkdtempSync(join(tmpdir(), 'probe-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryDirectory();
 
 let authority: KeyPair;
 let certificates: Record<'good' | 'expired' | 'ofOther', KeyPair>;

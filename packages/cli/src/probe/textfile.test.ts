@@ -1,7 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { ProbeResult } from './probe.ts';
 import { probeMetrics, requireTextfile, writeTextfile } from './textfile.ts';
 
@@ -50,7 +50,7 @@ test('the metrics have all known values', async () => {
 });
 
 test('the file is replaced as a whole, and all users can read it', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'textfile-'));
+  const dir = temporaryDirectory();
   const file = join(dir, 'probe.prom');
   await writeTextfile(file, 'old\n');
   await writeTextfile(file, 'new\n');
@@ -58,7 +58,6 @@ test('the file is replaced as a whole, and all users can read it', async () => {
   expect(statSync(file).mode & 0o777).toBe(0o644);
   expect(readdirSync(dir)).toEqual(['probe.prom']);
   await expect(writeTextfile(join(file, 'x.prom'), '')).rejects.toThrow(/^cannot write .*x.prom: /);
-  rmSync(dir, { recursive: true });
 });
 
 test('a file that node_exporter does not read is refused', () => {

@@ -1,20 +1,19 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { paths } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { knownSecrets } from './known-secrets.ts';
 import { makeReport } from './make-report.ts';
 import { removeSecrets } from './remove-secrets.ts';
 import { type Argv, reportParts } from './report-parts.ts';
 
 let root: string;
-beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'report-test-'));
+beforeEach(() => {
+  root = temporaryDirectory();
 });
-afterEach(() => rm(root, { recursive: true }));
 
 const secret = (): string => randomBytes(32).toString('hex');
 const [adminToken, joinSecret, swarmSecret, eabKey, typed] = Array.from({ length: 5 }, secret) as [

@@ -1,19 +1,18 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { messageOf, type VolumeFiles } from '@krillmanager/core';
 import { backupList, hashesOf } from '../../../krill-data/src/archive/backup-list.ts';
 import { openBackup } from '../../../krill-data/src/archive/open-backup.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readOrigin } from './read-origin.ts';
 
 let work: string;
-beforeEach(async () => {
-  work = await mkdtemp(join(tmpdir(), 'origin-test-'));
+beforeEach(() => {
+  work = temporaryDirectory();
 });
-afterEach(() => rm(work, { recursive: true }));
 
 const others = { withParents: [], children: [], publishers: [] };
 const untried: Parameters<typeof readOrigin>[2] = {
@@ -35,8 +34,7 @@ test.each(['0.9.6', '0.13.1'])(
     expect(configuration.domains).toEqual({ krill: name, rrdp: name, rsync: name });
     expect(configuration.krill).toEqual({ mode: 'own', ca: 'example' });
     expect({ cas, text }).toEqual({ cas: ['example'], text: null });
-    await rm(work, { recursive: true });
-    work = await mkdtemp(join(tmpdir(), 'origin-test-'));
+    work = temporaryDirectory();
     expect(await openBackup(dataOf(version), work)).toMatchObject({ krillVersion: version });
   },
 );

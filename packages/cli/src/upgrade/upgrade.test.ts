@@ -1,17 +1,16 @@
-import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { applyRelease } from './apply-release.ts';
 import { openRelease } from './open-release.ts';
 import { releaseBefore } from './release-before.ts';
 import { knowsCommand, runInstalled, schemaOf } from './run-installed.ts';
 
 let dir: string;
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'upgrade-'));
+beforeEach(() => {
+  dir = temporaryDirectory();
 });
-afterEach(() => rm(dir, { recursive: true }));
 
 test.each<readonly [string, readonly string[], string, string | null]>([
   ['the kept one, if all is done', ['2', '2'], '2', '1'],

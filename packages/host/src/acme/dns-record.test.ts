@@ -1,10 +1,10 @@
 import { createSocket } from 'node:dgram';
 import { setServers } from 'node:dns/promises';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type DnsHook, withDnsRecord } from './dns-record.ts';
 
 const cnames: Readonly<Record<string, string>> = {
@@ -34,13 +34,12 @@ let dir: string;
 beforeAll(async () => {
   await once(server.bind(0, '127.0.0.1'), 'listening');
   setServers([`127.0.0.1:${server.address().port}`]);
-  dir = await mkdtemp(join(tmpdir(), 'hook-'));
+  dir = temporaryDirectory();
   const script = `#!/bin/sh\necho "$*" >>${dir}/calls; env >${dir}/env\n`;
   await writeFile(join(dir, 'hook'), script, { mode: 0o755 });
 });
-afterAll(async () => {
+afterAll(() => {
   server.close();
-  await rm(dir, { recursive: true });
 });
 
 async function calls(options: Partial<DnsHook>, domain = 'rrdp.lab'): Promise<string> {

@@ -1,15 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { link, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { lastUnhealedFiles, linkOf, recordsOf } from './own-brick.ts';
 
 let brick: string;
-beforeEach(async () => {
-  brick = await mkdtemp(join(tmpdir(), 'brick-'));
+beforeEach(() => {
+  brick = temporaryDirectory();
 });
-afterEach(() => rm(brick, { recursive: true }));
 
 /** A file as GlusterFS stores it, and its entry in an index. */
 async function store(name: string, index: 'dirty' | 'xattrop' | null): Promise<void> {

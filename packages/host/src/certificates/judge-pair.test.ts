@@ -1,10 +1,8 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createServer } from 'node:tls';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { judgeServer } from './judge-pair.ts';
 import { type Chain, issueChain, publicPolicy } from './testing/issue-chain.ts';
 
@@ -12,10 +10,9 @@ const names = ['krill.example.net', 'rrdp.example.net'];
 let dir = '';
 let chain: Chain;
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'server-'));
+  dir = temporaryDirectory();
   chain = await issueChain(dir, names);
 });
-afterAll(() => rm(dir, { recursive: true }));
 
 /** The verdict of a client on a server with this certificate. */
 async function judge(cert: string, key: string, authority: string | null) {

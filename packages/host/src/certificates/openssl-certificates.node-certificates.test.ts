@@ -1,9 +1,8 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { readdir } from 'node:fs/promises';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, parseIp } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { nodeCertificates, opensslCertificates } from './openssl-certificates.ts';
 
 const ip = parseIp('10.55.0.2');
@@ -11,10 +10,9 @@ let scratch: string;
 let authority: KeyPair;
 
 beforeAll(async () => {
-  scratch = await mkdtemp(join(tmpdir(), 'certificates-'));
+  scratch = temporaryDirectory();
   authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
 });
-afterAll(() => rm(scratch, { recursive: true }));
 
 describe('the certificate of an agent', () => {
   test('is for both ends, for this node, for the key that asked', async () => {

@@ -1,13 +1,13 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { KeyPair } from '@krillmanager/core';
 import { dayMs } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { runCommand } from '../run.ts';
 import { opensslCertificates } from './openssl-certificates.ts';
 
@@ -17,12 +17,11 @@ let authority: KeyPair;
 let server: KeyPair;
 
 beforeAll(async () => {
-  scratch = await mkdtemp(join(tmpdir(), 'certificates-'));
+  scratch = temporaryDirectory();
   const certificates = opensslCertificates({ scratch });
   authority = await certificates.authority('Krill Manager cluster a/b=c', 3650);
   server = await certificates.server(authority, names, 90);
 });
-afterAll(() => rm(scratch, { recursive: true }));
 
 const printed = async (pem: string, ...what: string[]) =>
   (await runCommand(['openssl', 'x509', '-noout', ...what], { input: pem })).stdout;

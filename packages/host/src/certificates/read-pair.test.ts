@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, messageOf } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { authorityExtensions, serverExtensions } from './openssl-certificates.ts';
 import { readPair } from './read-pair.ts';
 import { type Chain, issueChain, publicPolicy } from './testing/issue-chain.ts';
@@ -15,12 +15,11 @@ let server: KeyPair;
 let whole = '';
 
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'pairs-'));
+  dir = temporaryDirectory();
   chain = await issueChain(dir, domains);
   server = await chain.server();
   whole = server.certificate + chain.intermediate.certificate;
 });
-afterAll(() => rm(dir, { recursive: true }));
 
 interface Found {
   readonly fault?: string;

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { hostNames } from '../files/host-names.ts';
 import {
   brickState,
@@ -15,10 +15,9 @@ import {
 import { allListeningPorts, countConnections, ipv4Routes, listeningPorts } from './net-tables.ts';
 
 let dir: string;
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'local-facts-'));
+beforeEach(() => {
+  dir = temporaryDirectory();
 });
-afterEach(() => rm(dir, { recursive: true }));
 
 test('ports: of IPv4 and IPv6, listening ones only, each once', () => {
   const tcp = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid

@@ -1,17 +1,16 @@
-import { chmod, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readJoinSecret } from './given-file.ts';
 
 const secret = '0123456789abcdef0123456789abcdef';
 let dir: string;
 let file: string;
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'join-secret-'));
+beforeEach(() => {
+  dir = temporaryDirectory();
   file = join(dir, 'secret');
 });
-afterEach(() => rm(dir, { recursive: true }));
 
 test.each([
   ['UTF-8', `${secret}\n`],

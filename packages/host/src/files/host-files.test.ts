@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { hostFiles } from './host-files.ts';
 
 const files = hostFiles();
@@ -9,10 +9,9 @@ const uid = process.getuid?.() ?? 0;
 const gid = process.getgid?.() ?? 0;
 let dir: string;
 
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'host-files-'));
+beforeEach(() => {
+  dir = temporaryDirectory();
 });
-afterEach(() => rm(dir, { recursive: true }));
 
 describe('hostFiles', () => {
   test('writes with the rights asked for, whatever the umask, and makes the directories', async () => {

@@ -1,8 +1,8 @@
-import { chmod, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { assignIn, hostNames, namedIn } from './host-names.ts';
 
 const ips = (...texts: string[]) => texts.map(parseIp);
@@ -52,12 +52,11 @@ describe('hostNames', () => {
   let dir: string;
   let path: string;
   beforeEach(async () => {
-    dir = await mkdtemp(join(tmpdir(), 'host-names-'));
+    dir = temporaryDirectory();
     path = join(dir, 'hosts');
     await writeFile(path, '127.0.0.1 localhost\n');
     await chmod(path, 0o640);
   });
-  afterEach(() => rm(dir, { recursive: true }));
 
   test('assigns, lists and removes names, and keeps the file mode', async () => {
     const names = hostNames(path);

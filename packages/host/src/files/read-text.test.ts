@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readText } from './read-text.ts';
 
 const program = fileURLToPath(new URL('read-text.ts', import.meta.url));
@@ -12,11 +12,10 @@ let dir: string;
 let path: string;
 
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'krillmanager-read-'));
+  dir = temporaryDirectory();
   path = join(dir, 'settings.json');
   await writeFile(path, '{}');
 });
-afterAll(() => rm(dir, { recursive: true, force: true }));
 
 /** Reads the file in a process in which strace lets some system calls on it fail. */
 async function readInjured(call: string, injury: string): Promise<string> {

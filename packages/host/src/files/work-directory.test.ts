@@ -1,12 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { mkdir, readdir, stat } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { withWorkDirectory } from './work-directory.ts';
 
 test('a work directory goes with its command, also if that was killed', async () => {
-  const parent = await mkdtemp(join(tmpdir(), 'work-test-'));
+  const parent = temporaryDirectory();
   const dead = spawnSync('true').pid;
   const others = [
     `.krillmanager-${hostname()}-${process.ppid}-a`,
@@ -23,5 +24,4 @@ test('a work directory goes with its command, also if that was killed', async ()
   const failed = withWorkDirectory(parent, () => Promise.reject(new Error('no')));
   await expect(failed).rejects.toThrow('no');
   expect((await readdir(parent)).toSorted()).toEqual(others.toSorted());
-  await rm(parent, { recursive: true });
 });

@@ -1,9 +1,10 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { parseIp, usualSettings } from '@krillmanager/core';
 import { execa } from 'execa';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { firewalldCommands, ufwCommands } from './open-cluster-ports.ts';
 
 /** Debian's own programs, unpacked by scripts/bootstrap and never installed. */
@@ -17,11 +18,10 @@ let root: string;
 
 beforeEach(() => {
   if (!existsSync(unpacked)) throw new Error(`no ${unpacked}: run scripts/bootstrap`);
-  root = mkdtempSync(join(tmpdir(), 'firewall-'));
+  root = temporaryDirectory();
   cpSync(unpacked, root, { recursive: true });
   mkdirSync(join(root, 'zones'));
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const run = async (program: string, argv: readonly string[]) => {
   const env = { PYTHONPATH: join(root, 'usr/lib/python3/dist-packages') };

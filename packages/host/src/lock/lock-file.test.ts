@@ -1,18 +1,16 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type LockAttempt, lockFile, thisHolder } from './lock-file.ts';
 
 let dir: string;
 let path: string;
-beforeEach(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'lock-file-'));
+beforeEach(() => {
+  dir = temporaryDirectory();
   path = join(dir, 'run', 'init.lock');
 });
-afterEach(() => rm(dir, { recursive: true }));
 
 const taken = async (attempt: Promise<LockAttempt>) => {
   const result = await attempt;

@@ -1,11 +1,11 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { mostOpenFiles } from './open-files.ts';
 
 test('a container has the open files of its busiest process', async () => {
-  const proc = mkdtempSync(join(tmpdir(), 'proc-'));
+  const proc = temporaryDirectory();
   const processes: readonly (readonly [number, string, number])[] = [
     [1, '0::/init.scope', 9],
     [20, '0::/system.slice/docker-c1.scope', 3],

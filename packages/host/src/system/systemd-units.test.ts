@@ -1,19 +1,18 @@
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { rememberedSince } from './systemd-units.ts';
 
 let links: string;
 let asked: number;
 let now: { ms: number; monotonicMs: number; activeMs: number };
 
-beforeEach(async () => {
-  links = await mkdtemp(join(tmpdir(), 'units-'));
+beforeEach(() => {
+  links = temporaryDirectory();
   asked = 0;
   now = { ms: 1_000_000, monotonicMs: 60_000, activeMs: 50_000 };
 });
-afterEach(() => rm(links, { recursive: true }));
 
 const since = () =>
   rememberedSince('a.mount', {

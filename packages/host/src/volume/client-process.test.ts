@@ -1,20 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { clientsOf, endClients, mountAt } from './client-process.ts';
 
 const client = ['/usr/sbin/glusterfs', '--process-name', 'fuse', '--volfile-id=/v', '/mnt/volume'];
 
 let proc: string;
 beforeEach(async () => {
-  proc = await mkdtemp(join(tmpdir(), 'proc-'));
+  proc = temporaryDirectory();
   await writeFile(join(proc, 'uptime'), '1 1');
   await living(1, ['/sbin/init']);
 });
-afterEach(() => rm(proc, { recursive: true }));
 
 /** @param root the number of the mount at its root */
 async function living(pid: number, argv: readonly string[], root = 22): Promise<void> {

@@ -1,17 +1,16 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 
 let root: string;
 
 beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'krillmanager-confined-'));
+  root = temporaryDirectory();
   await writeFile(join(root, 'old'), 'text');
 });
-afterAll(() => rm(root, { recursive: true, force: true }));
 
 /** Runs statements with `files` in a process in which strace lets system calls fail. */
 function runInjured(injury: readonly string[], statements: string) {

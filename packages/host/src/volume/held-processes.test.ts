@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type HeldProcess, heldProcesses, heldWatch } from './held-processes.ts';
 
 const mounts = `22 1 8:1 / / rw - ext4 /dev/sda1 rw
@@ -12,10 +12,9 @@ const bound = `${elsewhere}78 77 0:51 /krill /var/krill rw - fuse.glusterfs km-1
 
 let proc: string;
 beforeEach(async () => {
-  proc = await mkdtemp(join(tmpdir(), 'proc-'));
+  proc = temporaryDirectory();
   await process1(mounts);
 });
-afterEach(() => rm(proc, { recursive: true }));
 
 const process1 = (mountinfo: string) => thread('1', '1', { ...living, mountinfo });
 

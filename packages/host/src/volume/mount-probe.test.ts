@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { comesBack, copiesProbe, type ProbeResult, parseClients } from './mount-probe.ts';
 
 const patienceMs = 15_000;
@@ -81,7 +81,7 @@ test.each<readonly [string, readonly string[], readonly string[]]>([
 });
 
 test('reads the files of the clients, and no other layer', async () => {
-  const mountPoint = await mkdtemp(join(tmpdir(), 'copies-'));
+  const mountPoint = temporaryDirectory();
   const active = join(mountPoint, '.meta/graphs/active');
   const write = async (layer: string, isConnected: number) => {
     await mkdir(join(active, layer, 'options'), { recursive: true });

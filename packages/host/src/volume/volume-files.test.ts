@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { UserError, type VolumeFiles } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { Argv } from '../run.ts';
 import { volumeFiles } from './volume-files.ts';
 
@@ -20,11 +20,10 @@ const access = { mode: 0o600, uid: process.getuid?.() ?? 0, gid: process.getgid?
 let root: string;
 let files: VolumeFiles;
 
-beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'volume-files-'));
+beforeEach(() => {
+  root = temporaryDirectory();
   files = volumeFiles({ root, child: childOf(root) });
 });
-afterEach(() => rm(root, { recursive: true }));
 
 describe('volumeFiles', () => {
   test('writes and reads, with the rights asked for, and makes the directories', async () => {
@@ -85,7 +84,7 @@ describe('volumeFiles', () => {
   );
 
   test('follows no symbolic link, neither as directory nor as file', async () => {
-    const outside = await mkdtemp(join(tmpdir(), 'outside-'));
+    const outside = temporaryDirectory();
     await writeFile(join(outside, 'file'), 'outside');
     await symlink(outside, join(root, 'dir'));
     await symlink(join(outside, 'file'), join(root, 'link'));
@@ -96,7 +95,6 @@ describe('volumeFiles', () => {
     await files.remove('dir');
     expect(await readFile(join(outside, 'file'), 'utf8')).toBe('outside');
     expect(await readFile(join(root, 'link'), 'utf8')).toBe('inside');
-    await rm(outside, { recursive: true });
   });
 
   test('refuses when nothing is mounted at the root, where a mount is due', async () => {

@@ -1,8 +1,8 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { lockFile, thisHolder } from '../lock/lock-file.ts';
 import type { Argv } from '../run.ts';
 import { type HeldVolumeLock, volumeLock } from './volume-lock.ts';
@@ -13,10 +13,9 @@ const module = join(import.meta.dirname, 'run-volume-child.ts');
 const freshMs = 100;
 
 let root: string;
-beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'volume-lock-'));
+beforeEach(() => {
+  root = temporaryDirectory();
 });
-afterEach(() => rm(root, { recursive: true }));
 
 /** The process collects garbage all the time, and ends once the file "die" exists. */
 const lock = (command: string, mounted = false) => {

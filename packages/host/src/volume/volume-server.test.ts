@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { prepareMountPoint, usualOptions, volumeServer } from './volume-server.ts';
 
 const [own, other, nowhere] = ['127.0.0.1', '127.0.0.2', '255.255.255.255'].map(parseIp) as [
@@ -34,10 +34,9 @@ test('the options that a drop-in repeats are those of the unit', () => {
 let directory: string;
 
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'mount-point-'));
+  directory = temporaryDirectory();
   await writeFile(join(directory, 'krill.conf'), '');
 });
-afterEach(() => rm(directory, { recursive: true }));
 
 test('files in it would be hidden by the volume: refused', async () => {
   const prepared = prepareMountPoint(directory, async () => false);

@@ -1,19 +1,18 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readRepository } from '../repository.ts';
 import { session } from '../testing/sample-data.ts';
 import { backupList } from './backup-list.ts';
 import { backupName, makeBackup } from './make-backup.ts';
 
 let root: string;
-beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'backup-test-'));
+beforeEach(() => {
+  root = temporaryDirectory();
 });
-afterEach(() => rm(root, { recursive: true }));
 
 async function put(directory: string, files: Readonly<Record<string, object>>): Promise<void> {
   for (const [path, content] of Object.entries(files)) {

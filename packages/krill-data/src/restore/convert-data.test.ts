@@ -1,17 +1,16 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { type ContainerSpec, openSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { convertData } from './convert-data.ts';
 import { describeMove, moveService } from './move-service.ts';
 
 let data: string;
 beforeEach(async () => {
-  data = await mkdtemp(join(tmpdir(), 'upgrade-test-'));
+  data = temporaryDirectory();
   await mkdir(join(data, 'cas/ca'), { recursive: true });
 });
-afterEach(() => rm(data, { recursive: true }));
 
 const settings = openSettings({
   domains: { krill: 'k.test', rrdp: 'r.test', rsync: 's.test' },

@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { adoptRepository } from './adopt-repository.ts';
 
 let data: string;
@@ -9,10 +9,9 @@ const file = () => join(data, 'pubd_objects/0/snapshot.json');
 const never = new AbortController().signal;
 
 beforeEach(async () => {
-  data = await mkdtemp(join(tmpdir(), 'data-'));
+  data = temporaryDirectory();
   await mkdir(join(file(), '..'), { recursive: true });
 });
-afterEach(() => rm(data, { recursive: true }));
 
 /** The record as Krill 0.16 writes it, with this number of published objects. */
 const record = (repository: string, published: number): string => {

@@ -1,19 +1,18 @@
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { askForSerial, takeUpTasks } from './take-up-tasks.ts';
 
 let root: string;
 let tasks: string;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'tasks-'));
+  root = temporaryDirectory();
   tasks = join(root, 'tasks');
   await takeUpTasks(root);
 });
-afterEach(() => rm(root, { recursive: true }));
 
 const firstDueMs = async () => Number.parseInt(`${await readdir(join(tasks, 'pending'))}`, 10);
 

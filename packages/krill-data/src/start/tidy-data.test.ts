@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { hasDeletedAllCas } from '../cas.ts';
 import { prepareData } from './prepare-data.ts';
 import {
@@ -14,10 +14,9 @@ import {
 let data: string;
 
 beforeEach(async () => {
-  data = await mkdtemp(join(tmpdir(), 'data-'));
+  data = temporaryDirectory();
   await mkdir(join(data, '.tmp'));
 });
-afterEach(() => rm(data, { recursive: true }));
 
 async function heardOf(cas: number): Promise<void> {
   for (let ca = 0; ca < cas; ca += 1)

@@ -1,16 +1,15 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach } from '@jest/globals';
+import { beforeEach } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { data } from './sample-data.ts';
 
 /** An empty directory for each test of the file that imports this one. */
 export let root: string;
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), 'restore-test-'));
+  root = temporaryDirectory();
   await mkdir(join(root, 'work'));
 });
-afterEach(() => rm(root, { recursive: true }));
 
 export async function put(directory: string, files: Readonly<Record<string, object>> = data) {
   for (const [path, content] of Object.entries(files)) {

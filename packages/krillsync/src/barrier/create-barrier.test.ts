@@ -1,18 +1,17 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { peerBarrier } from './create-barrier.ts';
 import type { PeerBarrier } from './peer-barrier.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'barrier-'));
+const root = temporaryDirectory();
 const dir = join(root, 'shared');
 let barriers: readonly PeerBarrier[] = [];
 
 afterEach(() => {
   for (const barrier of barriers) barrier.close();
-  rmSync(root, { recursive: true });
 });
 
 test('two servers with one state directory, copied, get two names and wait for each other', async () => {

@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { Log } from '../command/log.ts';
 import { MarkerProcess } from './marker-process.ts';
 import { PeerBarrier } from './peer-barrier.ts';
@@ -21,14 +21,13 @@ let dir: string;
 let barriers: PeerBarrier[] = [];
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'barrier-'));
+  dir = temporaryDirectory();
   warnings.length = 0;
 });
 
 afterEach(() => {
   for (const barrier of barriers) barrier.close();
   barriers = [];
-  rmSync(dir, { recursive: true, force: true });
 });
 
 function node(name: string, deadlineMs: number, argv?: readonly [string, ...string[]]) {

@@ -1,15 +1,7 @@
-import {
-  linkSync,
-  mkdtempSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { markerStaleMs } from '../limits.ts';
 import { type Marker, MarkerDirectory, markerFile, parseMarkerFile } from './marker-directory.ts';
 
@@ -52,9 +44,8 @@ describe("a marker's name", () => {
 describe('the shared directory', () => {
   let dir: string;
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'markers-'));
+    dir = temporaryDirectory();
   });
-  afterEach(() => rmSync(dir, { recursive: true }));
 
   test('has one file for each node, and every node sees all', () => {
     const [a, b] = [new MarkerDirectory(dir), new MarkerDirectory(dir)];

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'krill-sync-'));
+const dir = temporaryDirectory();
 const program = join(dir, 'krill-sync');
 const source = join(dir, 'source');
 
@@ -16,8 +16,6 @@ beforeAll(() => {
   writeFileSync(program, `#!/bin/bash\nexec -a krill-sync ${process.execPath} ${main} "$@"\n`);
   chmodSync(program, 0o755);
 });
-
-afterAll(() => rmSync(dir, { recursive: true }));
 
 test.each(['', '--pre-validate /bin/true --tal-reject-invalid', '--offline-validation'])(
   "a crontab line of krill-sync's works unchanged, with cron's environment: %s",

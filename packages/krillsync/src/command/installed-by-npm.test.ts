@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 
 const environment = { ...process.env, NODE_OPTIONS: '' };
 
 test('runs from below node_modules, where npm puts the sources', () => {
-  const scratch = mkdtempSync(join(tmpdir(), 'npm-'));
+  const scratch = temporaryDirectory();
   const installed = join(scratch, 'node_modules/krillmanager');
   mkdirSync(join(installed, 'packages'), { recursive: true });
   for (const part of ['bin', 'package.json'])

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { element } from '../testing/manifest.ts';
 import {
   aspa,
@@ -15,8 +14,7 @@ import {
 import { signedObjects } from '../testing/signed-objects.ts';
 import { readPayloads } from './read-payloads.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'payloads-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = temporaryDirectory();
 
 const of = (as: number, ...prefixes: readonly string[]) => roa({ as, prefixes });
 

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { counts, isFull } from '@krillmanager/testkit';
 import fc from 'fast-check';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { KrillsyncError } from '../krillsync-error.ts';
 import { anything, type Kind, promised, sound } from '../testing/random-rrdp.ts';
 import { Cutter, PieceReader } from './piece.ts';
@@ -85,8 +85,7 @@ function holds<T extends [unknown, ...unknown[]]>(property: fc.IProperty<T>): vo
 }
 
 describe('the scanner', () => {
-  const dir = mkdtempSync(join(tmpdir(), 'krillsync-fuzz-'));
-  afterAll(() => rmSync(dir, { recursive: true }));
+  const dir = temporaryDirectory();
 
   test.each(kinds)(
     'reads all of a valid %s, in any chunks',

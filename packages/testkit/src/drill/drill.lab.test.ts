@@ -6,7 +6,6 @@ import type { LabHost } from '../lab.ts';
 import { sessionAt } from '../proof/added-roas.ts';
 import { Cluster } from '../proof/cluster.ts';
 import { probeLiveness } from '../proof/liveness.ts';
-import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
 import { allFaults } from './deal-faults.ts';
 import { Drill } from './drill.ts';
@@ -22,8 +21,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 jest.setTimeout(15 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
+  await cluster.form(hosts);
 }, 40 * minuteMs);
 
 afterAll(() => lab.down(), minuteMs);

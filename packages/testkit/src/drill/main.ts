@@ -3,7 +3,6 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
-import { smallTestbed } from '../proof/small-testbed.ts';
 import { allFaults, faultsNamed } from './deal-faults.ts';
 import { Drill } from './drill.ts';
 import { History } from './history.ts';
@@ -63,8 +62,7 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   cluster.release = options.release ?? null;
   const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
   say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.initWith(hosts.slice(1));
+  await cluster.form(hosts);
   const history = new History(`${seed}-on-${nodes}`);
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);

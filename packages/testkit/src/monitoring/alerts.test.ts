@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { alertRules, dashboard, prometheusPrograms } from './prometheus.ts';
 
 type Series = Readonly<Record<string, string>>;
@@ -129,7 +129,7 @@ const scenario = (name: string, series: Series, tests: readonly object[]) => ({
 
 /** promtool fails, and says why, if a scenario has another result. */
 function expectRulesToPass(tests: readonly object[]): void {
-  const file = join(mkdtempSync(join(tmpdir(), 'alerts-')), 'tests.json');
+  const file = join(temporaryDirectory(), 'tests.json');
   const evaluation = { rule_files: [alertRules], evaluation_interval: '1m', tests };
   writeFileSync(file, JSON.stringify(evaluation));
   execFileSync(join(prometheusPrograms, 'promtool'), ['test', 'rules', file], { stdio: 'pipe' });

@@ -14,9 +14,7 @@ const first = smallTestbed.cas * smallTestbed.roas;
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(['h1'], smallTestbed.configuration);
-  await cluster.initWith([]);
-  await cluster.trust('h1');
+  await cluster.form(['h1']);
 });
 afterAll(() => lab.down());
 

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { ClusterFault, IpFamily } from '@krillmanager/core';
+import { type ClusterFault, type IpFamily, minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost, type LabPlace } from '../lab.ts';
 import { runProgram } from '../run-program.ts';
 import {
@@ -11,6 +11,7 @@ import {
   type Validation,
   validate,
 } from './relying-party.ts';
+import { smallTestbed } from './small-testbed.ts';
 import { eventually } from './until.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -101,6 +102,18 @@ export class Cluster {
     await this.lab.sh(master, file, { stdin: configuration });
     const peers = hosts.map((host) => this.ip(host)).join();
     for (const host of hosts) await this.lab.sh(host, `open-cluster-ports --peers=${peers}`);
+  }
+
+  /** New hosts become a healthy cluster, which validators can use. */
+  async form(
+    hosts: readonly LabHost[],
+    configuration: string = smallTestbed.configuration,
+  ): Promise<StatusJson> {
+    await this.prepare(hosts, configuration);
+    await this.initWith(hosts.slice(1));
+    const status = await this.wellAgain('h1', 5 * minuteMs);
+    await this.trust('h1');
+    return status;
   }
 
   ip(host: LabHost): string {

@@ -17,10 +17,7 @@ jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
   lab.base = await labBase('trixie');
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
-  await cluster.wellAgain();
-  await cluster.trust('h1');
+  await cluster.form(hosts);
 }, 30 * minuteMs);
 
 afterAll(() => lab.down());

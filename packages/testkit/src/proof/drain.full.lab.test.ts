@@ -18,10 +18,7 @@ let others: readonly LabHost[] = [];
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
-  const { krill } = await cluster.wellAgain();
-  await cluster.trust('h1');
+  const { krill } = await cluster.form(hosts);
   krills = cluster.hostOf(krill.node ?? '');
   others = hosts.filter((host) => host !== krills);
 }, 40 * minuteMs);

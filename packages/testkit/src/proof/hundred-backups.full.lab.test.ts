@@ -1,7 +1,6 @@
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +9,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { makeBackup, writeExport } from '@krillmanager/krill-data';
 import { standStillOf } from '../../../agent/src/backup/stand-still.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { eventually } from './until.ts';
 
 const run = promisify(execFile);
@@ -23,7 +23,7 @@ let krill: ChildProcess;
 
 /** Starts a Krill on this machine, on the loopback of a network of its own. */
 beforeAll(async () => {
-  work = await mkdtemp(join(tmpdir(), 'hundred-backups-'));
+  work = temporaryDirectory();
   const { cas, roas } = registry;
   const { stdout } = await run(here('../registry/make-registry'), [String(cas), String(roas)]);
   execFileSync('tar', ['-xf', stdout.trim(), '-C', work]);
@@ -41,7 +41,6 @@ beforeAll(async () => {
 afterAll(async () => {
   krill.kill('SIGKILL');
   await once(krill, 'close');
-  await rm(work, { recursive: true });
 });
 
 const program = execFileSync(here('../../../../scripts/cargo-tool'), ['krill'], {

@@ -1,9 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
 import { smallTestbed } from './small-testbed.ts';
@@ -113,7 +112,7 @@ async function mountAsStranger(): Promise<string> {
     timeout 15 glusterfs -N --xlator-option=transport.address-family=inet6 --log-file="$1/log" \
       --volfile-server=km-fd63--1 --volfile-id=krillmanager "$1/mnt" || true
     cat "$1/log"`;
-  const scratch = mkdtempSync(join(tmpdir(), 'stranger-'));
+  const scratch = temporaryDirectory();
   const argv = ['--mount', '--propagation=private', 'bash', '-euc', script, 'stranger', scratch];
   const { stdout } = await runProgram('unshare', argv, { env: process.env, deadlineMs: 30_000 });
   rmSync(scratch, { recursive: true, force: true });

@@ -15,10 +15,8 @@ const allRoas = smallTestbed.cas * smallTestbed.roas;
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare([node], smallTestbed.configuration);
+  await cluster.form([node]);
   await lab.up(2);
-  await cluster.initWith([]);
-  await cluster.trust(node);
 });
 afterAll(() => lab.down());
 

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -10,6 +9,7 @@ import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { parse } from 'yaml';
 import { RemoteServer } from '../../../agent/src/testing/remote-server.ts';
 import type { LabHost } from '../lab.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { unpacked } from '../unpacked.ts';
 import { fetched } from '../web/fetched.ts';
 import { startLoginProvider } from '../web/login-provider.ts';
@@ -26,7 +26,7 @@ const place = { dir: '/var/tmp/krillmanager-lab-own-settings', net: '10.90.0', n
 const cluster = new Cluster(place);
 const { lab, outside } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const scratch = mkdtempSync(join(tmpdir(), 'own-settings-'));
+const scratch = temporaryDirectory();
 const secretsFile = '/etc/krillmanager/secrets.toml';
 const ca = 'benchmark-0';
 const slow = { deadlineMs: 10 * minuteMs };
@@ -44,10 +44,7 @@ const first = {
 };
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, configuration(first));
-  await cluster.init();
-  await cluster.wellAgain();
-  await cluster.trust('h1');
+  await cluster.form(hosts, configuration(first));
 }, 30 * minuteMs);
 
 const ends: (() => unknown)[] = [];
@@ -56,7 +53,6 @@ afterEach(async () => {
 });
 afterAll(async () => {
   await lab.down();
-  rmSync(scratch, { recursive: true });
 }, 5 * minuteMs);
 
 const write = (host: LabHost, file: string, stdin: string, mode = '644') =>

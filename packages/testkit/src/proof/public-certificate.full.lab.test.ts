@@ -1,9 +1,8 @@
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { Pebble } from '../web/pebble.ts';
 import { Cluster } from './cluster.ts';
 import { smallTestbed } from './small-testbed.ts';
@@ -14,7 +13,7 @@ const place = { dir: '/var/tmp/krillmanager-lab-public', net: '10.81.0', net6: '
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const scratch = mkdtempSync(join(tmpdir(), 'public-'));
+const scratch = temporaryDirectory();
 const pebble = new Pebble(cluster.outside, scratch);
 /** The host to which the names lead in the DNS. */
 let target: LabHost = 'h2';
@@ -22,16 +21,13 @@ let target: LabHost = 'h2';
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
-  await cluster.trust('h1');
+  await cluster.form(hosts);
   await pebble.start({ httpPort: 80, resolve: () => cluster.ip(target) });
   appendFileSync(cluster.authority, await pebble.root());
 }, 10 * minuteMs);
 afterAll(async () => {
   await pebble.stop();
   await lab.down();
-  rmSync(scratch, { recursive: true });
 }, minuteMs);
 
 interface Presented {

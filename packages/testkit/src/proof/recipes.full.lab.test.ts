@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { unpacked } from '../unpacked.ts';
 import { Cluster, ownPackage } from './cluster.ts';
 import { openKrill } from './krill-login.ts';
@@ -18,7 +18,7 @@ const place = { dir: '/var/tmp/krillmanager-lab-recipes', net: '10.91.0', net6: 
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const dir = mkdtempSync(join(tmpdir(), 'recipes-'));
+const dir = temporaryDirectory();
 
 jest.setTimeout(30 * minuteMs);
 
@@ -44,7 +44,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await lab.down();
-  rmSync(dir, { recursive: true });
 }, 5 * minuteMs);
 
 /** @returns the number of changes on each host */

@@ -18,10 +18,7 @@ let added: readonly string[] = [];
 jest.setTimeout(20 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(['h1', 'h2', 'h3', 'h4'], smallTestbed.configuration);
-  await cluster.initWith(['h2', 'h3', 'h4']);
-  await cluster.trust('h1');
-  await cluster.wellAgain('h1', 5 * minuteMs);
+  await cluster.form(['h1', 'h2', 'h3', 'h4']);
 });
 afterAll(() => lab.down());
 

@@ -18,9 +18,7 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 jest.setTimeout(15 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
-  await cluster.trust('h1');
+  await cluster.form(hosts);
   // A test bed publishes its first ROAs some time after init.
   await published('h1');
 });

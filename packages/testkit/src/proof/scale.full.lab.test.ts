@@ -7,7 +7,6 @@ import { objectsOf, putRegistry } from '../registry/put-registry.ts';
 import { Cluster } from './cluster.ts';
 import { type Footprint, footprintOf } from './footprint.ts';
 import { Publishing } from './publisher.ts';
-import { smallTestbed } from './small-testbed.ts';
 import { krillsCodes } from './undisturbed.ts';
 import { eventually } from './until.ts';
 
@@ -24,8 +23,7 @@ const steadySeconds = 600;
 jest.setTimeout(30 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
+  await cluster.form(hosts);
   await putRegistry(lab, registry);
   await cluster.wellAgain('h1', 10 * minuteMs);
   await cluster.trust('h1');

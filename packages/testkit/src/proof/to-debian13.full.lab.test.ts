@@ -18,10 +18,7 @@ let adding: ReturnType<typeof addRoas>;
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(['h1', 'h2', 'h3'], smallTestbed.configuration);
-  await cluster.init();
-  await cluster.wellAgain();
-  await cluster.trust('h1');
+  await cluster.form(['h1', 'h2', 'h3']);
   session = await sessionAt(cluster, 'h1');
   adding = addRoas(cluster, ['h1', 'h2']);
   lab.base = await labBase('trixie');

@@ -18,10 +18,7 @@ const first = smallTestbed.cas * smallTestbed.roas;
 jest.setTimeout(20 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.prepare(hosts, smallTestbed.configuration);
-  await cluster.init();
-  await cluster.wellAgain();
-  await cluster.trust('h1');
+  await cluster.form(hosts);
 }, 30 * minuteMs);
 
 afterAll(() => lab.down());

@@ -74,11 +74,8 @@ export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith 
     beforeAll(async () => {
       const { configuration } = smallTestbed;
       cluster.release = await earlierRelease(commit);
-      await cluster.prepare(hosts, `${configuration}${formedWith}`);
-      await cluster.init();
+      await cluster.form(hosts, `${configuration}${formedWith}`);
       await lab.sh('h1', `cat >${paths.configuration}`, { stdin: configuration });
-      await cluster.wellAgain();
-      await cluster.trust('h1');
     }, 30 * minuteMs);
 
     afterAll(() => lab.down());

@@ -1,8 +1,7 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
@@ -21,14 +20,13 @@ const settings: ClusterSettings = {
 let dir: string;
 let nodes: readonly LocalNginx[];
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'challenge-'));
+  dir = temporaryDirectory();
   nodes = settings.nodes.map((ip) => new LocalNginx(ip, join(dir, ip)));
   const certificates = await servingCertificates(names);
   for (const node of nodes) await node.start(settings, certificates);
 });
 afterAll(async () => {
   for (const node of nodes) await node.stop();
-  await rm(dir, { recursive: true });
 });
 
 const path = '/.well-known/acme-challenge/';

@@ -1,10 +1,9 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type ClusterSettings, krillPortOf, parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
@@ -26,7 +25,7 @@ let dir: string;
 let nginx: LocalNginx;
 let krill: Server;
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'tokens-'));
+  dir = temporaryDirectory();
   const certificates = await servingCertificates([name]);
   const { certificate: cert, key } = certificates.krill;
   krill = createServer({ cert, key }, ({ headers: { authorization } }, answer) => {
@@ -40,7 +39,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await nginx.stop();
   krill.close();
-  await rm(dir, { recursive: true });
 });
 
 const ask = (path: string, ...curl: readonly string[]) =>

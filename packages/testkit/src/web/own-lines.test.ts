@@ -1,9 +1,9 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
@@ -32,7 +32,7 @@ describe.each([
   let nodes: readonly LocalNginx[];
 
   beforeAll(async () => {
-    dir = await mkdtemp(join(tmpdir(), 'own-lines-'));
+    dir = temporaryDirectory();
     const settings: ClusterSettings = {
       ...usualSettings,
       ports,
@@ -60,7 +60,6 @@ describe.each([
   });
   afterAll(async () => {
     for (const node of nodes) await node.stop();
-    await rm(dir, { recursive: true });
   });
 
   const ask = (path: string, ip: string = full, ...curl: readonly string[]) =>

@@ -1,7 +1,6 @@
 import { setServers } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { type AcmePorts, obtainCertificate, readAcmeState } from '@krillmanager/agent';
@@ -14,6 +13,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { isSignedBy, opensslCertificates } from '@krillmanager/host';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { Pebble } from './pebble.ts';
@@ -39,7 +39,7 @@ let laterMs: number;
 beforeAll(async () => {
   // No name server of this machine is asked.
   setServers(['127.0.18.9:9']);
-  dir = await mkdtemp(join(tmpdir(), 'public-'));
+  dir = temporaryDirectory();
   pebble = new Pebble('127.0.18.9', join(dir, 'pebble'));
   const made = await opensslCertificates({ scratch: dir }).accountKey();
   account = { key: made.key.reveal(), thumbprint: made.thumbprint };
@@ -68,7 +68,6 @@ beforeAll(async () => {
 afterAll(async () => {
   await pebble.stop();
   for (const node of nodes) await node.stop();
-  await rm(dir, { recursive: true });
 });
 beforeEach(() => {
   laterMs = 0;

@@ -1,9 +1,9 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { reloadNginx, withHash } from '@krillmanager/agent/logic';
 import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
@@ -24,13 +24,12 @@ const settings: ClusterSettings = {
 let dir: string;
 let nginx: LocalNginx;
 beforeAll(async () => {
-  dir = await mkdtemp(join(tmpdir(), 'reload-'));
+  dir = temporaryDirectory();
   nginx = new LocalNginx(ip, dir);
   await nginx.start(settings, await servingCertificates(Object.values(domains)));
 });
 afterAll(async () => {
   await nginx.stop();
-  await rm(dir, { recursive: true });
 });
 
 /** The deadline runs only after NGINX has logged a refusal, so a busy machine cannot miss it. */

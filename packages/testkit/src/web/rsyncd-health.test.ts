@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 const script = fileURLToPath(new URL('../../../../docker/rsyncd/healthcheck', import.meta.url));
 
@@ -26,7 +26,7 @@ let listener: ChildProcess;
 let port: string;
 
 beforeAll(async () => {
-  dir = mkdtempSync(join(tmpdir(), 'rsyncd-health-'));
+  dir = temporaryDirectory();
   listener = spawn(process.execPath, ['-e', busyListener], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -38,7 +38,6 @@ beforeAll(async () => {
 
 afterAll(() => {
   listener.kill();
-  rmSync(dir, { recursive: true });
 });
 
 test.each([

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -7,6 +6,7 @@ import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillma
 import { Lab } from '../lab.ts';
 import { eventually } from '../proof/until.ts';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { cachesInFront } from './caches-in-front.ts';
 import { type Answer, type Asked, fetched } from './fetched.ts';
 import { krillFrontDoor } from './krill-front-door.ts';
@@ -25,7 +25,7 @@ const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-serving', net: '10.76.0', 
 const [h1, h2] = [new ServingNode(lab, 'h1'), new ServingNode(lab, 'h2')];
 const nodes = [h1, h2];
 const publication = new Publication(lab, nodes);
-const scratch = mkdtempSync(join(tmpdir(), 'serving-'));
+const scratch = temporaryDirectory();
 const authority = join(scratch, 'ca.pem');
 const notification = 'https://rrdp.lab/rrdp/notification.xml';
 
@@ -68,7 +68,6 @@ beforeAll(async () => {
 
 afterAll(async () => {
   publication.remove();
-  rmSync(scratch, { recursive: true });
   await lab.down();
 }, minuteMs);
 

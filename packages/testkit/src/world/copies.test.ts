@@ -1,8 +1,6 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
@@ -64,21 +62,17 @@ test('the last copy needs an option if it is not complete', async () => {
 });
 
 test('one complete copy is enough for a backup, and an incomplete one is not', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'copies-test-'));
+  const directory = temporaryDirectory();
   const backup = async (lost: readonly Ip[], on: Ip) => {
     const world = await halfFilled();
     for (const ip of lost) world.at(ip).machine.host.powerOff();
     await world.settle();
     return krillmanager(world, on, `backup --json --yes ${directory}`);
   };
-  try {
-    const { json, stderr } = await backup([h1], h3);
-    expect(json).toMatchObject({ objects: 1 });
-    expect(stderr).toContain('may lack the last changes');
-    await expect(backup([h3], h1)).rejects.toThrow('has no good copy');
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  const { json, stderr } = await backup([h1], h3);
+  expect(json).toMatchObject({ objects: 1 });
+  expect(stderr).toContain('may lack the last changes');
+  await expect(backup([h3], h1)).rejects.toThrow('has no good copy');
 });
 
 test('init makes nodes active again that were drained in Docker', async () => {

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import type { CommandMachine } from '@krillmanager/cli';
 import { type ClusterSettings, messageOf, onVolume, paths } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, crashAnywhere, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { krillmanager } from './run-command.ts';
@@ -16,11 +16,10 @@ const secretsFile = '/etc/krillmanager/krill-secrets.toml';
 
 let directory: string;
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'migration-'));
+  directory = temporaryDirectory();
   const { json } = await krillmanager(await formedWorld(1), h1, `backup --json ${directory}`);
   await runTar(['--extract', `--file=${json.file}`, `--directory=${directory}`]);
 });
-afterAll(() => rm(directory, { recursive: true }));
 
 async function migrate(world: FakeWorld, conf: string, options: string, conditions?: Conditions) {
   const [file, data] = [join(directory, 'old.conf'), join(directory, 'volume', onVolume.krillData)];

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
 import type { CommandMachine } from '@krillmanager/cli';
 import {
@@ -11,6 +9,7 @@ import {
   readableToAll,
   rootOnly,
 } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, crashAnywhere, formedWorld, freshWorld, release } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { type Init, initWith, krillmanager } from './run-command.ts';
@@ -214,7 +213,7 @@ test('backup says what it cannot contain', async () => {
     { name: 'Disk', type: 'OpenSSL' },
   ];
   await initWith(world, [h1], { krill: { ...own, settings: { signers }, files: [vendorFiles] } });
-  const directory = await mkdtemp(join(tmpdir(), 'own-settings-'));
+  const directory = temporaryDirectory();
   const { stderr } = await krillmanager(world, h1, `backup ${directory}`);
   await rm(directory, { recursive: true });
   expect(stderr.match(/cannot contain .*/g)).toEqual([

@@ -1,9 +1,9 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { writeTerms } from '@krillmanager/agent/logic';
 import { type Ip, Secret } from '@krillmanager/core';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith } from './run-command.ts';
@@ -20,7 +20,7 @@ async function guarded(master: Ip | null = h1): Promise<FakeWorld> {
 }
 
 async function init(world: FakeWorld, secret?: Secret, conditions: Conditions = {}) {
-  const directory = await mkdtemp(join(tmpdir(), 'recruit-'));
+  const directory = temporaryDirectory();
   const file = join(directory, 'secret');
   await writeFile(file, secret?.reveal() ?? '', { mode: 0o600 });
   const options = secret === undefined ? '--yes' : `--join-secret-file=${file}`;

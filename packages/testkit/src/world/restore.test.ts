@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { type Ip, listFormerData, onVolume, rootOnly, usualSettings } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
 import { inheritSecrets } from '../../../core/src/plan/steps/inherit-secrets.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { domains, initWith, krillmanager } from './run-command.ts';
@@ -20,10 +20,9 @@ const treeOf = (world: FakeWorld) => world.at(h1).mount.tree;
 let directory: string;
 let file: string;
 beforeAll(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'restore-test-'));
+  directory = temporaryDirectory();
   file = (await krillmanager(await formedWorld(3), h2, `backup --json ${directory}`)).json.file;
 });
-afterAll(() => rm(directory, { recursive: true }));
 
 /** A cluster that has published another object since the backup. */
 async function changedWorld(): Promise<FakeWorld> {

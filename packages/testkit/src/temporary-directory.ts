@@ -1,0 +1,8 @@
+import { mkdtempSync } from 'node:fs';
+
+/** A new, empty directory. Jest's environment removes it after the last test of the file. */
+export function temporaryDirectory(): string {
+  const parent = process.env['KRILLMANAGER_TEST_DIR'];
+  if (!parent) throw new Error('temporaryDirectory() is for tests: only Jest removes it');
+  return mkdtempSync(`${parent}/`);
+}
