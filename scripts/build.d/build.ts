@@ -18,21 +18,21 @@ const { values } = parseArgs({
 const version = packageVersion();
 mkdirSync('dist', { recursive: true });
 
+const images = values['executable-only'] ? null : execFileSync('bash', ['scripts/images'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 2] }).trim();
+const trial = images?.endsWith('-trial.tar') ? ' trial' : '';
+if (trial) console.error('! This Krill is not optimised. For real servers, run scripts/build.');
+
 const { main, workers } = await bundle(values.entry, version);
 // A release is named by its executable. Other pins must give another name, or `upgrade` does nothing.
-const program = { main: `${main}// ${sha256(readFileSync(imagesLock))}\n`, workers };
+const program = { main: `${main}// ${sha256(readFileSync(imagesLock))}${trial}\n`, workers };
 const how = readFileSync('scripts/build.d/executable.ts');
 await step(executable, sha256(process.version, how, JSON.stringify(program)), () =>
   makeExecutable(program, executable),
 );
 for (const name of otherNames) pointAtExecutable(`dist/${name}`);
 
-if (!values['executable-only']) {
-  const images = execFileSync('bash', ['scripts/images'], {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 2],
-  });
-  const parts = { version, executable, images: images.trim() };
+if (images !== null) {
+  const parts = { version, executable, images };
   const archive = `dist/krillmanager-${version}.tar.gz`;
   await step(archive, releaseInputs(parts), () => packRelease(parts, archive));
 }

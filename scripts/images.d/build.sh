@@ -13,6 +13,7 @@ hash_of() {
 image_reference() {
   local name=$1 inputs
   inputs=$(hash_of docker/base docker/apt "docker/$name" scripts/images.d/base.sh
+    [ "$name" != krill ] || trial_suffix
     jq -c --arg name "$name" '[.base, .upstream[$name], .packages[$name]]' "$lock")
   echo "127.0.0.1:9/krillmanager/$name:$(sha256sum <<<"$inputs" | cut -c1-16)"
 }
@@ -99,8 +100,8 @@ describe_images() {
     jq -n --arg key "$name" --arg value "$(image_reference "$name")" '{ key: $key, value: $value }'
   done | jq -s --arg sha256 "$(sha256sum "$1" | cut -d' ' -f1)" --arg krill "$(pinned_upstream krill)" \
     --argjson patches "$(patches_of krill | jq -Rn '[inputs | capture("/[0-9]+-(?<name>[^/]+)[.]patch$").name]')" \
-    --argjson packages "$(installed_packages)" '{
+    --argjson packages "$(installed_packages)" --arg trial "$(trial_suffix)" '{
       archive: "images.tar", sha256: $sha256, images: from_entries,
       versions: { krill: $krill, nginx: $packages.nginx, rsync: $packages.rsync },
-      patches: { krill: $patches }, packages: $packages }'
+      patches: { krill: $patches }, packages: $packages } + if $trial == "" then {} else { trial: true } end'
 }

@@ -22,6 +22,12 @@ build_name() {
   echo "$(pinned_upstream "$1")${patches:++$(sha256sum <<<"$patches" | cut -c1-8)}"
 }
 
+# With KRILLMANAGER_TRIAL=1, Krill is compiled without optimisation, unless the machine has the
+# optimised one already. Prints the suffix that keeps all of such a build apart from a release.
+trial_suffix() {
+  [ "${KRILLMANAGER_TRIAL:-}" != 1 ] || [ -d "$cache/krill-$(build_name krill)" ] || echo -trial
+}
+
 # patched_source NAME VERSION: prints a directory with the published source and our patches.
 patched_source() {
   local source=$cache/.$1-source crate patch
@@ -42,6 +48,11 @@ compile() {
     what=(--path)
     what+=("$(patched_source "$1" "$2")") || return 1
   fi
+  [ "$1" != krill ] || what+=(--bin krill --bin krillc)
+  # Routinator only judges tests.
+  if [ "$1" != krill ] || [ -n "$(trial_suffix)" ]; then
+    what+=(--config profile.release.opt-level=0 --config profile.release.lto=false)
+  fi
   # Paths of the machine that builds have no place in what is shipped. The compiled dependencies
   # stay, for the next patch and for the Krill of scripts/earlier-release.
   if RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" CARGO_TARGET_DIR=$cache/cargo-target \
@@ -54,17 +65,22 @@ compile() {
   fi
 }
 
-# Reads cargo's progress bar ("Building [==> ] 120/400: …", which ends in a carriage return) and
-# prints a line for every tenth of it.
+# Reads cargo's progress bar ("Building [==> ] 120/400: …", which ends in a carriage return). A
+# terminal gets one line that changes, and a log a line for each quarter.
 show_progress() {
-  local text done all shown=0
+  local text line quarter shown=0
   while IFS= read -r -d $'\r' text; do
     [[ $text =~ \]\ ([0-9]+)/([0-9]+) ]] || continue
-    done=${BASH_REMATCH[1]} all=${BASH_REMATCH[2]}
-    [ $((10 * done / all)) -gt "$shown" ] || continue
-    shown=$((10 * done / all))
-    echo "images: $1: $done of $all parts are compiled" >&2
+    line="$1: ${BASH_REMATCH[1]} of ${BASH_REMATCH[2]} parts are compiled"
+    quarter=$((4 * BASH_REMATCH[1] / BASH_REMATCH[2]))
+    if [ -t 2 ]; then
+      printf '\r\e[K%s' "$line" >&2
+    elif [ "$quarter" -gt "$shown" ]; then
+      say "$line"
+    fi
+    shown=$quarter
   done
+  [ ! -t 2 ] || printf '\r\e[K' >&2
 }
 
 # Prints the directory that holds the binaries of NAME at its pinned version, building them if need be.
@@ -72,6 +88,7 @@ cargo_tool() {
   local name=$1 version built building
   version=$(pinned_upstream "$name")
   built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building
+  [ "$name" != krill ] || built+=$(trial_suffix)
   if [ ! -x "$built/bin/$name" ]; then
     rust_is_recent || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
       "run scripts/bootstrap, which installs it where Debian has it"

@@ -17,6 +17,8 @@ choose_suites() {
   [[ ${KRILLMANAGER_FULL:-} != 1 ]] || scope=full
   mapfile -t every < <(lab_files | names_of_files)
   mapfile -t usual < <(lab_files | grep -v '[.]full[.]' | names_of_files)
+  # It shares its Krill with the quickstart.
+  [[ $scope != quick || ${#named[@]} -gt 0 ]] || export KRILLMANAGER_TRIAL=1
   [[ $scope != full ]] || export KRILLMANAGER_FULL=1
   if is_among "$scope" all full; then export KRILLMANAGER_ALL=1 && usual=("${every[@]}"); fi
   [[ ${#named[@]} -gt 0 ]] || wanted=("${all_checks[@]}" unit lab)

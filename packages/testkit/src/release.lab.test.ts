@@ -1,3 +1,7 @@
+import { temporaryDirectory } from './temporary-directory.ts';
+import { execFileSync } from 'node:child_process';
+import { settingsWith } from '@krillmanager/agent/local-krill';
+import { krillEnvironment } from '../../agent/src/supervisor/krill-configuration.ts';
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +18,7 @@ const archive = `${root}dist/krillmanager-${version}.tar.gz`;
 
 let images: Release['images'];
 
-jest.setTimeout(minuteMs);
+jest.setTimeout(3 * minuteMs);
 
 beforeAll(async () => {
   await run('scripts/build', [], 15 * minuteMs);
@@ -208,6 +212,38 @@ describe('an image', () => {
       ).toBe('');
     },
   );
+
+  test("Krill loads the library of an HSM that was set up on this machine's Debian", async () => {
+    const library = `${temporaryDirectory()}/vendor.so`;
+    // As vendors do: it uses curl, and wants an executable stack.
+    const link = ['-shared', '-zexecstack', '-Wl,--no-as-needed', '-l:libcurl.so.4'];
+    const input = `int puts(const char *); void exit(int);
+      void C_GetFunctionList(void) { puts("loaded"); exit(0); }`;
+    execFileSync('gcc', ['-fPIC', '-o', library, '-xc', '-', ...link], { input });
+    await h1('mkdir -p /opt/hsm');
+    await lab.push('h1', library, '/opt/hsm/vendor.so');
+    // The operator has copied all that it needs, even libc, but not what only Debian 12's image had.
+    await h1(`cd /opt/hsm; chmod a+r vendor.so
+      cp $(ldd vendor.so | awk '/=>/ { print $3 }' | grep -vE 'gnutls|unistring|idn2|com_err|p11|ffi|tasn1') .`);
+    const stdin = `data_dir = "/tmp/"
+      log_type = "stderr"
+      admin_token = "t"
+      unix_socket_enabled = false
+      bgp_riswhois_enabled = false
+      signers = [{ name = "HSM", type = "PKCS#11", lib_path = "/opt/hsm/vendor.so", slot = 0 }]
+      # A test bed signs at once.
+      [testbed]
+      rrdp_base_uri = "https://rrdp.lab/rrdp/"
+      rsync_jail = "rsync://rsync.lab/repo/"
+      ta_aia = "rsync://rsync.lab/ta/ta.cer"
+      ta_uri = "https://rrdp.lab/ta/ta.cer"`;
+    await lab.sh('h1', 'cat >/opt/hsm/krill.conf', { stdin });
+    const krill = { files: ['/opt/hsm'], environment: { LD_LIBRARY_PATH: '/opt/hsm' } };
+    const variables = Object.entries(krillEnvironment(settingsWith(krill))).map((each) => each.join('='));
+    const script = `${variables.join(' ')} timeout 20 krill -c /opt/hsm/krill.conf`;
+    const options = '--rm --network none --volume /opt/hsm:/opt/hsm';
+    expect(await h1(`docker run ${options} ${images.krill} sh -c '${script}'`)).toBe('loaded\n');
+  });
 
   test('NGINX serves read-only with three capabilities, and is seen as healthy', async () => {
     await h1(
