@@ -1,5 +1,8 @@
 packages:
   - packages/*
+# testkit brings the Node for this processor. At the root, "npm install -g" would install it, too.
+publicHoistPattern:
+  - node-linux-*
 saveExact: true
 pmOnFail: ignore
 allowBuilds:

@@ -1,14 +1,8 @@
 # This Node only has to start pnpm. The workspace has its own Node for builds and tests.
 
 install_node() {
-  if has_node; then
-    say "Node $(node --version) is there"
-    return
-  fi
-  say 'installing with apt: nodejs npm'
-  forbid_service_starts
+  ! has_node || return 0
   apt_install nodejs npm || fail 'cannot install Node' 'install Node 18 or newer with npx, then run this again'
-  allow_service_starts
   has_node || fail "Node $(node --version 2>/dev/null) is too old or npx is missing" 'install Node 18 or newer with npx'
 }
 
@@ -22,11 +16,8 @@ has_node() {
 # Installs the workspace with the pnpm version that package.json names. pnpm keeps a copy of the
 # lock file in node_modules. If the copy is the same, nothing has changed.
 install_workspace() {
-  cd "$root"
-  if cmp -s pnpm-lock.yaml node_modules/.pnpm/lock.yaml && ! has_unlinked_package; then
-    say 'the workspace is installed'
-    return
-  fi
+  cd "$root" || return
+  if cmp -s pnpm-lock.yaml node_modules/.pnpm/lock.yaml && ! has_unlinked_package; then return; fi
   local pnpm
   pnpm=$(sed -n 's/.*"packageManager": "\(pnpm@[0-9.]*\)".*/\1/p' package.json)
   say "installing the workspace with $pnpm"

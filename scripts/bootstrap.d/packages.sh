@@ -1,60 +1,81 @@
 # Debian packages by purpose.
 
-host_packages=(systemd dbus docker.io glusterfs-server glusterfs-client rsync iptables iproute2 procps kmod attr
-  openssl nftables util-linux e2fsprogs)
-build_packages=(mmdebstrap gcc libc6-dev make pkg-config libssl-dev binutils patch xz-utils ca-certificates)
-test_packages=(rpki-client fort-validator jq strace curl python3 busybox-static haproxy varnish
-  chromium-headless-shell rclone xfsprogs vde-switch vde-wirefilter)
+# is_for PURPOSE…: whether one of them is asked for.
+is_for() {
+  local purpose
+  for purpose; do [[ " ${purposes[*]} " != *" $purpose "* ]] || return 0; done
+  return 1
+}
 
-# For the suite "vm", which only "scripts/test --full" runs.
-[[ ${KRILLMANAGER_FULL:-} != 1 ]] || test_packages+=(qemu-system-x86 openssh-client)
+# Without one of these, nothing of the purpose works.
+needed_packages() {
+  echo jq
+  ! is_for checks || echo git shellcheck
+  ! is_for local unit hosts lab || echo rsync rpki-client curl openssl procps util-linux ca-certificates
+  ! is_for local hosts lab || echo gcc libc6-dev make pkg-config libssl-dev patch
+  ! is_for hosts lab || echo systemd dbus docker.io glusterfs-server glusterfs-client iptables iproute2 kmod attr \
+    nftables e2fsprogs xfsprogs mmdebstrap binutils xz-utils
+  # From Debian 13 on, the client is a package of its own.
+  if is_for hosts lab && ! command -v docker >/dev/null && ! grep -qs '^12[.]' /etc/debian_version &&
+    grep -qx ID=debian /etc/os-release; then echo docker-cli; fi
+}
 
-missing_packages=()
+# Without one of these, some tests fail.
+test_packages() {
+  ! is_for unit lab || echo fort-validator strace python3 rclone xz-utils attr gcc libc6-dev iproute2 iptables nftables \
+    dbus chromium-headless-shell
+  ! is_for lab || echo busybox-static haproxy varnish vde-switch vde-wirefilter
+  ! is_for all-suites || echo qemu-system-x86 openssh-client
+}
 
-find_missing_packages() {
-  local package
-  missing_packages=()
-  for package in "$@"; do
-    is_installed "$package" || has_other_docker "$package" || missing_packages+=("$package")
+# Reads names of packages, and prints those that the machine lacks.
+only_missing() {
+  local package installed
+  installed=$(dpkg-query --show --showformat '${Package} ${db:Status-Status}\n')
+  for package in $(xargs -n 1 | sort -u); do
+    grep -qxF "$package installed" <<<"$installed" || has_other "$package" || echo "$package"
   done
 }
 
-# Docker's own packages also work. They cannot be installed together with Debian's.
-has_other_docker() { [[ $1 == docker.io ]] && command -v dockerd >/dev/null; }
-
-is_installed() { [[ $'\n'$installed_packages$'\n' == *$'\n'"$1 installed"$'\n'* ]]; }
-
-read_installed_packages() {
-  installed_packages=$(dpkg-query --show --showformat '${binary:Package} ${db:Status-Status}\n' | sed 's/:[a-z0-9]* / /')
+has_other() {
+  case $1 in
+    # Docker's own packages also work. They cannot be installed together with Debian's.
+    docker.io) command -v dockerd >/dev/null ;;
+    pkg-config) command -v pkg-config >/dev/null ;;
+    *) [[ $EUID -ne 0 && -d $cache/$1 ]] ;;
+  esac
 }
 
 install_packages() {
-  read_installed_packages
-  find_missing_packages "${host_packages[@]}" "${build_packages[@]}" "${test_packages[@]}"
-  if [[ ${#missing_packages[@]} -eq 0 ]]; then
-    say 'every Debian package is there'
-    return
+  local missing package
+  mapfile -t missing < <({ needed_packages && test_packages; } | only_missing)
+  [[ ${#missing[@]} -gt 0 ]] || return 0
+  if [[ $EUID -ne 0 ]]; then
+    unpack_for_user "${missing[@]}"
+  elif ! apt_install "${missing[@]}"; then
+    # So one unavailable package does not prevent the installation of the others.
+    for package in "${missing[@]}"; do apt_install "$package" || true; done
   fi
-  say "installing with apt: ${missing_packages[*]}"
-  forbid_service_starts
-  apt_update
-  install_together || install_one_by_one
-  allow_service_starts
+  package=$(test_packages | only_missing | xargs)
+  [[ -z $package ]] || say "! without these some tests fail: $package"
+  package=$(needed_packages | only_missing | xargs)
+  [[ -z $package ]] || fail "apt could not get: $package" 'see /etc/apt/sources.list, then run this again'
 }
 
 # A failure is no reason to stop, because most packages can be installed with old lists.
-apt_update() { apt-get update -qq || say '! apt-get update failed; trying with the lists that are there'; }
-
-apt_install() {
-  DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-remove --no-install-recommends "$@" >/dev/null
+apt_update() {
+  [[ $EUID -eq 0 && -z ${has_lists:-} ]] || return 0
+  has_lists=1
+  apt-get update -qq || say '! apt-get update failed; trying with the lists that are there'
 }
 
-install_together() { apt_install "${missing_packages[@]}"; }
+ask_administrator() {
+  fail "this machine lacks packages that only root can install" "as root: apt-get install --no-install-recommends $*"
+}
 
-# So one unavailable package does not prevent the installation of the others.
-install_one_by_one() {
-  local package
-  for package in "${missing_packages[@]}"; do
-    apt_install "$package" || say "! cannot install $package"
-  done
+apt_install() {
+  [[ $EUID -eq 0 ]] || ask_administrator "$@"
+  say "installing with apt: $*"
+  apt_update
+  DEBIAN_FRONTEND=noninteractive without_services apt-get install --yes -qq --no-remove --no-install-recommends "$@" >/dev/null
 }

@@ -5,11 +5,13 @@ rust_needed=1.88.0
 install_rust() {
   local suffix found
   if is_new_enough "$(rustc --version 2>/dev/null | awk '{ print $2 }')"; then return; fi
+  [[ $EUID -eq 0 ]] || fail "Krill needs Rust $rust_needed or newer" \
+    'install it from https://rustup.rs, or as root: apt-get install rustc-web cargo-web'
+  apt_update
   # Debian's security archive has a newer Rust for web browsers, under other package names.
   for suffix in '' -web; do
     found=$(apt-cache policy "rustc$suffix" | awk '/Candidate:/ { print $2 }')
     is_new_enough "${found%%[+~-]*}" || continue
-    say "installing with apt: rustc$suffix cargo$suffix ($found)"
     apt_install "rustc$suffix" "cargo$suffix" && return
     say "! cannot install them beside the Rust that is there; to replace it: apt-get install rustc$suffix cargo$suffix"
     return

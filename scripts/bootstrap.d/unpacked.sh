@@ -6,21 +6,44 @@ firewall_packages=(ufw firewalld python3-firewall python3-dbus python3-nftables 
 ansible_packages=(ansible-core python3-jinja2 python3-markupsafe python3-packaging python3-resolvelib python3-yaml
   python3-cryptography python3-cffi-backend)
 
+# These run from any directory, so a user without root can have them.
+movable_packages=(jq shellcheck rpki-client fort-validator rsync curl strace rclone attr procps xz-utils patch make)
+
 unpack_test_programs() {
+  ! is_for local unit lab || unpack nginx nginx libnginx-mod-stream
+  is_for unit lab || return 0
   unpack firewalls "${firewall_packages[@]}"
-  unpack nginx nginx libnginx-mod-stream
   unpack prometheus prometheus
   unpack rsyslog rsyslog libestr0 libfastjson4
   unpack softhsm softhsm2 libsofthsm2
   unpack tinyproxy tinyproxy-bin
-  [[ ${KRILLMANAGER_FULL:-} != 1 ]] || unpack ansible "${ansible_packages[@]}"
+  ! is_for all-suites || unpack ansible "${ansible_packages[@]}"
   install_s3_server
+}
+
+# unpack_for_user PACKAGE…: path.sh then finds their programs.
+unpack_for_user() {
+  local package others program
+  mapfile -t others < <(printf '%s\n' "$@" | grep -vxFf <(printf '%s\n' "${movable_packages[@]}"))
+  has_node || others+=(nodejs npm)
+  [[ ${#others[@]} -eq 0 ]] || ask_administrator "${others[@]}"
+  mkdir -p "$user_programs"
+  for package; do
+    mapfile -t others < <(apt-get install --simulate --no-install-recommends "$package" | awk '/^Inst lib/ { print $2 }')
+    unpack "$package" "$package" "${others[@]}"
+    for program in "$cache/$package"/root/{usr/,}{,s}bin/*; do
+      [[ -x $program ]] || continue
+      printf '#!/bin/sh\nLD_LIBRARY_PATH=%q:%q exec %q "$@"\n' "$cache/$package"/root/{usr/,}"lib/$(uname -m)-linux-gnu" \
+        "$program" >"$user_programs/${program##*/}"
+      chmod +x "$user_programs/${program##*/}"
+    done
+  done
 }
 
 # Debian has no small S3 server, and building one takes minutes.
 install_s3_server() {
   local version=2024.12.18.13.15.44 place
-  place=${XDG_CACHE_HOME:-$HOME/.cache}/krillmanager/minio-$version
+  place=$cache/minio-$version
   [[ ! -x $place/bin/minio ]] || return 0
   if ! command -v micromamba >/dev/null; then
     say '! there is no micromamba, which installs MinIO: rclone is tested with WebDAV only'
@@ -33,9 +56,10 @@ install_s3_server() {
 
 # unpack NAME PACKAGE…: the files of these packages are then in NAME/root in the cache.
 unpack() {
-  local place=${XDG_CACHE_HOME:-$HOME/.cache}/krillmanager/$1 fresh file
+  local place=$cache/$1 fresh file
   [[ ! -d $place ]] || return 0
-  say "unpacking for tests: ${*:2}"
+  say "unpacking: ${*:2}"
+  apt_update
   mkdir -p "${place%/*}"
   fresh=$(mktemp -d "$place.XXXXXX")
   mkdir "$fresh/packages"
@@ -48,6 +72,6 @@ unpack() {
     mv -T "$fresh" "$place" 2>/dev/null || rm -r "$fresh"
   else
     rm -r "$fresh"
-    say "! cannot download these packages: tests will fail"
+    say "! cannot download these packages: are apt's lists current?"
   fi
 }

@@ -32,7 +32,6 @@ make_base() {
   debian_sources "$suite" >"$scratch/sources"
   [ -s "$scratch/sources" ] || echo "deb http://deb.debian.org/debian $suite main" >"$scratch/sources"
   apt_proxies >"$scratch/proxies"
-  # shellcheck disable=SC2016 # mmdebstrap gives each hook the directory.
   if ! nice mmdebstrap --variant=minbase --format=tar --aptopt="$scratch/proxies" \
     --include="$packages" --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
     --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/man/*' \

@@ -9,7 +9,19 @@ start_host() {
   make_cgroups "$1"
   rm -f "$LAB_DIR/$1/ended"
   start_keeper "$1"
-  within 60 is_started "$1" && is_booted "$1" || fail "$1 did not start" "$(tail -3 "$LAB_DIR/$1/console.log")"
+  within 60 is_started "$1" || true
+  is_booted "$1" || fail_boot "$1"
+}
+
+# systemd has no console here, so its own last words are lost.
+fail_boot() {
+  local version why
+  version=$(chroot "$(base_of "$1")" /lib/systemd/systemd --version | awk 'NR == 1 { print $2 }')
+  why=$(tail -3 "$LAB_DIR/$1/console.log")
+  if [[ $version -ge 258 ]] && ! has_cgroup_v2_only; then
+    why="its systemd $version needs cgroup v2, and this machine has v1: use an older LAB_BASE, or boot with v2"
+  fi
+  fail "$1 did not start" "${why:-its systemd $version has ended with code $(contents "$LAB_DIR/$1/ended")}"
 }
 
 # The keeper outlives this command, so it gets its own session, without terminal and lock. It joins
@@ -36,6 +48,7 @@ await_ready() {
 }
 
 is_settled() {
+  [[ ! -e $LAB_DIR/$1/ended ]] || fail_boot "$1"
   case $(in_host "$1" systemctl is-system-running --wait 2>/dev/null) in running | degraded) ;; *) return 1 ;; esac
 }
 

@@ -12,11 +12,12 @@ lab_up() {
 }
 
 check_machine() {
-  local program missing=()
+  local program reason missing=()
+  reason=$("$lab_program" check) || fail "hosts cannot run here: $reason" 'without hosts: scripts/quickstart --local'
   for program in dockerd glusterd gluster /lib/systemd/systemd mkfs.ext4 losetup unshare nsenter ip iptables nft setfattr flock xfs_io; do
     command -v "$program" >/dev/null || missing+=("$program")
   done
-  [[ ${#missing[@]} -eq 0 ]] || fail "this machine lacks: ${missing[*]}" 'run scripts/bootstrap'
+  [[ ${#missing[@]} -eq 0 ]] || fail "this machine lacks: ${missing[*]}" 'run scripts/bootstrap hosts'
 }
 
 # "down" removes this directory, so it must be empty or already be a lab.

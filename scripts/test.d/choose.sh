@@ -9,14 +9,14 @@ checks=() suites=()
 is_among() { [[ " ${*:2} " == *" $1 "* ]]; }
 
 # The suites in *.full.lab.test.ts need --all or --full.
-lab_files() { find packages/*/src -name "${1:-*}.lab.test.ts" -o -name "${1:-*}.full.lab.test.ts" | LC_ALL=C sort; }
+lab_files() { find packages/*/src -name "$1.lab.test.ts" -o -name "$1.full.lab.test.ts" | LC_ALL=C sort; }
 names_of_files() { sed 's,.*/,,; s,[.].*,,'; }
 
 choose_suites() {
   local name wanted=("${named[@]}") every usual
   [[ ${KRILLMANAGER_FULL:-} != 1 ]] || scope=full
-  mapfile -t every < <(lab_files | names_of_files)
-  mapfile -t usual < <(lab_files | grep -v '[.]full[.]' | names_of_files)
+  mapfile -t every < <(lab_files '*' | names_of_files)
+  mapfile -t usual < <(lab_files '*' | grep -v '[.]full[.]' | names_of_files)
   # It shares its Krill with the quickstart.
   [[ $scope != quick || ${#named[@]} -gt 0 ]] || export KRILLMANAGER_TRIAL=1
   [[ $scope != full ]] || export KRILLMANAGER_FULL=1

@@ -1,7 +1,11 @@
 # Installs and builds what the chosen suites need. That takes minutes, and no test waits so long.
 
 install_tools() {
-  scripts/bootstrap
+  local purposes=(checks)
+  [[ ${#suites[@]} -eq 0 ]] || purposes+=(unit)
+  [[ ${suites[*]:-unit} == unit ]] || purposes+=(local)
+  if [[ ${KRILLMANAGER_QUICK:-} ]]; then purposes+=(hosts); elif needs_hosts; then purposes+=(lab); fi
+  scripts/bootstrap "${purposes[@]}"
 }
 
 build_for_suites() {

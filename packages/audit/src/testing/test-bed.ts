@@ -7,6 +7,9 @@ import { type Audited, auditCas } from '../audit-cas.ts';
 
 export const repository = 'rsync://rsync.lab/repo/';
 
+/** Then rsyncd and rpki-client change to other users. */
+const isRoot = process.getuid?.() === 0;
+
 const daemonWith = (configuration: string): string =>
   `rsync --server --daemon --config=${configuration} .`;
 
@@ -30,7 +33,10 @@ export async function startTestBed(cas: number, roas: number) {
   /** The real rsync, with a daemon on a pipe. @param tree null: the server does not answer */
   const shellFor = (tree: string | null): Audited['shell'] => {
     const directory = newDirectory();
-    writeFileSync(`${directory}.conf`, `use chroot = no\nuid = 0\n[repo]\npath = ${tree}\n`);
+    writeFileSync(
+      `${directory}.conf`,
+      `use chroot = no\n${isRoot ? 'uid = 0' : ''}\n[repo]\npath = ${tree}\n`,
+    );
     const daemon = daemonWith(`${directory}.conf`);
     const env = { ...process.env, LC_ALL: 'C', RSYNC_CONNECT_PROG: tree ? daemon : 'false' };
     const run = async (script: string, input: string) =>
@@ -75,7 +81,7 @@ function validate(tree: string, anchor: { tal: Buffer; certificate: Buffer }, at
   writeFileSync(join(at, 'test.tal'), anchor.tal.toString().replace(/^https:.*\n/m, ''));
   const modules = ['repo', 'ta'].map((name) => `[${name}]\npath = ${at}/${name}\n`);
   writeFileSync(join(at, 'rsyncd.conf'), `use chroot = no\n${modules.join('')}`);
-  execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: at });
+  if (isRoot) execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: at });
   const argv = ['-R', '-c', '-t', `${at}/test.tal`, '-d', `${at}/cache`, `${at}/out`];
   const env = { ...process.env, RSYNC_CONNECT_PROG: daemonWith(`${at}/rsyncd.conf`) };
   execFileSync('rpki-client', argv, { env, stdio: 'pipe' });

@@ -18,16 +18,30 @@ const frameMs = 200;
 export const progressView = (terminal: Terminal): ProgressView =>
   terminal.isTTY === true ? liveView(terminal) : plainView(terminal);
 
-const plainView = (terminal: Terminal): ProgressView => ({
-  show: (event) => {
-    if (event.event === 'started') terminal.write(`${counter(event)} ${event.title} …\n`);
-    else if (event.event === 'progress') terminal.write(`${counter(event)}   ${event.what}\n`);
-    else if (event.event === 'failed' || event.tookMs >= 1000) {
-      terminal.write(`${finished(event, terminal)}\n`);
-    }
-  },
-  end: () => {},
-});
+/** In a log, a line that differs from an earlier one only in its numbers comes this seldom. */
+const countEveryMs = 30_000;
+
+function plainView(terminal: Terminal): ProgressView {
+  const shownAtMs = new Map<string, number>();
+  const isNew = (step: number, what: string): boolean => {
+    // The numbers of an address are no count.
+    const words = `${step} ${what.replaceAll(/(?<=^| )\d+(?= )/g, '')}`;
+    if (performance.now() - (shownAtMs.get(words) ?? -countEveryMs) < countEveryMs) return false;
+    shownAtMs.set(words, performance.now());
+    return true;
+  };
+  return {
+    show: (event) => {
+      if (event.event === 'started') terminal.write(`${counter(event)} ${event.title} …\n`);
+      else if (event.event === 'progress') {
+        if (isNew(event.number, event.what)) terminal.write(`${counter(event)}   ${event.what}\n`);
+      } else if (event.event === 'failed' || event.tookMs >= 1000) {
+        terminal.write(`${finished(event, terminal)}\n`);
+      }
+    },
+    end: () => {},
+  };
+}
 
 function liveView(terminal: Terminal): ProgressView {
   /** Several steps may wait at the same time. The one with the newest message is shown. */

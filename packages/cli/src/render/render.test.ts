@@ -82,6 +82,13 @@ describe('progress without a terminal', () => {
     ).toBe('[ 3/12] start a Swarm …\n[ 3/12]   waiting\n[ 3/12] ✓ start a Swarm (2.3 s)\n');
   });
 
+  test('has no line for each count, but one for each node', () => {
+    const said = ['1 of 9 CAs', '2 of 9 CAs', 'on 10.0.0.1 now', 'on 10.0.0.2 now'];
+    expect(shown(...said.map((what) => ({ event: 'progress' as const, what, ...at })))).toBe(
+      '[ 3/12]   1 of 9 CAs\n[ 3/12]   on 10.0.0.1 now\n[ 3/12]   on 10.0.0.2 now\n',
+    );
+  });
+
   test('does not repeat a step that was quick', () => {
     expect(shown({ event: 'started', ...at }, { event: 'done', tookMs: 90, ...at })).toBe(
       '[ 3/12] start a Swarm …\n',

@@ -11,6 +11,7 @@ export type Transport = 'rrdp' | 'rsync';
 export interface Repository {
   /** The address to which the public names resolve. */
   readonly ip: string;
+  /** None if they resolve already. Then the validator needs no root. */
   readonly names: readonly string[];
   /** PEM file of the authority that signed NGINX's certificate. */
   readonly authority: string;
@@ -66,12 +67,15 @@ export class RelyingParty {
   /** @param stop ends the validator early */
   async run(stop?: AbortSignal): Promise<Validation> {
     const { name, transport } = this;
-    const { authority } = this.#repository;
+    const { authority, names } = this.#repository;
     rmSync(join(this.#scratch, 'out/csv'), { force: true });
     const script = command(name, transport, this.#scratch);
     const began = performance.now();
-    const finished = await runProgram('unshare', unshared(this.#scratch, script), {
-      env: { ...process.env, SSL_CERT_FILE: authority },
+    const [program, argv] =
+      names.length > 0 ? ['unshare', unshared(this.#scratch, script)] : ['sh', ['-c', script]];
+    const finished = await runProgram(program, argv, {
+      // No proxy of the user's leads to the lab.
+      env: { PATH: process.env['PATH'], HOME: this.#scratch, SSL_CERT_FILE: authority },
       deadlineMs,
       ...(stop && { stop }),
     });

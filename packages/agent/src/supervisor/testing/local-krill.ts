@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
 import { stringify } from 'smol-toml';
@@ -39,10 +40,12 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     secrets: {},
     secondsBetweenSerials: 0,
   });
+  const users = Object(keys['unix_users']);
+  const unix_users = { ...users, [userInfo().username]: users.root };
   await mkdir(places.data, { recursive: true });
   await writeFile(
     join(dir, 'krill.conf'),
-    stringify({ ...keys, ip: '127.0.0.1', port: 0, ...more }),
+    stringify({ ...keys, unix_users, ip: '127.0.0.1', port: 0, ...more }),
   );
   const log: string[] = [];
   const environment = krillEnvironment(settings);

@@ -1,0 +1,115 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
+import { type ClusterSettings, parseIp, servingView } from '@krillmanager/core';
+import { templateRenderer } from '@krillmanager/host';
+import type { Repository } from '../proof/relying-party.ts';
+import { LocalNginx } from '../web/local-nginx.ts';
+import { servingCertificates } from '../web/serving-certificates.ts';
+
+const root = join(import.meta.dirname, '../../../..');
+/** No other name resolves without root. */
+const [name, ip] = ['localhost', '127.0.0.1'];
+
+/**
+ * Starts Krill with a test bed, krillsync, NGINX and rsyncd as plain processes on loopback.
+ * @param ends stops them, also those that have started before an error
+ */
+export async function startLocalNode(
+  dir: string,
+  size: { readonly cas: number; readonly roas: number },
+  ends: AsyncDisposableStack,
+) {
+  // Started by root, rsyncd and rpki-client change to other users.
+  chmodSync(dir, 0o755);
+  const [http = 0, https = 0, rsyncPort = 0] = await freePorts(3);
+  const [web, rsync] = [`https://${name}:${https}`, `rsync://${name}:${rsyncPort}`];
+  // Krill takes URIs with "localhost" only as a test.
+  const usual = settingsWith({ ...size, environment: { KRILL_TEST: 'true' } });
+  const settings: ClusterSettings = {
+    ...usual,
+    domains: { ...usual.domains, rrdp: name, rsync: name },
+    ports: { ...usual.ports, http, https },
+    nodes: [parseIp(ip)],
+  };
+  const uris = { rrdp: `${web}/rrdp/notification.xml`, rsync: `${rsync}/repo/` };
+
+  useRealKrill();
+  const krill = await startLocalKrill(settings, join(dir, 'krill'), {
+    testbed: {
+      rrdp_base_uri: `${web}/rrdp/`,
+      rsync_jail: uris.rsync,
+      ta_aia: `${rsync}/ta/ta.cer`,
+      ta_uri: `${web}/ta/ta.cer`,
+    },
+  });
+  ends.defer(async () => void (await krill.stop()));
+
+  const nginx = new LocalNginx(ip, dir);
+  ends.defer(() => nginx.stop());
+  await nginx.start(settings, await servingCertificates([name]));
+  mkdirSync(join(nginx.serving, 'ta'));
+  for (const file of ['ta/ta.tal', 'ta/ta.cer']) {
+    const to = join(nginx.serving, file);
+    execFileSync('curl', [
+      '-sf',
+      '--unix-socket',
+      krill.socket,
+      '-o',
+      to,
+      `http://${name}/${file}`,
+    ]);
+  }
+
+  start(ends, process.execPath, [
+    join(root, 'bin/krillsync.js'),
+    uris.rrdp,
+    `--source-uri-base=${krill.data}/repo/rrdp/`,
+    ...['state', 'rrdp', 'rsync'].map((each) => `--${each}-dir=${dir}/publish/${each}`),
+    '--gzip',
+    '--watch',
+  ]);
+
+  const configuration = join(nginx.serving, 'rsyncd.conf');
+  writeFileSync(configuration, rsyncdConfiguration(settings, dir));
+  const listen = [`--address=${ip}`, `--port=${rsyncPort}`];
+  start(ends, 'rsync', ['--daemon', '--no-detach', ...listen, `--config=${configuration}`]);
+
+  const repository: Repository = {
+    ip,
+    names: [],
+    authority: join(nginx.serving, 'tls/authority.pem'),
+    tal: join(nginx.serving, 'ta/ta.tal'),
+  };
+  return { krill, uris, repository };
+}
+
+/** Our template, without what needs privileges. */
+const rsyncdConfiguration = (settings: ClusterSettings, dir: string): string =>
+  templateRenderer(join(root, 'templates'))('rsyncd.conf', servingView(settings))
+    .replaceAll(/^[ug]id = .*\n/gm, '')
+    .replace('use chroot = yes', 'use chroot = no')
+    .replace('%RSYNC_LOG%', '/logs/rsyncd.log')
+    .replace('/run/', '/')
+    .replaceAll('= /', `= ${dir}/`);
+
+function start(ends: AsyncDisposableStack, program: string, argv: readonly string[]): void {
+  const bound = ['--pdeathsig', 'TERM', program, ...argv];
+  const child = spawn('setpriv', bound, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const ended = once(child, 'exit');
+  ends.defer(async () => {
+    child.kill();
+    await ended;
+  });
+}
+
+async function freePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, ip));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
