@@ -81,6 +81,10 @@ export const volumeOptions: Readonly<Record<string, string>> = {
 
 /**
  * A heal waits for many round trips for each file. Only a new volume gets these: GlusterFS refuses
- * them for a single copy, and an upgrade must not change the traffic between the nodes.
+ * the first for a single copy, and an upgrade must not change the traffic between the nodes.
  */
-export const healOptions: Readonly<Record<string, string>> = { 'cluster.shd-max-threads': '4' };
+export const healOptions: Readonly<Record<string, string>> = {
+  'cluster.shd-max-threads': '4',
+  // By default, one thread of a brick serves all heals, and the others spin while a request waits.
+  'performance.least-prio-threads': '16',
+};

@@ -34,4 +34,5 @@ test.each([
   await initWith(world, addresses(count));
   const volume = await world.at(h1).machine.pool.volume(volumeName);
   expect(volume?.options['cluster.shd-max-threads']).toBe(threads);
+  expect(volume?.options['performance.least-prio-threads']).toBe(threads && '16');
 });
