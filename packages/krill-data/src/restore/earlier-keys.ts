@@ -6,7 +6,7 @@ const renamed = new Map([
 
 const retired: readonly (readonly [keys: RegExp, why: string])[] = [
   [/^bgp_(risdumps|api)_enabled$/, 'set krill.bgp instead'],
-  [/^bgp_api_(uri|cache_seconds)$/, 'Krill now reads dumps; see bgp_riswhois_v4_uri'],
+  [/^bgp_api_/, 'Krill now reads dumps; see bgp_riswhois_v4_uri'],
   [/^retention_/, 'Krill now has rrdp_delta_files_* and rrdp_files_archive'],
   [/^(always_recover_data|data_dir_use_lock|auth_private_attributes)$/, 'Krill no longer has it'],
 ];

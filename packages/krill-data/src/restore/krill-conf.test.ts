@@ -42,6 +42,7 @@ test('a fault has its place, and no secret', () => {
 test('keys of earlier Krills are renamed, or stay behind', () => {
   const { settings, left, isBgpOff } = readKrillConf(
     `bgp_risdumps_v4_uri = "https://dumps.example.net/4.gz"
+     bgp_api_cache_duration = 5
      bgp_risdumps_enabled = true
      retention_archive = false
      auth_policies = []`,
@@ -49,6 +50,7 @@ test('keys of earlier Krills are renamed, or stay behind', () => {
   );
   expect(settings).toEqual({ bgp_riswhois_v4_uri: 'https://dumps.example.net/4.gz' });
   expect(left.map(([key]) => key)).toEqual([
+    'bgp_api_cache_duration',
     'bgp_risdumps_enabled',
     'retention_archive',
     'auth_policies',
