@@ -18,7 +18,12 @@ const { values } = parseArgs({
 const version = packageVersion();
 mkdirSync('dist', { recursive: true });
 
-const images = values['executable-only'] ? null : execFileSync('bash', ['scripts/images'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 2] }).trim();
+const images = values['executable-only']
+  ? null
+  : execFileSync('bash', ['scripts/images'], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 2],
+    }).trim();
 const trial = images?.endsWith('-trial.tar') ? ' trial' : '';
 if (trial) console.error('! This Krill is not optimised. For real servers, run scripts/build.');
 

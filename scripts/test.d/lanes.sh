@@ -4,8 +4,9 @@ export NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWar
 
 # These may be slow, so the second lane runs them at a lower priority. The first lane has the suites
 # in which a cluster must keep its deadlines, and then takes these from the end.
-patient=(unit security mirror serving backup contracts wizard lab host release interrupted-krill initialise
-  real-krill older-data audit review-hold local-node bad-servers third-party)
+# Those without a cluster come first: a cluster that gets little time spends most of it on its polls.
+patient=(unit interrupted-krill initialise real-krill older-data audit review-hold local-node release lab host
+  serving contracts wizard bad-servers third-party backup mirror)
 
 # Logs and results stay until the next run with the same options.
 open_results() {
@@ -17,7 +18,9 @@ open_results() {
 
 run_suites() {
   local name strict=() others=() backwards=()
-  for name in "${suites[@]}"; do is_among "$name" "${patient[@]}" || strict+=("$name"); done
+  # The two that need most of the processor run beside the unit tests.
+  for name in cluster upgrade; do ! is_among "$name" "${suites[@]}" || strict+=("$name"); done
+  for name in "${suites[@]}"; do is_among "$name" "${patient[@]}" "${strict[@]}" || strict+=("$name"); done
   for name in "${patient[@]}"; do
     ! is_among "$name" "${suites[@]}" || others+=("$name") backwards=("$name" "${backwards[@]}")
   done

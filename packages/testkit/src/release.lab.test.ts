@@ -1,14 +1,14 @@
-import { temporaryDirectory } from './temporary-directory.ts';
 import { execFileSync } from 'node:child_process';
-import { settingsWith } from '@krillmanager/agent/local-krill';
-import { krillEnvironment } from '../../agent/src/supervisor/krill-configuration.ts';
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { settingsWith } from '@krillmanager/agent/local-krill';
 import { minuteMs, type Release, type ServiceName, serviceNames } from '@krillmanager/core';
+import { krillEnvironment } from '../../agent/src/supervisor/krill-configuration.ts';
 import { Lab } from './lab.ts';
 import { runProgram } from './run-program.ts';
+import { temporaryDirectory } from './temporary-directory.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-release', net: '10.57.0', net6: 'fd57::' });
@@ -239,7 +239,9 @@ describe('an image', () => {
       ta_uri = "https://rrdp.lab/ta/ta.cer"`;
     await lab.sh('h1', 'cat >/opt/hsm/krill.conf', { stdin });
     const krill = { files: ['/opt/hsm'], environment: { LD_LIBRARY_PATH: '/opt/hsm' } };
-    const variables = Object.entries(krillEnvironment(settingsWith(krill))).map((each) => each.join('='));
+    const variables = Object.entries(krillEnvironment(settingsWith(krill))).map((each) =>
+      each.join('='),
+    );
     const script = `${variables.join(' ')} timeout 20 krill -c /opt/hsm/krill.conf`;
     const options = '--rm --network none --volume /opt/hsm:/opt/hsm';
     expect(await h1(`docker run ${options} ${images.krill} sh -c '${script}'`)).toBe('loaded\n');

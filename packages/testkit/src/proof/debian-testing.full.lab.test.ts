@@ -19,7 +19,9 @@ beforeAll(async () => {
   await cluster.prepare(hosts, smallTestbed.configuration);
   const stdin = JSON.stringify({ features: { 'containerd-snapshotter': true } });
   for (const host of hosts) {
-    await lab.sh(host, 'cat >/etc/docker/daemon.json; sync -f /etc; systemctl restart docker', { stdin });
+    await lab.sh(host, 'cat >/etc/docker/daemon.json; sync -f /etc; systemctl restart docker', {
+      stdin,
+    });
   }
   await cluster.init();
   await cluster.wellAgain();
@@ -35,7 +37,10 @@ test("the hosts have a recent Docker, with containerd's image store", async () =
   expect(docker).toContain('io.containerd.snapshotter');
 });
 
-test.each([['RRDP', ''], ['rsync', '-R']])("the hosts' own rpki-client finds all ROAs over %s", async (_, option) => {
+test.each([
+  ['RRDP', ''],
+  ['rsync', '-R'],
+])("the hosts' own rpki-client finds all ROAs over %s", async (_, option) => {
   const script = `cd "$(mktemp -d)"; mkdir cache out; cp ${paths.serving}/ta/ta.tal ${paths.serving}/tls/authority.pem .
     chown -R _rpki-client .
     SSL_CERT_FILE=$PWD/authority.pem rpki-client -c ${option} -t $PWD/ta.tal -d cache out >log 2>&1
