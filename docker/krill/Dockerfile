@@ -17,9 +17,6 @@ RUN groupadd --gid 1012 krill \
  # A tmpfs over a directory takes this directory's mode, and root as its owner.
  && install --directory --mode=1777 /var/krill/data/repo/rsync \
  && rm -f /etc/passwd- /etc/group- /etc/shadow- /etc/gshadow- \
- # The supervisor puts this directory before an operator's LD_LIBRARY_PATH.
- && mkdir /usr/local/lib/krill \
- && dpkg --listfiles libc6 libssl3t64 libgcc-s1 | grep 'gnu/lib[^/]*$' | xargs ln -s -t /usr/local/lib/krill \
  # Fails here, and not in a cluster, if the machine that built them has newer libraries.
  && krill --version && krillc --version
 USER 1012:1012

@@ -218,7 +218,7 @@ describe('an image', () => {
     // As vendors do: it uses curl, and wants an executable stack.
     const link = ['-shared', '-zexecstack', '-Wl,--no-as-needed', '-l:libcurl.so.4'];
     const input = `int puts(const char *); void exit(int);
-      void C_GetFunctionList(void) { puts("loaded"); exit(0); }`;
+      void C_GetInterface(void) { puts("loaded"); exit(0); }`;
     execFileSync('gcc', ['-fPIC', '-o', library, '-xc', '-', ...link], { input });
     await h1('mkdir -p /opt/hsm');
     await lab.push('h1', library, '/opt/hsm/vendor.so');

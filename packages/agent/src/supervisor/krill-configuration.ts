@@ -105,8 +105,8 @@ function loaderEnvironment({ files = [], environment = {} }: ClusterSettings['kr
   const { LD_LIBRARY_PATH: path, GLIBC_TUNABLES = 'glibc.rtld.execstack=2' } = environment;
   return {
     ...(files.length > 0 && { GLIBC_TUNABLES }),
-    // The image's own libc and OpenSSL come first: with an older one, no program starts.
-    ...(path && { LD_LIBRARY_PATH: `/usr/local/lib/krill:${path}` }),
+    // The image's own libraries come first: they do not work with older copies of each other.
+    ...(path && { LD_LIBRARY_PATH: `/usr/lib/x86_64-linux-gnu:${path}` }),
   };
 }
 
