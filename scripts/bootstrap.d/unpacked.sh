@@ -13,7 +13,9 @@ unpack_test_programs() {
   ! is_for local unit lab || unpack nginx nginx libnginx-mod-stream
   is_for unit lab || return 0
   unpack firewalls "${firewall_packages[@]}"
-  unpack prometheus prometheus
+  # From Debian 13 on, promtool is a package of its own.
+  # shellcheck disable=SC2046
+  [[ -d $cache/prometheus ]] || unpack prometheus prometheus $(apt-cache pkgnames promtool | grep -x promtool)
   unpack rsyslog rsyslog libestr0 libfastjson4
   unpack softhsm softhsm2 libsofthsm2
   unpack tinyproxy tinyproxy-bin

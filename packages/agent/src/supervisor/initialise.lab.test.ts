@@ -48,7 +48,9 @@ const withOwnVar = [
   '--mount',
   'sh',
   '-c',
-  `mount --bind ${root}/var /var && exec "$@"`,
+  // The checkout or the cache may be in one of these.
+  `for each in /var/tmp /var/lib; do mkdir -p ${root}$each && mount --rbind $each ${root}$each; done
+   mount --rbind ${root}/var /var && exec "$@"`,
   'sh',
 ];
 

@@ -83,8 +83,9 @@ test('an archive has all files, their hashes, and mode 0600', async () => {
 });
 
 test('a copy that ends early leaves nothing', async () => {
-  const cut = new PassThrough();
-  cut.destroy(new Error('the connection was lost'));
+  const cut: Readable = new PassThrough({
+    read: () => void cut.destroy(new Error('the connection was lost')),
+  });
   await expect(make(cut)).rejects.toThrow();
   const whole = await copyOf({}, ['cas/a/command-0.json']);
   await expect(make(whole)).rejects.toThrow('lacks cas/a/command-0.json');

@@ -152,7 +152,8 @@ test('access logs outlive the containers, and leave out the agent', async () => 
   expect(transfers).not.toContain('(127.0.0.2)');
 });
 
-describeSurvival(cluster, hosts);
+// The longer runs have the drill and the suite `backup` for this.
+if (isQuick) describeSurvival(cluster, hosts);
 
 describeRotatedLogs(cluster, hosts);
 
