@@ -33,7 +33,7 @@ interface Scratch {
 
 /** Creates certificates with the openssl program (1.1.1 or newer), and keys in this process. */
 export function opensslCertificates({
-  scratch = '/run',
+  scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm',
   now = Date.now,
 }: OpensslOptions = {}): Certificates {
   const within = <T>(work: (scratch: Scratch) => Promise<T>) => inScratch(scratch, now(), work);
@@ -129,7 +129,7 @@ async function signRequest(
 export const serverRequest = (
   key: Secret,
   names: readonly string[],
-  scratch = '/run',
+  scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm',
 ): Promise<Buffer> =>
   inScratch(scratch, Date.now(), async ({ dir }) => {
     await writeSecret(join(dir, 'key'), key.reveal());
@@ -157,7 +157,7 @@ export type NodeCertificates = ReturnType<typeof nodeCertificates>;
  * Certificates between agents: requested where the key is, signed where the authority is.
  * @param scratch a tmpfs, so that no key is written to a disk
  */
-export function nodeCertificates(scratch = '/run') {
+export function nodeCertificates(scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm') {
   const within = <T>(work: (at: Scratch) => Promise<T>) => inScratch(scratch, Date.now(), work);
   return {
     newKey: async (): Promise<Secret> => new Secret(await newKey()),
