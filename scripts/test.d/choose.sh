@@ -1,8 +1,10 @@
 # Which checks and suites run: by the options, and by what this machine can do.
 
 all_checks=(format lint types unused scripts)
-# These start a real Krill on loopback, as any user.
-without_hosts=(unit real-krill audit review-hold older-data local-node)
+# These run on loopback, as any user.
+without_hosts=(unit audit review-hold local-node)
+# The product's trials of Krill admit only root and the user krill.
+[[ $EUID -ne 0 ]] || without_hosts+=(real-krill older-data)
 checks=() suites=()
 
 # is_among WORD OTHER…

@@ -25,6 +25,7 @@ export interface OpensslOptions {
 /** Certificates are valid from this long ago, because the clocks of clients differ. */
 const backdatedMs = 5 * 60_000;
 const commonNameLength = 64;
+const writableTmpfs = process.getuid?.() === 0 ? '/run' : '/dev/shm';
 
 interface Scratch {
   readonly dir: string;
@@ -33,7 +34,7 @@ interface Scratch {
 
 /** Creates certificates with the openssl program (1.1.1 or newer), and keys in this process. */
 export function opensslCertificates({
-  scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm',
+  scratch = writableTmpfs,
   now = Date.now,
 }: OpensslOptions = {}): Certificates {
   const within = <T>(work: (scratch: Scratch) => Promise<T>) => inScratch(scratch, now(), work);
@@ -129,7 +130,7 @@ async function signRequest(
 export const serverRequest = (
   key: Secret,
   names: readonly string[],
-  scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm',
+  scratch = writableTmpfs,
 ): Promise<Buffer> =>
   inScratch(scratch, Date.now(), async ({ dir }) => {
     await writeSecret(join(dir, 'key'), key.reveal());
@@ -157,7 +158,7 @@ export type NodeCertificates = ReturnType<typeof nodeCertificates>;
  * Certificates between agents: requested where the key is, signed where the authority is.
  * @param scratch a tmpfs, so that no key is written to a disk
  */
-export function nodeCertificates(scratch = process.getuid?.() === 0 ? '/run' : '/dev/shm') {
+export function nodeCertificates(scratch = writableTmpfs) {
   const within = <T>(work: (at: Scratch) => Promise<T>) => inScratch(scratch, Date.now(), work);
   return {
     newKey: async (): Promise<Secret> => new Secret(await newKey()),
