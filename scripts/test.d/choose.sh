@@ -14,13 +14,15 @@ is_among() { [[ " ${*:2} " == *" $1 "* ]]; }
 lab_files() { find packages/*/src -name "$1.lab.test.ts" -o -name "$1.full.lab.test.ts" | LC_ALL=C sort; }
 names_of_files() { sed 's,.*/,,; s,[.].*,,'; }
 
+is_default_run() { [[ $scope == quick && ${#named[@]} -eq 0 ]]; }
+
 choose_suites() {
   local name wanted=("${named[@]}") every usual
   [[ ${KRILLMANAGER_FULL:-} != 1 ]] || scope=full
   mapfile -t every < <(lab_files '*' | names_of_files)
   mapfile -t usual < <(lab_files '*' | grep -v '[.]full[.]' | names_of_files)
   # It shares its Krill with the quickstart.
-  [[ $scope != quick || ${#named[@]} -gt 0 ]] || export KRILLMANAGER_TRIAL=1
+  ! is_default_run || export KRILLMANAGER_TRIAL=1
   [[ $scope != full ]] || export KRILLMANAGER_FULL=1
   if is_among "$scope" all full; then export KRILLMANAGER_ALL=1 && usual=("${every[@]}"); fi
   [[ ${#named[@]} -gt 0 ]] || wanted=("${all_checks[@]}" unit lab)
@@ -40,11 +42,11 @@ fit_to_machine() {
   needs_hosts || return 0
   if ! reason=$(scripts/lab check); then
     # A run that is asked for proof must not pass without it.
-    [[ $scope == quick && ${#named[@]} -eq 0 ]] || give_up "hosts cannot run here: $reason"
+    is_default_run || give_up "hosts cannot run here: $reason"
     suites=()
     for name in "${wanted[@]}"; do ! is_among "$name" "${without_hosts[@]}" || suites+=("$name"); done
     skip_others "need hosts ($reason)" "${suites[*]}" "${wanted[@]}"
-  elif [[ $scope == quick && ${#named[@]} -eq 0 ]]; then
+  elif is_default_run; then
     export KRILLMANAGER_QUICK=1
     suites=(unit cluster)
     skip_others 'and the long proofs of "cluster" need --ci' "${suites[*]}" "${wanted[@]}"

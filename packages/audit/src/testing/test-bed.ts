@@ -68,9 +68,7 @@ export async function startTestBed(cas: number, roas: number) {
   };
 
   function anchorOf() {
-    const ask = (name: string) =>
-      execFileSync('curl', ['-sf', '--unix-socket', krill.socket, `http://localhost/ta/${name}`]);
-    return { tal: ask('ta.tal'), certificate: ask('ta.cer') };
+    return { tal: krill.anchorFile('ta.tal'), certificate: krill.anchorFile('ta.cer') };
   }
 }
 

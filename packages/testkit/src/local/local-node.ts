@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -52,16 +52,8 @@ export async function startLocalNode(
   ends.defer(() => nginx.stop());
   await nginx.start(settings, await servingCertificates([name]));
   mkdirSync(join(nginx.serving, 'ta'));
-  for (const file of ['ta/ta.tal', 'ta/ta.cer']) {
-    const to = join(nginx.serving, file);
-    execFileSync('curl', [
-      '-sf',
-      '--unix-socket',
-      krill.socket,
-      '-o',
-      to,
-      `http://${name}/${file}`,
-    ]);
+  for (const file of ['ta.tal', 'ta.cer'] as const) {
+    writeFileSync(join(nginx.serving, 'ta', file), krill.anchorFile(file));
   }
 
   start(ends, process.execPath, [

@@ -62,6 +62,9 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     process: krill,
     krillc: (...argv: string[]) =>
       execFileSync('krillc', argv, { env, encoding: 'utf8', stdio: 'pipe' }),
+    /** A file of a test bed's trust anchor. */
+    anchorFile: (name: 'ta.tal' | 'ta.cer'): Buffer =>
+      execFileSync('curl', ['-sf', '--unix-socket', places.socket, `http://localhost/ta/${name}`]),
     stop: () => {
       krill.kill();
       return krill.ended;
