@@ -5,7 +5,7 @@ const program = fileURLToPath(new URL('../../../../scripts/lab-base', import.met
 const deadlineMs = 20 * 60_000;
 
 /** The directory of another Debian for hosts of a lab. It is made once per machine. */
-export async function labBase(suite: 'trixie'): Promise<string> {
+export async function labBase(suite: 'trixie' | 'forky'): Promise<string> {
   const { code, stdout, stderr } = await runProgram(program, [suite], {
     env: process.env,
     deadlineMs,
