@@ -1,3 +1,4 @@
+import type { NodeStatus } from '@krillmanager/core';
 import {
   checkSpare,
   describeDistance,
@@ -5,17 +6,16 @@ import {
   type IpFamily,
   managersFor,
   observeSpare,
+  ownAddress,
   type Spare,
 } from '@krillmanager/core';
 import type { ContextOf } from '@krillmanager/host';
-import type { Parts } from './agent-parts.ts';
+import type { ClusterLink } from './cluster/cluster-link.ts';
 import { httpAgents } from './http/agents-client.ts';
 import type { Machine } from './machine.ts';
 import type { Tick } from './node/loop.ts';
 import { statusNow } from './node/status-now.ts';
-import { ownAddress } from './node/view.ts';
-import type { InstalledRelease } from './release/installed-release.ts';
-import { describeReturn } from './release/release-keeper.ts';
+import type { Tasks } from './tasks/all-tasks.ts';
 
 /** What the agent knows between two looks. */
 export interface Known {
@@ -40,51 +40,29 @@ export async function spareNow({ pool }: Machine, tick: Tick | null): Promise<Sp
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
   { tick, blind, doing }: Known,
-  parts: Parts,
-  contextOf: ContextOf,
-  { release }: InstalledRelease,
-  machine: Machine,
-) {
+  { machine, release, tasks, link, contextOf }: Reporters,
+): Promise<NodeStatus | null> {
   if (tick === null) return null;
-  const { storage, peers, rsync, certificates, servedCertificate, backups } = parts;
-  const { installation } = parts.releases;
-  const others = Object.values(parts).flatMap(({ faults }): readonly Fault[] => faults);
+  const found = tasks.sources();
+  const distance = describeDistance(link.roundTrips());
   const status = await statusNow(machine, {
+    ...found,
     release,
     tick,
     doing,
     contextOf,
-    explainHold: parts.hold.explain,
-    storage: storage.health,
-    copyCount: storage.copyCount,
-    swarmDrained: parts.link.swarmDrained(),
-    faults: blind === null ? others : [blind, ...others],
-    notes: [
-      storage.note,
-      parts.comparison.note,
-      parts.audit.note,
-      parts.hold.note,
-      rsync.note,
-      servedCertificate.note,
-      backups.note,
-      parts.accounts.note,
-      ...parts.settings.notes,
-      parts.krillMemory.note,
-      describeDistance(parts.link.roundTrips()),
-      describeReturn(installation),
-    ].filter((note) => note !== null),
-    foreign: peers.foreign !== null,
-    renewAtMs: parts.publicCertificate.renewAtMs,
+    swarmDrained: link.swarmDrained(),
+    faults: blind === null ? found.faults : [blind, ...found.faults],
+    notes: distance === null ? found.notes : [...found.notes, distance],
   });
-  const { source } = certificates;
-  const { last, lastFile, copied } = backups;
-  return {
-    ...status,
-    audit: parts.audit.record?.summary ?? null,
-    ...(last !== undefined && { lastBackup: last }),
-    ...(lastFile !== undefined && { lastBackupFile: lastFile }),
-    ...(installation !== null && { installation }),
-    ...(copied !== undefined && { lastCopiedBackup: copied }),
-    ...(source !== null && { certificateSource: source }),
-  };
+  tasks.learn(status);
+  return status;
+}
+
+interface Reporters {
+  readonly machine: Machine;
+  readonly release: string;
+  readonly tasks: Tasks;
+  readonly link: ClusterLink;
+  readonly contextOf: ContextOf;
 }

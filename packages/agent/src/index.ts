@@ -1,4 +1,3 @@
-export { auditState } from './audit/audit-keeper.ts';
 export { fetchExport } from './backup/fetch-export.ts';
 export { uploadBackup } from './backup/off-site.ts';
 export { type AcmePorts, readAcmeState } from './certificates/acme-state.ts';
@@ -19,7 +18,7 @@ export { collectFacts, type Machine, openMachine, ourselves } from './machine.ts
 export { type Metric, metricsText, secondsOf } from './metrics/metrics-text.ts';
 export { certificateTimeProblem } from './node/ask-nginx.ts';
 export { localStore } from './node/local-store.ts';
-export { readHeldUpdate, readSnapshotPath } from './node/read-reports.ts';
+export { auditState, readHeldUpdate, readSnapshotPath } from './node/read-reports.ts';
 export { forgetTerms, writeTerms } from './node/recruitment.ts';
 export { tcpReaches } from './node/tcp-answers.ts';
 export {
@@ -30,7 +29,7 @@ export {
 export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
 export { imagesToLoad, loadImages } from './release/load-images.ts';
 export { runAgent } from './run-agent.ts';
-export { recordComparison } from './storage/comparison-keeper.ts';
+export { recordComparison } from './storage/comparison-record.ts';
 export { clusterCopies } from './storage/copy-routes.ts';
 export { holdKrill } from './supervisor/hold-krill.ts';
 export { parseKrillSecrets, secretValues } from './supervisor/krill-secrets.ts';

@@ -1,6 +1,7 @@
 // Code that acts only through ports, for the testkit's fakes. Without adapters it loads quickly.
 export { type Readmission, readmission } from './cluster/readmission.ts';
 export { requestPath } from './cluster/requests.ts';
+export { mirrorMount, type Store } from './mirror/store.ts';
 export { type Attempts, newAttempts } from './node/attempts.ts';
 export { type RemovalWatch, removalWatch } from './node/is-removed.ts';
 export { localStore } from './node/local-store.ts';
@@ -11,8 +12,12 @@ export { nodeStatus, nodesRead } from './node/node-status.ts';
 export { rejoinPool, writeTerms } from './node/recruitment.ts';
 export { reloadNginx, withHash } from './node/reload-nginx.ts';
 export type { ServedContent } from './node/served-content.ts';
-export { pollStorage } from './storage/poll-storage.ts';
+export { changeFile } from './release/change-unit.ts';
+export { recordComparison } from './storage/comparison-record.ts';
 export { storageTls } from './storage/storage-tls.ts';
-export { unfinishedInit } from './storage/storage-watch.ts';
 export { takeTrust } from './storage/take-trust.ts';
 export { judge } from './supervisor/guard.ts';
+export { startTasks, type Tasks } from './tasks/all-tasks.ts';
+export type { Probes } from './tasks/probes.ts';
+export { newShared, type Shared } from './tasks/shared.ts';
+export type { TaskPorts } from './tasks/task-ports.ts';

@@ -1,5 +1,6 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isSea } from 'node:sea';
+import type { Role } from '@krillmanager/core';
 import {
   type HoldReview,
   hourMs,
@@ -33,11 +34,11 @@ import {
   systemdUnits,
   thisHolder,
   type VolumeFilesOptions,
-  volumeFiles,
   volumeLock,
-  volumeMount,
 } from '@krillmanager/host';
-import { becomeMirror, isMirror, volumeOrMirror } from './mirror/mirror-machine.ts';
+import type { ObtainOptions } from './certificates/public-certificate.ts';
+import { obtainCertificate } from './certificates/public-certificate.ts';
+import { becomeMirror, openStore, presentRole } from './mirror/store.ts';
 import { nodeFacts } from './node/node-facts.ts';
 import { storageTls } from './storage/storage-tls.ts';
 
@@ -50,22 +51,26 @@ const backupMs = hourMs;
 const uploadMs = 12 * hourMs;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
-export const openMachine = () => {
-  const adapters = openAdapters();
+export const openMachine = (role: Role = presentRole()) => {
+  const adapters = openAdapters(role);
   const { selfSigned } = adapters.nodeCertificates;
   const tls = storageTls({ ...adapters, selfSigned });
-  return { ...adapters, storageTls: tls, becomeMirror: () => becomeMirror(tls) };
+  return {
+    ...adapters,
+    storageTls: tls,
+    becomeMirror: () => becomeMirror(tls),
+    obtainCertificate: (options: ObtainOptions) => obtainCertificate(adapters, options),
+  };
 };
 
-const openAdapters = () => ({
+const openAdapters = (role: Role) => ({
   swarm: dockerSwarm(dockerSocket),
   containers: dockerContainers(dockerSocket),
   readLog: containerLogs(dockerSocket),
   memoryOf: containerMemory(dockerSocket),
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
-  ...volumeOrMirror(volumeFiles(volume), volumeMount()),
-  isMirror,
+  ...openStore(role, volume),
   brick: ownBrick(),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),

@@ -1,14 +1,15 @@
-import { agentPort, fault, krillUid, openDirectory, paths } from '@krillmanager/core';
-import { keptContext, migrateConnections, notifySystemd } from '@krillmanager/host';
+import type { NodeStatus } from '@krillmanager/core';
+import { agentPort, fault, krillUid, openDirectory, ownAddress, paths } from '@krillmanager/core';
+import { keptContext, migrateConnections, monotonicMs, notifySystemd } from '@krillmanager/host';
 import type { Logger } from 'pino';
-import { lookOn, openParts } from './agent-parts.ts';
 import { agentRoutes } from './agent-routes.ts';
 import { agentStatus, type Known, spareNow } from './agent-status.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
-import { type PeerWatch, peerWatch } from './cluster/peer-watch.ts';
+import { clusterLink } from './cluster/cluster-link.ts';
+import { clusterRoutes } from './cluster-routes.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import { admitKnown } from './http/admit-known.ts';
-import { askHistory, askPeer, httpAgents } from './http/agents-client.ts';
+import { askHistory, httpAgents } from './http/agents-client.ts';
 import { healthRoute } from './http/health-route.ts';
 import { serveHttp } from './http/serve.ts';
 import type { Machine } from './machine.ts';
@@ -21,14 +22,15 @@ import { removalWatch } from './node/is-removed.ts';
 import { localStore } from './node/local-store.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './node/loop.ts';
 import type { NodePorts } from './node/node-ports.ts';
-import { monotonicMs } from './node/periodic.ts';
 import { readServedVersion } from './node/read-reports.ts';
 import { greetRsyncd } from './node/served-content.ts';
-import { ownAddress } from './node/view.ts';
 import { watchKrillsEnd } from './node/watch-krills-end.ts';
 import type { InstalledRelease } from './release/installed-release.ts';
-import { historyKeeper } from './status-page/history-keeper.ts';
 import { statusPage } from './status-page/status-page.ts';
+import { startTasks } from './tasks/all-tasks.ts';
+import { openProbes } from './tasks/probes.ts';
+import type { Shared } from './tasks/shared.ts';
+import { newShared } from './tasks/shared.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
@@ -41,20 +43,24 @@ export async function runAgent(
   const wakeUp = new WakeUp();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', () => wakeUp.request(), { once: true });
-  const peers = peerWatch({ report: askPeer });
-  const ports = agentPorts(machine, release, known, peers);
+  const shared = newShared();
+  const ports = agentPorts(machine, release, known, shared);
   await prepareHost(machine, log);
-  const parts = openParts(machine, release, ports, peers, log);
-  const contextOf = keptContext();
-  await parts.preparation.look();
-  await parts.releases.learn();
-  const history = await historyKeeper({ ...machine, heartbeats: parts.link.seen });
-  const status = async () => {
-    const now = await agentStatus(known, parts, contextOf, release, machine);
-    history.learn(now);
-    parts.comparison.learn(now);
-    return now;
-  };
+  const link = clusterLink(ports, clusterRoutes(machine, release), log);
+  const [probes, contextOf] = [openProbes(machine), keptContext()];
+  const status = (): Promise<NodeStatus | null> =>
+    agentStatus(known, { machine, release: release.release, tasks, link, contextOf });
+  const tasks = await startTasks({
+    ...machine,
+    ...probes,
+    shared,
+    link,
+    status,
+    monotonicMs,
+    release: () => release.release,
+    say: (line) => log.info(line),
+    warn: (line) => log.warn(line),
+  });
   const routes = agentRoutes({
     machine,
     release: release.release,
@@ -65,7 +71,7 @@ export async function runAgent(
       known.recruitedOver = over ?? known.recruitedOver;
     },
     heartbeats: async () => ({
-      ...parts.link.seen(),
+      ...link.seen(),
       cluster: known.tick?.view?.memory.cluster ?? null,
       serves: await readServedVersion(),
     }),
@@ -74,11 +80,12 @@ export async function runAgent(
   const monitoring = monitoringRoutes({
     status,
     settings: () => known.tick?.view.memory.settings ?? null,
-    others: () => parts.link.seen().nodes,
-    disks: parts.disks.disks,
-    copies: () => parts.storage.copies,
+    others: () => link.seen().nodes,
+    disks: () => shared.disks,
+    copies: () => shared.storage.copies,
     usage: serviceUsage(machine.memoryOf),
-    requests: parts.requests,
+    requests: probes.requests,
+    tasks: tasks.metrics,
     krill: krillMetrics(machine.local, keptContext()),
     clock: machine.clock,
   });
@@ -91,7 +98,7 @@ export async function runAgent(
     self: () => ownAddress(nodes(), machine.addresses()),
     status: httpAgents().status,
     history: askHistory,
-    ownHistory: history.history,
+    ownHistory: () => shared.history,
   });
   const server = await serveHttp(
     {
@@ -108,7 +115,7 @@ export async function runAgent(
   const endFeeding = feedWatchdog(watch, log);
   const endKeeping = keepMemorySmall();
   const endWatching = watchKrillsEnd(() => {
-    endSilentVolume(machine, parts.link, log)
+    endSilentVolume(machine, link, log)
       .catch((error: unknown) =>
         log.warn(
           { error: String(error) },
@@ -128,14 +135,16 @@ export async function runAgent(
     seen: (done, doing) => {
       if (doing !== known.doing) log[done.error === null ? 'info' : 'warn'](doing);
       learn(known, done, doing);
-      if (done.view !== null) lookOn(parts, done);
-      void history.look(status);
+      // No task runs on an old view. The history still learns of the failure.
+      if (done.view === null) return void status().catch(() => undefined);
+      link.announce(done.view);
+      void tasks.look(done.view);
     },
   });
   endFeeding();
   endKeeping();
   endWatching();
-  parts.link.close();
+  link.close();
   server.close();
 }
 
@@ -150,12 +159,12 @@ const agentPorts = (
   machine: Machine,
   release: InstalledRelease,
   known: Readonly<Known>,
-  peers: PeerWatch,
+  shared: Shared,
 ): NodePorts & LinkPorts => ({
   ...machine,
   recruitedOver: () => known.recruitedOver,
-  removal: removalWatch(httpAgents(), { now: monotonicMs }, () => peers.outdated),
-  lag: () => peers.lag,
+  removal: removalWatch(httpAgents(), { now: monotonicMs }, () => shared.peers.isOutdated),
+  lag: () => shared.peers.lag,
   volume: machine.files,
   agents: httpAgents(),
   nginxStatus: nginxHealth,

@@ -1,5 +1,6 @@
 import { logSources } from '@krillmanager/agent';
-import { serviceNames } from '@krillmanager/core';
+import type { Role } from '@krillmanager/core';
+import { allRoles, membersOnly, serviceNames } from '@krillmanager/core';
 import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
 import { auditCommand } from './commands/audit.ts';
@@ -24,12 +25,12 @@ import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { versionCommand } from './commands/version.ts';
 import { givenOptions, spellSlave, takeValuesOnce } from './given-options.ts';
-import { refuseMirror } from './init/mirror.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { asksForJson } from './render/report-error.ts';
 import { type Context, contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
+import { requireRole } from './run/require-role.ts';
 import { explainUsage } from './usage-error.ts';
 
 const [yes, noInput, dryRun, json] = [
@@ -84,7 +85,13 @@ const ofCluster = [
 type Run = (context: Context, ...words: string[]) => Promise<number>;
 
 /** Adds a command that is run with the options before and after it. */
-type Add = (parent: Command, name: string, options: readonly Option[], run: Run) => Command;
+type Add = (
+  parent: Command,
+  name: string,
+  roles: readonly Role[],
+  options: readonly Option[],
+  run: Run,
+) => Command;
 
 /**
  * @param loadRrdp without it, there is no command `probe`
@@ -111,27 +118,27 @@ export async function runProgram(
     .addHelpText('after', examples);
   for (const option of ofCluster) program.addOption(option);
   let code = 0;
-  const add: Add = (parent, name, options, run) => {
+  const add: Add = (parent, name, roles, options, run) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
     return command.action(async () => {
-      if (ofClusterOnly.includes(name)) refuseMirror(machine, name);
+      requireRole(machine, roles, name);
       code = await run(contextOf(machine, givenOptions(command)), ...command.args);
     });
   };
   addCommands(program, add);
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
-  add(program, 'krillc', [], krillcCommand)
+  add(program, 'krillc', membersOnly, [], krillcCommand)
     .description("Krill's own command line, connected to the Krill of this cluster")
     .passThroughOptions()
     .allowUnknownOption()
     .helpOption(false)
     .argument('[arguments...]');
-  add(program, 'help', [], (_context, ...words) => helpCommand(program, words))
+  add(program, 'help', allRoles, [], (_context, ...words) => helpCommand(program, words))
     .description('this help, or that of one command')
     .argument('[command...]');
-  add(program, 'version', [json], versionCommand).description(
+  add(program, 'version', allRoles, [json], versionCommand).description(
     'versions of Krill Manager and of Krill',
   );
   program.option('--version', 'print the version').on('option:version', () => {
@@ -145,95 +152,94 @@ export async function runProgram(
   return parse(program, argv, machine, () => code);
 }
 
-/** They need Krill, the volume or other nodes. */
-const ofClusterOnly = [
-  'accept',
-  'audit',
-  'backup',
-  'compare-copies',
-  'drain',
-  'recover',
-  'replace-keys',
-  'restore',
-  'undrain',
-];
-
 function addCommands(program: Command, add: Add): void {
-  add(program, 'init', ofCluster, initCommand).description(
+  add(program, 'init', allRoles, ofCluster, initCommand).description(
     'form the cluster, or add and remove nodes; can be repeated at any time',
   );
-  add(program, 'edit', [yes, noInput, json], editCommand).description(
+  add(program, 'edit', allRoles, [yes, noInput, json], editCommand).description(
     'change the applied configuration in an editor, on any manager',
   );
   const watch = new Option('--watch', 'repeat it every two seconds');
   const quiet = new Option('--quiet', 'print nothing if all is well, for cron').conflicts('watch');
-  add(program, 'status', [watch, quiet, json], statusCommand).description(
+  add(program, 'status', allRoles, [watch, quiet, json], statusCommand).description(
     'what runs where, and what is wrong',
   );
   const force = new Option('--force', 'even if it is still a node, or if no other node answers');
-  add(program, 'leave', [force, dryRun, yes, noInput, json], leaveCommand).description(
+  add(program, 'leave', allRoles, [force, dryRun, yes, noInput, json], leaveCommand).description(
     'clean up this server after it was removed from its cluster',
   );
-  add(program, 'start', [dryRun, json], startCommand).description('start what "stop" stopped');
-  add(program, 'stop', [dryRun, json], stopCommand).description(
+  add(program, 'start', allRoles, [dryRun, json], startCommand).description(
+    'start what "stop" stopped',
+  );
+  add(program, 'stop', allRoles, [dryRun, json], stopCommand).description(
     'stop Krill, RRDP and rsync on all nodes, until "start"',
   );
-  add(program, 'restart', [dryRun, json], restartCommand)
+  add(program, 'restart', allRoles, [dryRun, json], restartCommand)
     .description('restart one service, or all of them, node by node')
     .argument('[service]', serviceNames.join(', '));
-  add(program, 'drain', [dryRun, yes, noInput, json], drainCommand)
+  add(program, 'drain', membersOnly, [dryRun, yes, noInput, json], drainCommand)
     .description(
       'prepare a server to be switched off, and wait until that is safe; it stays drained until "undrain", also after a reboot',
     )
     .argument('[node]', 'its address (default: this server)');
-  add(program, 'undrain', [dryRun, yes, noInput, json], undrainCommand)
+  add(program, 'undrain', membersOnly, [dryRun, yes, noInput, json], undrainCommand)
     .description('let a drained server take part again')
     .argument('[node]', 'its address (default: this server)');
-  add(program, 'accept', [dryRun, yes, noInput, json], acceptCommand).description(
+  add(program, 'accept', membersOnly, [dryRun, yes, noInput, json], acceptCommand).description(
     'publish an update that is held back because it removes many objects',
   );
   const local = new Option('--local', 'do not copy it to backup.remote');
-  add(program, 'backup', [local, dryRun, yes, noInput, json], backupCommand)
+  add(program, 'backup', membersOnly, [local, dryRun, yes, noInput, json], backupCommand)
     .description("save Krill's data, and what the cluster cannot make again, in one archive")
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   const krillConf = new Option(
     '--krill-conf <file>',
     'of a Krill that moves in, unless its archive has it',
   );
-  add(program, 'restore', [krillConf, dryRun, yes, noInput, json], restoreCommand)
+  add(program, 'restore', membersOnly, [krillConf, dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that moves in")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
-  add(program, 'audit', [json], auditCommand).description(
+  add(program, 'audit', membersOnly, [json], auditCommand).description(
     'check that relying parties get exactly the ROAs that are configured',
   );
-  add(program, 'compare-copies', [dryRun, json], compareCopiesCommand).description(
+  add(program, 'compare-copies', membersOnly, [dryRun, json], compareCopiesCommand).description(
     'find files in which the copies of the volume differ, and let the majority replace them',
   );
   const lastCopy = new Option(
     '--last-copy',
     'go on even if no copy that is left was ever complete',
   );
-  add(program, 'recover', [lastCopy, dryRun, yes, noInput, json], recoverCommand).description(
-    'go on without servers that are lost for good, after the cluster lost its quorum',
-  );
-  add(program, 'replace-keys', [dryRun, yes, noInput, json], replaceKeysCommand).description(
+  add(
+    program,
+    'recover',
+    membersOnly,
+    [lastCopy, dryRun, yes, noInput, json],
+    recoverCommand,
+  ).description('go on without servers that are lost for good, after the cluster lost its quorum');
+  add(
+    program,
+    'replace-keys',
+    membersOnly,
+    [dryRun, yes, noInput, json],
+    replaceKeysCommand,
+  ).description(
     "replace the nodes' keys, the cluster's authority and Krill's token, after a stranger may have read them",
   );
   const rollback = new Option('--rollback', 'go back to the release before the present one');
-  add(program, 'upgrade', [rollback, dryRun, yes, noInput, json], upgradeCommand)
+  add(program, 'upgrade', allRoles, [rollback, dryRun, yes, noInput, json], upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',
       'archive of the release; without it, the services change to the installed release',
     );
-  add(program, 'report', [yes, noInput, json], reportCommand)
+  add(program, 'report', allRoles, [yes, noInput, json], reportCommand)
     .description('collect status, versions and logs in one archive for support, without secrets')
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
-  add(program, 'certs', [json], certsCommand).description(
+  add(program, 'certs', allRoles, [json], certsCommand).description(
     'the certificate that each node presents, and when it is renewed',
   );
   const early = new Option('--force', 'even if it is not due');
-  add(program, 'renew', [early, json], renewCommand).description(
+  add(program, 'renew', allRoles, [early, json], renewCommand).description(
     'renew the certificate now; no request fails meanwhile',
   );
   const ofLogs = [
@@ -243,7 +249,7 @@ function addCommands(program: Command, add: Add): void {
     new Option('--until <time>', 'lines before this time'),
     json,
   ];
-  add(program, 'logs', ofLogs, logsCommand)
+  add(program, 'logs', allRoles, ofLogs, logsCommand)
     .description('log of a service, from all nodes, in order of time')
     .argument('<service>', logSources.join(', '))
     .showHelpAfterError();
@@ -262,7 +268,7 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
     '--textfile <file>',
     "write metrics for node_exporter's textfile collector instead; - is standard output",
   ).conflicts('json');
-  add(program, 'probe', [caFile, rsync, textfile, json], (context, url) =>
+  add(program, 'probe', allRoles, [caFile, rsync, textfile, json], (context, url) =>
     probeCommand(context, url, loadRrdp),
   )
     .description('fetch the repository as relying parties do, from every address of its name')
@@ -271,16 +277,16 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
 
 function addConfig(program: Command, add: Add): void {
   const config = program.command('config').description('show or check the configuration');
-  add(config, 'show', [...ofConfiguration, json], configShow).description(
+  add(config, 'show', allRoles, [...ofConfiguration, json], configShow).description(
     'the values in effect, from flags, environment, file and defaults',
   );
-  add(config, 'check', [...ofConfiguration, json], configCheck).description(
+  add(config, 'check', allRoles, [...ofConfiguration, json], configCheck).description(
     'check the configuration file, and the files named in it',
   );
-  add(config, 'nginx', ofConfiguration, configNginx).description(
+  add(config, 'nginx', allRoles, ofConfiguration, configNginx).description(
     'the configuration of NGINX as a cache, without a cluster (publication.mode: caching)',
   );
-  add(config, 'schema', [json], configSchema).description('JSON Schema of the file');
+  add(config, 'schema', allRoles, [json], configSchema).description('JSON Schema of the file');
 }
 
 async function parse(

@@ -38,6 +38,7 @@ export * from './model/node-status.ts';
 export * from './model/notification.ts';
 export * from './model/release-change.ts';
 export * from './model/repository-uris.ts';
+export * from './model/role.ts';
 export * from './model/secret.ts';
 export * from './model/storage-trust.ts';
 export * from './model/units.ts';

@@ -52,7 +52,7 @@ export {
 export { runOpenClusterPorts } from './firewall/run-open-cluster-ports.ts';
 export * from './lock/lock-file.ts';
 export { requireRoot, runCommand } from './run.ts';
-export { systemClock } from './system/clock.ts';
+export { monotonicMs, systemClock } from './system/clock.ts';
 export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';
 export { addressTowards, hasIpv6, migrateConnections, resolveName } from './system/network.ts';

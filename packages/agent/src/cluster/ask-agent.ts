@@ -1,9 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import { clusterPort, type Ip, UserError } from '@krillmanager/core';
+import { clusterPort, type Ip, ownAddress, UserError } from '@krillmanager/core';
 import type { Machine } from '../machine.ts';
 import { localStore } from '../node/local-store.ts';
-import { ownAddress } from '../node/view.ts';
 import { type Dial, dial } from './cluster-port.ts';
 import { readIdentity } from './identity.ts';
 

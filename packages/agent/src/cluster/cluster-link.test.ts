@@ -7,6 +7,8 @@ import { pino } from 'pino';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../node/testing/settled-node.ts';
 import type { View } from '../node/view.ts';
+import { keepLink } from '../tasks/link.ts';
+import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { clusterLink, type LinkPorts } from './cluster-link.ts';
 
@@ -27,7 +29,7 @@ test('a node that cannot open its port reports that, because Krill cannot run th
   await rm(scratch, { recursive: true });
   const local = { read: async (path: string) => files[basename(path)] ?? null };
   const ports = { local, clock: { now: Date.now } } as unknown as LinkPorts;
-  const link = clusterLink(ports, {}, pino({ enabled: false }));
+  const link = tryTasks(keepLink, { link: clusterLink(ports, {}, pino({ enabled: false })) });
   expect(problemIn(link)).toBeNull();
   const settings = { nodes: [self] };
   const view = { ...settled, addresses: [self], volume: null } as unknown as View;

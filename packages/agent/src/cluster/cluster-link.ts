@@ -1,17 +1,15 @@
 import {
   clusterPort,
   type Fault,
-  fault,
   type Ip,
-  messageOf,
+  isFresh,
   onVolume,
+  ownAddress,
   paths,
 } from '@krillmanager/core';
-import { keptContext } from '@krillmanager/host';
+import { keptContext, monotonicMs } from '@krillmanager/host';
 import type { Logger } from 'pino';
-import { volumeFault } from '../node/explain-error.ts';
-import { isFresh, monotonicMs, periodic } from '../node/periodic.ts';
-import { ownAddress, type View } from '../node/view.ts';
+import { leads, type View } from '../node/view.ts';
 import { type ClusterPort, dial, openClusterPort, type Route } from './cluster-port.ts';
 import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
 import type { NodeState } from './heartbeat-frame.ts';
@@ -134,12 +132,12 @@ export function clusterLink(
   };
 
   /** @returns why Krill cannot run on this node */
-  const follow = async (view: View): Promise<Fault | null> => {
+  const follow = async (view: View): Promise<readonly Fault[]> => {
     const { settings, cluster } = view.memory;
     const own = settings === null ? null : ownAddress(settings.nodes, view.addresses);
     if (settings === null || cluster === null || own === null) {
       close();
-      return null;
+      return [];
     }
     nodes = settings.nodes;
     self = own;
@@ -151,37 +149,27 @@ export function clusterLink(
     if (view.volume !== null && view.swarm?.leader === true) {
       await lead(view, own, majority() ? seenNodes() : null);
     } else swarmDrained = [];
-    return unfit;
+    return unfit === null ? [] : [unfit];
   };
 
-  /** What separates this node from the others, or prevents Krill from running here. */
-  const found = { faults: [] as readonly Fault[] };
-  const lookOnce = periodic(0, monotonicMs, async (view: View) => {
-    try {
-      const own = await follow(view);
-      found.faults = own === null ? [] : [own];
-    } catch (error) {
-      found.faults = [volumeFault(error) ?? portFails(error)];
-      log.warn({ error: String(error) }, 'cluster port');
-    }
-  });
-
-  return Object.assign(found, {
+  return {
+    follow,
     close,
     majority,
     swarmDrained: () => swarmDrained,
     roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
-    look: (view: View): Promise<void> => {
+    /** Heartbeats tell this at once, even while `follow` waits for the volume. */
+    announce: (view: View): void => {
       state = { volume: view.volume !== null, manager: managesSwarm(view) };
-      return lookOnce(view);
     },
-    sharesTime: () => sharesTime(seenNodes()),
+    /** A mirror has no other node to compare its clock with. */
+    sharesTime: ({ role }: View) => role === 'mirror' || sharesTime(seenNodes()),
     /**
      * Whether this agent polls glusterd for all: it has the lowest address of the visible nodes.
-     * Null before there are heartbeats.
+     * Before there are heartbeats, the agent on the Swarm's leader polls.
      */
-    polls: (): boolean | null => {
-      if (heartbeats === null) return null;
+    polls: (view: View): boolean => {
+      if (heartbeats === null) return leads(view);
       const able = seenNodes().filter(({ seen, volume }) => seen && volume);
       return state.volume && self !== null && able.map(({ ip }) => ip).sort()[0] === self;
     },
@@ -197,11 +185,8 @@ export function clusterLink(
       });
       return { majority: majority(), nodes: Object.fromEntries(others) };
     },
-  });
+  };
 }
-
-const portFails = (error: unknown): Fault =>
-  fault('cluster-port-fails', `cluster port: ${messageOf(error)}`, 'see "krillmanager logs agent"');
 
 export interface SeenByHeartbeats {
   readonly majority: boolean;

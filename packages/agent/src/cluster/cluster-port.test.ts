@@ -1,10 +1,9 @@
 import { type RequestOptions, request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
-import { opensslCertificates } from '@krillmanager/host';
+import { monotonicMs, opensslCertificates } from '@krillmanager/host';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { monotonicMs } from '../node/periodic.ts';
 import { type ClusterPort, dial, openClusterPort } from './cluster-port.ts';
 import { startHeartbeats } from './heartbeats.ts';
 import type { Identity } from './identity.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { lagTracker } from './peer-watch.ts';
+import { lagTracker } from './lag.ts';
 
 const at = (serial: number, session = 's') => ({ session, serial });
 type Look = readonly [

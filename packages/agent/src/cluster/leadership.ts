@@ -8,7 +8,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { NodeCertificates } from '@krillmanager/host';
-import { monotonicMs } from '../node/periodic.ts';
+import { monotonicMs } from '@krillmanager/host';
 import type { View } from '../node/view.ts';
 import { type SeenNode, sharesTime } from './fitness.ts';
 import type { LabelKeeper } from './label-keeper.ts';

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { monotonicMs } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { monotonicMs } from '../node/periodic.ts';
 import { majoritySeenIn } from '../supervisor/lock-keeper.ts';
 import { type MajorityRecord, parseMajority, prolonged, writeMajority } from './majority-record.ts';
 

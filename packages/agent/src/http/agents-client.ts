@@ -1,3 +1,4 @@
+import type { RepositoryVersion } from '@krillmanager/core';
 import {
   type Agents,
   agentPort,
@@ -9,7 +10,6 @@ import {
   paths,
 } from '@krillmanager/core';
 import { askHttp, hostFiles, recallJson } from '@krillmanager/host';
-import type { PeerReport } from '../cluster/peer-watch.ts';
 import { asHistory, type History } from '../status-page/history.ts';
 import { clusterHeader } from './serve.ts';
 
@@ -73,4 +73,10 @@ async function ask<T>(
   } catch {
     return null;
   }
+}
+
+/** What an agent reports to the others at `/heartbeats`. Agents of release 9a20383 leave it out. */
+export interface PeerReport {
+  readonly cluster?: ClusterRecord | null;
+  readonly serves?: RepositoryVersion | null;
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@krillmanager/core';
-import { isFresh } from '../node/periodic.ts';
+import { isFresh } from '@krillmanager/core';
 
 /**
  * One question serves all callers that arrive before its answer, and those that arrive soon after

@@ -1,8 +1,7 @@
-import { clusterPort, type Ip, messageOf } from '@krillmanager/core';
+import { clusterPort, type Ip, messageOf, ownAddress } from '@krillmanager/core';
 import { readIdentity } from '../cluster/identity.ts';
 import type { Machine } from '../machine.ts';
 import { localStore } from '../node/local-store.ts';
-import { ownAddress } from '../node/view.ts';
 import { type LogPorts, localLog } from './local-log.ts';
 import type { LogQuery, LogStream } from './log-entry.ts';
 import { remoteLog } from './remote-log.ts';

@@ -12,6 +12,8 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { type ContainerState, dayMs, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { rotateLogs } from '../tasks/logs.ts';
+import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
 
@@ -23,7 +25,7 @@ let directory: string;
 let nowMs: number;
 let signals: string[];
 let containers: ContainerState[];
-let rotation: ReturnType<typeof logRotation>;
+let rotation: ReturnType<typeof tryTasks>;
 
 const container = (name: string, startedAtMs = 0) =>
   ({ name, startedAtMs, running: true }) as ContainerState;
@@ -44,7 +46,7 @@ beforeEach(async () => {
     local: hostFiles(),
     clock: { now: () => nowMs },
   };
-  rotation = logRotation(ports, directory);
+  rotation = tryTasks(rotateLogs, { rotateLogs: logRotation(ports, directory) });
   await makeAccessLog(ports.local, 'nginx', directory);
   await makeAccessLog(ports.local, 'krillsync', directory);
   await look();
@@ -107,7 +109,7 @@ test('a rotation that fails is a problem until one succeeds', async () => {
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
   await look();
-  expect(problemIn(rotation)).toContain(`the access logs in ${directory} are not rotated: `);
+  expect(problemIn(rotation)).toContain(' are not rotated: ');
   rmSync(directory);
   await look();
   expect(problemIn(rotation)).toBeNull();
@@ -120,7 +122,7 @@ test('old logs are removed also if the disk has no room for a new one', async ()
     local,
     clock: { now: () => noon },
   };
-  rotation = logRotation(ports, directory);
+  rotation = tryTasks(rotateLogs, { rotateLogs: logRotation(ports, directory) });
   rmSync(path('nginx.log'));
   writeFileSync(path('nginx.log-old'), line);
   utimesSync(path('nginx.log-old'), 1, 1);

@@ -4,20 +4,17 @@ import {
   accessLogOf,
   allEnded,
   type Clock,
-  type ClusterSettings,
   type ContainerState,
   type Containers,
   dayMs,
-  fault,
   type HostFiles,
+  isFresh,
   type LogSettings,
   mebibyte,
-  messageOf,
   openDirectory,
   paths,
 } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
-import { isFresh, watch } from '../node/periodic.ts';
 import { lineTime } from './log-entry.ts';
 
 /** The uid of Debian's www-data. NGINX's workers open a new log themselves. */
@@ -29,11 +26,6 @@ interface RotationPorts {
   readonly containers: Pick<Containers, 'signal'>;
   readonly local: Pick<HostFiles, 'directory' | 'list' | 'write'>;
   readonly clock: Pick<Clock, 'now'>;
-}
-
-interface Seen {
-  readonly memory: { readonly settings: Pick<ClusterSettings, 'log'> | null };
-  readonly containers: readonly ContainerState[] | null;
 }
 
 /** Starts a new access log if the current one is large or of an earlier day. Removes the oldest. */
@@ -86,20 +78,13 @@ export function logRotation(
     mustReopen = false;
   };
 
-  return watch(0, clock.now, async ({ memory: { settings }, containers }: Seen) => {
-    if (settings === null || containers === null) return [];
-    try {
-      // Also after a failure, because a full disk may be its cause.
-      await allEnded(containers.map(({ name }) => rotate(name, settings.log))).finally(() =>
-        removeOldest(settings.log),
-      );
-      if (mustReopen) await reopen(containers);
-      return [];
-    } catch (error) {
-      const what = `the access logs in ${directory} are not rotated: ${messageOf(error)}`;
-      return [fault('logs-not-rotated', what, 'remove the cause before the logs fill the disk')];
-    }
-  });
+  return async (log: LogSettings, containers: readonly ContainerState[]): Promise<void> => {
+    // Also after a failure, because a full disk may be its cause.
+    await allEnded(containers.map(({ name }) => rotate(name, log))).finally(() =>
+      removeOldest(log),
+    );
+    if (mustReopen) await reopen(containers);
+  };
 }
 
 /** Creates an empty log for a service that has one, if the file is missing. */

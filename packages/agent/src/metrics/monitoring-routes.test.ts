@@ -57,6 +57,7 @@ function scene(found: Partial<Monitored> = {}) {
       ],
       krill: async () => ({ status: 503, body: {} }),
       requests: { look: async () => undefined, metrics: () => [] },
+      tasks: () => [],
       ...found,
     },
     publish,

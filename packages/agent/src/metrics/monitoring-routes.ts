@@ -15,6 +15,7 @@ import { countConnections } from '@krillmanager/host';
 import { sharedAnswer } from '../http/limit-answers.ts';
 import type { Answer, Routes } from '../http/serve.ts';
 import { readReport } from '../node/read-reports.ts';
+import type { Metric } from './metrics-text.ts';
 import { metricsText, metricsType } from './metrics-text.ts';
 import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 import type { RequestCounts } from './request-counts.ts';
@@ -35,6 +36,7 @@ export interface Monitored {
   readonly copies: () => NodeFindings['copies'];
   readonly usage: (parts: NodeStatus['parts']) => Promise<NodeFindings['usage']>;
   readonly requests: RequestCounts;
+  readonly tasks: () => readonly Metric[];
   readonly krill: () => Promise<Answer>;
   readonly clock: Pick<Clock, 'now'>;
 }
@@ -49,7 +51,7 @@ export function monitoringRoutes(
     const [status] = await Promise.all([monitored.status(), requests.look()]);
     if (status === null) return null;
     const found = await lookAround(status, monitored, publish);
-    return metricsText([...nodeMetrics(found), ...requests.metrics()]);
+    return metricsText([...nodeMetrics(found), ...requests.metrics(), ...monitored.tasks()]);
   };
   const recent = sharedAnswer(collect, clock, answerForMs);
   return {

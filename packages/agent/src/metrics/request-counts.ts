@@ -15,7 +15,7 @@ interface Request extends RequestKind {
   readonly bytes: number;
 }
 
-export type RequestCounts = Pick<ReturnType<typeof requestCounts>, 'look' | 'metrics'>;
+export type RequestCounts = ReturnType<typeof requestCounts>;
 
 /** Counts the requests in the access logs from now on. `look` reads what is new. */
 export function requestCounts(clock: Clock, directory: string = paths.accessLogs) {
@@ -38,7 +38,6 @@ export function requestCounts(clock: Clock, directory: string = paths.accessLogs
     for (const reader of readers) for await (const requests of reader()) requests.forEach(note);
   };
   return {
-    faults: [],
     // If a log cannot be read, its rotation reports that.
     look: sharedAnswer(() => read().catch(() => undefined), clock, 0),
     metrics: (): readonly Metric[] => {

@@ -1,11 +1,11 @@
 import { type Clock, messageOf } from '@krillmanager/core';
+import { monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { type Attempts, describeFailure, newAttempts } from './attempts.ts';
 import type { LocalStore } from './local-store.ts';
 import { nextAction } from './next-action.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeNode } from './observe-node.ts';
-import { monotonicMs } from './periodic.ts';
 import type { View } from './view.ts';
 
 export interface Tick {

@@ -1,5 +1,5 @@
 import { describeFault, fault, hourMs } from '@krillmanager/core';
-import { lagAfterMs } from '../cluster/peer-watch.ts';
+import { lagAfterMs } from '../cluster/lag.ts';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
 import { nextMembership } from './next-membership.ts';

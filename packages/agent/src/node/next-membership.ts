@@ -3,17 +3,18 @@ import {
   type Ip,
   type IpFamily,
   ipOfHost,
+  isFresh,
   isPeer,
+  ownAddress,
   type SwarmMembership,
 } from '@krillmanager/core';
 import type { Action } from './action.ts';
-import { isFresh } from './periodic.ts';
-import { ownAddress, type View, type VolumeView } from './view.ts';
+import type { View, VolumeView } from './view.ts';
 
 /** The table of joining, from the volume's creation to the member's record. */
 export function nextMembership(view: View): Action {
   const { mount, volume, memory, pool } = view;
-  if (view.isMirror) return nextAsMirror(view);
+  if (view.role === 'mirror') return nextAsMirror(view);
   const stranger = refuseStranger(view);
   if (stranger !== null) return stranger;
   const family = wantedFamily(view);

@@ -4,6 +4,7 @@ import {
   type FaultCode,
   fault,
   heldFault,
+  ownAddress,
   refusalFault,
 } from '@krillmanager/core';
 import { describeAction } from './action.ts';
@@ -11,7 +12,6 @@ import { describeFailure } from './attempts.ts';
 import { swarmFault, volumeFault } from './explain-error.ts';
 import { outlived } from './next-action.ts';
 import type { StatusSources } from './node-status.ts';
-import { ownAddress } from './view.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
 export function nodeFaults(sources: StatusSources): readonly Fault[] {

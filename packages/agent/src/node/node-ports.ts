@@ -1,15 +1,12 @@
 import type { Agents, IpFamily, VolumeFiles } from '@krillmanager/core';
-import type { Lag } from '../cluster/peer-watch.ts';
+import type { Lag } from '../cluster/lag.ts';
 import type { Machine } from '../machine.ts';
 import type { RemovalWatch } from './is-removed.ts';
 
 /** Everything that the agent's actions use. */
 export interface NodePorts
   extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
-    Pick<
-      Machine,
-      'isMirror' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'
-    > {
+    Pick<Machine, 'role' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
   readonly volume: VolumeFiles;
   readonly agents: Pick<Agents, 'status'>;
   /** What NGINX answers on its status port. */

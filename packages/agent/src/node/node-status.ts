@@ -12,6 +12,7 @@ import {
   type KrillRefusal,
   managersFor,
   type NodeStatus,
+  ownAddress,
   type PartStatus,
   type StorageHealth,
   type SwarmMembership,
@@ -22,7 +23,7 @@ import { isStack } from './next-serving.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { Ageing } from './read-ageing.ts';
 import type { ServedContent } from './served-content.ts';
-import { isDrained, ownAddress, type View } from './view.ts';
+import { isDrained, type View } from './view.ts';
 
 export interface StatusSources {
   readonly release: string;
@@ -49,6 +50,7 @@ export interface StatusSources {
   /** What other parts of the agent have found. */
   readonly faults?: readonly Fault[];
   readonly notes?: readonly string[];
+  readonly fields?: Partial<NodeStatus>;
 }
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
@@ -103,6 +105,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     faults: [...faults.values()],
     ...notesOf(sources),
     doing,
+    ...sources.fields,
   };
 }
 
@@ -131,7 +134,7 @@ function certificateOf({
   if (!certificate) return {};
   const mode = view.memory.settings?.tls.mode;
   const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
-  const atMs = mode === 'private' ? dueMs : renewAtMs;
+  const atMs = mode === 'private' ? dueMs : mode === 'acme' ? renewAtMs : null;
   const renewAt = atMs === null ? null : new Date(atMs).toISOString();
   return { certificate: { ...certificate, renewAt } };
 }

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { lstat, open, readlink } from 'node:fs/promises';
+import { lstat, open, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   caNeeds,
@@ -172,7 +172,7 @@ export async function readSnapshotPath(
 }
 
 /** Tells whether the repository itself is empty, as that of a new CA without a parent. */
-export async function servesNoObjects(rrdp: string, notification: string): Promise<boolean> {
+async function servesNoObjects(rrdp: string, notification: string): Promise<boolean> {
   try {
     return (await lstat(await readSnapshotPath(rrdp, notification))).size < emptySnapshotBytes;
   } catch {
@@ -198,4 +198,23 @@ export async function readRsyncVersion(
   const tree = await readlink(current).catch(() => '');
   const [, session, serial] = /^session_([0-9a-f-]{36})_serial_(\d+)/i.exec(tree) ?? [];
   return session === undefined ? null : { session: session.toLowerCase(), serial: Number(serial) };
+}
+
+/** What krillsync has written below its directory. */
+export const servedBelow = (publish: string) => ({
+  rrdp: (notification = 'notification.xml') =>
+    readServedVersion(join(publish, 'rrdp', notification)),
+  rsync: () => readRsyncVersion(join(publish, 'rsync/current')),
+  /** The rsync tree is empty, although the repository is not. */
+  lacksTree: async (notification: string): Promise<boolean> =>
+    (await readdir(join(publish, 'rsync/current')).catch(() => [])).length === 0 &&
+    !(await servesNoObjects(join(publish, 'rrdp'), notification)),
+  held: () => readHeldUpdate(join(publish, 'state')),
+  health: () => readReport(join(publish, 'state/health.json')),
+});
+
+/** What an audit depends on, apart from the time and from other repositories. */
+export async function auditState(release: string, rsync = readRsyncVersion): Promise<string> {
+  const served = await rsync();
+  return `${release} ${served?.session} ${served?.serial}`;
 }

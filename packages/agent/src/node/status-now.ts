@@ -6,6 +6,7 @@ import {
   krillPortOf,
   manifestWarningMs,
   type NodeStatus,
+  ownAddress,
   paths,
 } from '@krillmanager/core';
 import type { ContextOf } from '@krillmanager/host';
@@ -23,7 +24,6 @@ import {
 } from './read-reports.ts';
 import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
 import { tcpAnswers } from './tcp-answers.ts';
-import { ownAddress } from './view.ts';
 
 const nothingServed: ServedContent = {
   session: null,
@@ -37,10 +37,18 @@ const nothingServed: ServedContent = {
 interface Found
   extends Pick<
     StatusSources,
-    'release' | 'doing' | 'storage' | 'foreign' | 'renewAtMs' | 'copyCount' | 'swarmDrained'
+    | 'release'
+    | 'doing'
+    | 'storage'
+    | 'foreign'
+    | 'renewAtMs'
+    | 'copyCount'
+    | 'swarmDrained'
+    | 'fields'
   > {
   readonly tick: Tick;
-  readonly explainHold: (held: HeldUpdate) => HeldUpdate;
+  /** What the agents add to krillsync's report of a held update. */
+  readonly hold: Partial<HeldUpdate>;
   readonly contextOf: ContextOf;
   readonly faults: readonly Fault[];
   readonly notes: readonly string[];
@@ -64,12 +72,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
       readCaReport(now),
       serves ? readHeldUpdate() : null,
       serves
-        ? readAgeing(
-            now,
-            undefined,
-            manifestWarningMs(settings),
-            settings?.publication !== undefined,
-          )
+        ? readAgeing(now, undefined, manifestWarningMs(settings), view.role === 'mirror')
         : undefined,
       allContainers(machine),
       answers ? machine.mount.copies() : undefined,
@@ -88,7 +91,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     krillAnswers,
     krillRefusal,
     krillStart,
-    held: held && found.explainHold(held),
+    held: held && { ...held, ...found.hold },
     ageing,
     copies,
     // A removed copy stays on its disk.

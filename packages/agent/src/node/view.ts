@@ -9,12 +9,13 @@ import type {
   MemberRecord,
   MountState,
   PoolPeer,
+  Role,
   ServingSpec,
   StorageTlsFacts,
   StorageTrust,
   SwarmMembership,
 } from '@krillmanager/core';
-import type { Lag } from '../cluster/peer-watch.ts';
+import type { Lag } from '../cluster/lag.ts';
 import type { Tried } from './attempts.ts';
 import type { Seal } from './recruitment.ts';
 
@@ -102,8 +103,8 @@ export interface View {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
   readonly memory: Memory;
-  /** Then `volume` is a local directory. */
-  readonly isMirror: boolean;
+  /** On a mirror, `volume` is a local directory. */
+  readonly role: Role;
   readonly addresses: readonly Ip[];
   readonly named: readonly Ip[];
   /** The other nodes report that the cluster removed this node. */
@@ -138,14 +139,22 @@ export interface View {
 export const isDrained = ({ memory, addresses }: Pick<View, 'memory' | 'addresses'>): boolean =>
   memory.settings?.drained?.some((ip) => addresses.includes(ip)) === true;
 
-/** The address of this node in the cluster's list; null if none is listed. */
-export const ownAddress = (nodes: readonly Ip[], addresses: readonly Ip[]): Ip | null =>
-  nodes.find((ip) => addresses.includes(ip)) ?? null;
-
-/** The server has a place of its own: as a member with its record, or as a mirror. */
-export const isSettled = ({ volume, isMirror }: Pick<View, 'volume' | 'isMirror'>): boolean =>
-  isMirror || volume?.member != null;
+/** The settings on the volume; null unless the server is a member with its record, or a mirror. */
+export const publishedSettings = ({ volume, role }: View): ClusterSettings | null =>
+  role === 'mirror' || volume?.member ? (volume?.settings ?? null) : null;
 
 /** Its agent does what only one agent of a cluster does. */
-export const leads = ({ swarm, isMirror }: Pick<View, 'swarm' | 'isMirror'>): boolean =>
-  isMirror || swarm?.leader === true;
+export const leads = ({ swarm, role }: Pick<View, 'swarm' | 'role'>): boolean =>
+  role === 'mirror' || swarm?.leader === true;
+
+/** It has its services, and `krillmanager stop` has not stopped them. */
+export const isRunning = ({ memory }: Pick<View, 'memory'>): boolean =>
+  memory.serving !== null && memory.settings?.stopped !== true;
+
+/** For a task that is needed only in a cluster. @throws Error if the node has no settings */
+export function settingsOf({ memory: { settings } }: Pick<View, 'memory'>): ClusterSettings {
+  if (settings === null) throw new Error('this server has no settings');
+  return settings;
+}
+
+export const hasSettings = ({ memory }: Pick<View, 'memory'>): boolean => memory.settings !== null;

@@ -22,9 +22,9 @@ import {
 import { hostFiles, recallJson, runCommand, runTar } from '@krillmanager/host';
 import { httpAgents } from '../http/agents-client.ts';
 import { type Machine, openMachine } from '../machine.ts';
+import { changeFile, changeUnit, changeUnitFile } from './change-unit.ts';
 import { installedRelease } from './installed-release.ts';
 import { imagesToLoad, loadImages } from './load-images.ts';
-import { changeFile, changeUnit, changeUnitFile } from './release-keeper.ts';
 
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
 export async function runReleaseChange(): Promise<number> {

@@ -1,5 +1,5 @@
 import type { Clock, Ip } from '@krillmanager/core';
-import { isFresh } from '../node/periodic.ts';
+import { isFresh } from '@krillmanager/core';
 
 const waitMs = 1500;
 /** For a node that is slow only now and then. */

@@ -5,14 +5,17 @@ import {
   messageOf,
   nodeOf,
   onVolume,
+  ownAddress,
   readableToAll,
   readJson,
   type StorageHealth,
   type VolumeState,
   volumeName,
 } from '@krillmanager/core';
-import type { NodePorts } from '../node/node-ports.ts';
-import { ownAddress, type View } from '../node/view.ts';
+import type { Machine } from '../machine.ts';
+import type { View } from '../node/view.ts';
+
+export type StoragePorts = Pick<Machine, 'files' | 'clock' | 'brick' | 'pool'>;
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;
@@ -49,11 +52,11 @@ interface StorageSeen {
  * report, each agent asks its own glusterd.
  */
 export async function pollStorage(
-  ports: NodePorts,
+  ports: StoragePorts,
   view: View,
   polls: boolean,
 ): Promise<StorageSeen> {
-  const { volume: files, clock } = ports;
+  const { files, clock } = ports;
   const answering = view.mount.mounted && view.mount.answering;
   // A volume without its quorum answers, and gives no file.
   const read = () => readJson<StorageReport>(files, onVolume.storage).catch(() => null);
@@ -110,7 +113,7 @@ export async function pollStorage(
 }
 
 async function askGlusterd(
-  { pool, clock }: NodePorts,
+  { pool, clock }: StoragePorts,
   thoroughly: boolean,
 ): Promise<StorageReport | null> {
   const volume = await pool.volume(volumeName);
@@ -120,7 +123,7 @@ async function askGlusterd(
   return { volume, online, healPending, atMs: clock.now() };
 }
 
-const rejectedPeers = async (pool: NodePorts['pool']): Promise<readonly Ip[]> =>
+const rejectedPeers = async (pool: StoragePorts['pool']): Promise<readonly Ip[]> =>
   (await pool.peers())
     .filter(({ state }) => state === 'rejected')
     .map(nodeOf)

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { monotonicMs } from '@krillmanager/host';
 import { parseMajority } from '../cluster/majority-record.ts';
-import { monotonicMs } from '../node/periodic.ts';
 import {
   aloneHopelessMs,
   checkEveryMs,

@@ -1,6 +1,4 @@
 import {
-  describeRisk,
-  minuteMs,
   nginxRisks,
   onVolume,
   type Risk,
@@ -8,7 +6,6 @@ import {
   userRisks,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { periodic } from '../node/periodic.ts';
 import { parseKrillSecrets, withSecrets } from '../supervisor/krill-secrets.ts';
 
 /** @param secrets the text of `krill.secretsFile`; null if it is unknown. It may have users and roles */
@@ -28,18 +25,4 @@ export async function appliedSecrets({ krill }: ServiceSettings, files: Pick<Vol
   } catch {
     return null;
   }
-}
-
-interface Seen {
-  readonly memory: { readonly settings: ServiceSettings | null };
-}
-
-/** Settings that are applied already are never refused. They get a note in `status`. */
-export function settingsWatch(files: Pick<VolumeFiles, 'read'>, nowMs: () => number) {
-  const found = { faults: [], notes: [] as readonly string[] };
-  const look = periodic(minuteMs, nowMs, async ({ memory: { settings } }: Seen) => {
-    const risks = settings ? settingsRisks(settings, await appliedSecrets(settings, files)) : [];
-    found.notes = risks.map(describeRisk);
-  });
-  return Object.assign(found, { look });
 }

@@ -25,7 +25,7 @@ import { askAgent } from '../cluster/ask-agent.ts';
 import type { Route } from '../cluster/cluster-port.ts';
 import { readIdentity } from '../cluster/identity.ts';
 import type { Machine } from '../machine.ts';
-import { missingFiles } from '../node/krill-files-watch.ts';
+import { missingFiles } from './missing-files.ts';
 import { runTrial, type TrialPorts } from './run-trial.ts';
 import { keptSigners } from './try-krill.ts';
 

@@ -32,7 +32,9 @@ export async function leaveCommand(context: Context): Promise<number> {
     tellPool();
     return 0;
   }
-  await context.confirm(machine.isMirror() ? severityOnMirror : severity(self, exit, hasCopy));
+  await context.confirm(
+    machine.role === 'mirror' ? severityOnMirror : severity(self, exit, hasCopy),
+  );
   const lock = await takeLocalLock('krillmanager leave', machine);
   try {
     for (const { what, run } of steps) {

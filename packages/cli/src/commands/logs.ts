@@ -9,11 +9,11 @@ import {
   type NodeLog,
   withinTime,
 } from '@krillmanager/agent';
-import { type Ip, messageOf, UserError, usageError } from '@krillmanager/core';
+import { type Ip, membersOnly, messageOf, UserError, usageError } from '@krillmanager/core';
 import type { Options } from '../given-options.ts';
-import { refuseMirror } from '../init/mirror.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
+import { requireRole } from '../run/require-role.ts';
 
 /** With --follow, how long a line waits for an older line of another node. */
 const patienceMs = 300;
@@ -30,7 +30,7 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
       `one of ${logSources.join(', ')}: krillmanager logs nginx`,
     );
   }
-  if (source === 'krill') refuseMirror(machine, 'logs krill');
+  if (source === 'krill') requireRole(machine, membersOnly, 'logs krill');
   const query = queryOf(source, options);
   machine.requireRoot('krillmanager logs');
   const logs = await clusterLogs(machine, query, new AbortController().signal);

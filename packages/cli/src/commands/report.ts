@@ -14,7 +14,7 @@ export async function reportCommand(context: Context, given?: string): Promise<n
   const name = `report-${hostname()}-${timeInName(new Date())}`;
   const file = await archiveFile(given, `${name}.tar.gz`);
   await confirmReplacing(file, context);
-  const parts = machine.isMirror() ? mirrorsReportParts : reportParts;
+  const parts = machine.role === 'mirror' ? mirrorsReportParts : reportParts;
   say(`Collecting ${parts.length} parts …`);
   const report = await makeReport(file, {
     name,

@@ -1,5 +1,7 @@
 import {
   type ClusterSettings,
+  membersOnly,
+  mirrorOnly,
   type ServiceName,
   serviceNames,
   servicesOnly,
@@ -7,10 +9,10 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
-import { refuseMirror } from '../init/mirror.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
+import { requireRole } from '../run/require-role.ts';
 
 /** Starts what `stop` stopped, with the settings of the last `init`. */
 export const startCommand = (context: Context): Promise<number> =>
@@ -32,7 +34,7 @@ export const stopCommand = (context: Context): Promise<number> =>
 
 /** Restarts one service or all, one node after the other, and waits for each. */
 export function restartCommand(context: Context, name?: string): Promise<number> {
-  if (name === 'krill') refuseMirror(context.machine, 'restart krill');
+  if (name === 'krill') requireRole(context.machine, membersOnly, 'restart krill');
   const services = serviceNames.filter((each) => name === undefined || each === name);
   if (services.length === 0) {
     throw usageError(
@@ -65,6 +67,7 @@ const changeServices = (context: Context, { name, change, services, done }: Chan
   changeCluster(context, {
     name,
     scope: servicesOnly({ krill: services.includes('krill') }),
+    mirrorScope: mirrorOnly,
     desired: () => presentCluster(context.machine, change),
     finish: (_desired, steps) => context.print({ event: 'finished', ok: true, steps }, `${done}\n`),
   });

@@ -4,7 +4,9 @@ import {
   afterBackup,
   type ClusterSettings,
   everything,
+  membersOnly,
   messageOf,
+  mirrorOnly,
   paths,
   releaseOnly,
   statusOfAll,
@@ -14,10 +16,10 @@ import {
   type WantedRelease,
   waitAWhile,
 } from '@krillmanager/core';
-import { refuseMirror } from '../init/mirror.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
+import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyRelease } from '../upgrade/apply-release.ts';
 import { releaseBefore } from '../upgrade/release-before.ts';
@@ -37,8 +39,9 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
   }
   machine.requireRoot('krillmanager upgrade');
   if (given === undefined && !rollback) return followRelease(context);
-  refuseMirror(
+  requireRole(
     machine,
+    membersOnly,
     rollback ? 'upgrade --rollback' : 'upgrade FILE',
     'install that release here, then run "krillmanager upgrade"',
   );
@@ -89,6 +92,7 @@ async function followRelease(context: Context): Promise<number> {
   return changeCluster(context, {
     name: 'upgrade',
     scope: isOther ? afterBackup(everything) : everything,
+    mirrorScope: mirrorOnly,
     desired: () => presentCluster(machine),
     confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
     finish: (_desired, steps) =>

@@ -7,6 +7,7 @@ import {
   type Ip,
   isMember,
   isPooled,
+  mirrorOnly,
   onChange,
   patienceMs,
   preflightHere,
@@ -59,6 +60,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   return changeCluster(context, {
     name: 'init',
     scope: everything,
+    mirrorScope: mirrorOnly,
     desired: async () => {
       const requested = await requestedCluster(context, draft);
       text = requested.text;
@@ -79,7 +81,8 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       await sayDistance(context, desired);
     },
     confirm: async () => draft?.accept(true),
-    finish: async (desired, steps) => {
+    finish: async (desired, steps, context) => {
+      const { machine } = context;
       await draft?.accept(false);
       // An interrupted recovery is complete now. A later one must ask, and begin another epoch.
       await forgetBegun(machine.local);

@@ -7,6 +7,7 @@ import {
   type Ip,
   isIp,
   isNodeAddress,
+  membersOnly,
   parseIp,
   type Secret,
   startAgent,
@@ -24,7 +25,7 @@ import {
 } from '@krillmanager/host';
 import type { Options } from '../given-options.ts';
 import type { Context } from '../run/context.ts';
-import { refuseMirror } from './mirror.ts';
+import { requireRole } from '../run/require-role.ts';
 import { parseSeconds } from './parse-options.ts';
 
 interface SlaveTerms {
@@ -37,7 +38,7 @@ interface SlaveTerms {
 /** Makes this server ready to join a cluster: its agent runs, now and after every boot. */
 export async function initSlave({ machine, options, say, print }: Context): Promise<number> {
   const terms = await termsOf(options);
-  refuseMirror(machine, '--slave=1 init', 'run "krillmanager leave" first');
+  requireRole(machine, membersOnly, '--slave=1 init', 'run "krillmanager leave" first');
   await refuseMember(machine);
   // The release contains the agent. If it is missing, nothing is changed.
   await machine.release();

@@ -19,10 +19,10 @@ export function requireSameKind(
   { publication }: ServiceSettings,
   present: ClusterSettings | null,
   nodes: number,
-  machine: Pick<CommandMachine, 'isMirror'>,
+  machine: Pick<CommandMachine, 'role'>,
 ): void {
   if (publication === undefined) {
-    if (machine.isMirror()) throw usageError('this server is a mirror', leaveFirst);
+    if (machine.role === 'mirror') throw usageError('this server is a mirror', leaveFirst);
   } else if (present !== null && present.publication === undefined) {
     throw usageError('this server is a node of a cluster, and cannot be a mirror', leaveFirst);
   } else if (nodes > 1) {
@@ -62,12 +62,3 @@ export const mirrorSummary = ({ settings }: Desired, done: number): string =>
     '  look    krillmanager status',
     '',
   ].join('\n');
-
-/** @throws UserError (usage) on a mirror, for what only a cluster has */
-export function refuseMirror(
-  machine: Pick<CommandMachine, 'isMirror'>,
-  what: string,
-  hint = 'run it on a node of the cluster',
-): void {
-  if (machine.isMirror()) throw usageError(`"${what}" is not for a mirror`, hint);
-}

@@ -1,5 +1,5 @@
-import { type Machine, NotReady, type Obtained, obtainCertificate } from '@krillmanager/agent';
-import { type Clock, messageOf, until } from '@krillmanager/core';
+import { type Machine, NotReady, type Obtained } from '@krillmanager/agent';
+import { messageOf, until } from '@krillmanager/core';
 
 const takesMs = 300_000;
 /** NGINX loads its new configuration a moment after a change. */
@@ -10,7 +10,7 @@ interface Wish {
   readonly say: (line: string) => void;
 }
 
-type AcmeMachine = Pick<Machine, 'files' | 'certificates' | 'acmeLock'> & { readonly clock: Clock };
+type AcmeMachine = Pick<Machine, 'obtainCertificate' | 'clock'>;
 
 /**
  * Gets a certificate from the public authority now. If an agent is at it already, this waits for it.
@@ -22,7 +22,7 @@ export async function getPublicCertificate(machine: AcmeMachine, wish: Wish): Pr
   let end: Obtained = 'busy';
   const attempt = async (): Promise<boolean> => {
     try {
-      end = await obtainCertificate(machine, { ...wish, atOnce: true });
+      end = await machine.obtainCertificate({ ...wish, atOnce: true });
     } catch (error) {
       if (!(error instanceof NotReady) || clock.now() - startedMs > readyMs) throw error;
       return false;

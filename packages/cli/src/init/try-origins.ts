@@ -1,15 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ourselves } from '@krillmanager/agent';
 import {
   type ClusterSettings,
-  messageOf,
-  minuteMs,
   missingModules,
   notificationUri,
   originOptions,
   UserError,
 } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
 import type { Context } from '../run/context.ts';
 
@@ -26,12 +22,14 @@ export async function tryOrigins({ machine, say }: Context, settings: ClusterSet
   // A mirror that serves this repository already is never refused for its modules: `status` names them.
   const isNew = present === null || !isDeepStrictEqual(urisOf(present), urisOf(settings));
   const slow = setTimeout(say, 2000, 'Waiting for an origin to answer …');
-  const { error: problem, modules } = await dryRun([
-    notificationUri(settings),
-    ...originOptions(publication),
-    `--ca-file=${publication.originAuthority}`,
-    ...(isNew ? ['--list-modules'] : []),
-  ]).finally(() => clearTimeout(slow));
+  const { error: problem, modules } = await machine
+    .dryRunKrillsync([
+      notificationUri(settings),
+      ...originOptions(publication),
+      `--ca-file=${publication.originAuthority}`,
+      ...(isNew ? ['--list-modules'] : []),
+    ])
+    .finally(() => clearTimeout(slow));
   const missing = missingModules(modules, settings);
   if (missing) throw new UserError(missing.what, { hint: `nothing was changed; ${missing.todo}` });
   if (problem === undefined) return;
@@ -52,16 +50,6 @@ const wayOf = (settings: ClusterSettings) => [
   settings.publication && originOptions(settings.publication),
   settings.originAuthorities,
 ];
-
-async function dryRun(words: readonly string[]): Promise<{ error?: string; modules?: unknown }> {
-  // Without a state, the answer depends on the origins alone. A dry run makes no directory.
-  const argv = ourselves('krillsync', ...words, '--dry-run', '--json', '--state-dir=/nonexistent');
-  // The container has no proxy variables either. A large snapshot may take minutes.
-  const options = { accept: [1], isolated: true, deadlineMs: 15 * minuteMs };
-  return runCommand(argv, options)
-    .then(({ stdout }) => JSON.parse(stdout))
-    .catch((error: unknown) => ({ error: messageOf(error) }));
-}
 
 function cureOf(problem: string): string {
   if (problem.includes('trusted authority')) {

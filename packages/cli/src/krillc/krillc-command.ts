@@ -9,6 +9,7 @@ import {
   krillPortOf,
   limits,
   mebibyte,
+  membersOnly,
   onVolume,
   openDirectory,
   paths,
@@ -18,9 +19,9 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
-import { refuseMirror } from '../init/mirror.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
+import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { asksForUser, configUser } from './hash-password.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
@@ -32,7 +33,7 @@ import { krillNode, openKrillProxy } from './krill-proxy.ts';
 export async function krillcCommand(context: Context, ...argv: readonly string[]): Promise<number> {
   if (asksForUser(argv)) return configUser(context, argv);
   const { machine, say } = context;
-  refuseMirror(machine, 'krillc');
+  requireRole(machine, membersOnly, 'krillc');
   machine.requireRoot('krillmanager krillc');
   refuseShownCalls(argv);
   const release = await machine.release();

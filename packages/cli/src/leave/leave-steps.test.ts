@@ -11,8 +11,8 @@ const formCluster = (world: FakeWorld, nodes: readonly [Ip, ...Ip[]] = [h1, h2, 
   initWith(world, nodes);
 
 const machineOf = (world: FakeWorld, ip: Ip) => {
-  const { machine, local, glusterd, storageTls } = world.at(ip);
-  return { ...world.portsAt(ip), containers: machine.containers, local, glusterd, storageTls };
+  const { machine, local, glusterd, storageTls, role } = world.at(ip);
+  return { ...world.portsAt(ip), containers: machine.containers, local, glusterd, storageTls, role };
 };
 
 async function leave(world: FakeWorld, ip: Ip): Promise<string | null> {

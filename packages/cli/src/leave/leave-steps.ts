@@ -13,7 +13,15 @@ import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<
   Machine,
-  'units' | 'containers' | 'swarm' | 'mount' | 'glusterd' | 'names' | 'local' | 'storageTls'
+  | 'units'
+  | 'containers'
+  | 'swarm'
+  | 'mount'
+  | 'glusterd'
+  | 'names'
+  | 'local'
+  | 'storageTls'
+  | 'role'
 >;
 
 export interface LeaveStep {
@@ -27,9 +35,14 @@ export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly Le
   const { units, containers, swarm, mount, glusterd, names } = machine;
   const unname = 'remove the names of the nodes from /etc/hosts';
   const what = 'leave the storage pool: glusterd forgets its peers, its volumes and its identity';
-  return [
+  const stop = [
     { kind: 'agent.disable', what: 'stop the agent', run: () => units.disable(agentUnit) },
     { kind: 'serving.remove', what: 'stop serving', run: () => removeAll(containers) },
+  ];
+  const last = { kind: 'cluster.forget', run: () => forget(machine) };
+  if (machine.role === 'mirror') return [...stop, { ...last, what: "delete the mirror's files" }];
+  return [
+    ...stop,
     { kind: 'swarm.leave', what: 'leave the Swarm', run: () => swarm.leave() },
     { kind: 'volume.unmount', what: 'unmount the volume', run: () => mount.unmount() },
     ...(exit.leaves ? [{ kind: 'pool.leave', what, run: () => glusterd.forgetPool() }] : []),
@@ -37,7 +50,7 @@ export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly Le
     ...(staysInPool(exit)
       ? []
       : [{ kind: 'names.assign', what: unname, run: () => names.assign([]) }]),
-    { kind: 'cluster.forget', what: 'forget the cluster', run: () => forget(machine) },
+    { ...last, what: 'forget the cluster' },
   ];
 }
 

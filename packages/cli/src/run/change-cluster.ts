@@ -5,12 +5,12 @@ import {
   describe,
   destructiveSteps,
   execute,
-  mirrorOnly,
   NodeErrors,
   type Observed,
   observe,
   type Plan,
   questionsOf,
+  roleOf,
   type Step,
   type StepEvent,
   UserError,
@@ -26,6 +26,8 @@ export interface ClusterCommand {
   readonly name: string;
   /** The part of the desired cluster to apply. */
   readonly scope: CommandScope;
+  /** The same on a mirror, if the command is for mirrors. */
+  readonly mirrorScope?: CommandScope;
   readonly desired: () => Promise<Desired>;
   /** Waits for what the plan needs. It changes nothing: every change is a step of the plan. */
   readonly before?: (desired: Desired, look: () => Promise<Observed>) => Promise<void>;
@@ -36,7 +38,7 @@ export interface ClusterCommand {
   /** The destructive steps that this question covers. */
   readonly isConfirmed?: (step: Step) => boolean;
   /** Prints the result. @param steps how many were done */
-  readonly finish: (desired: Desired, steps: number) => Promise<void> | void;
+  readonly finish: (desired: Desired, steps: number, context: Context) => Promise<void> | void;
 }
 
 /**
@@ -44,13 +46,17 @@ export interface ClusterCommand {
  * again. The second plan must be empty. With --dry-run it only checks, and prints the plan.
  * @throws NodeErrors with all findings if the servers are not ready
  */
-export async function changeCluster(context: Context, command: ClusterCommand): Promise<number> {
-  const { machine, options, say } = context;
+export async function changeCluster(given: Context, command: ClusterCommand): Promise<number> {
   const { name } = command;
-  machine.requireRoot(`krillmanager ${name}`);
+  given.machine.requireRoot(`krillmanager ${name}`);
   // Wrong usage is reported without taking the lock.
   const unlocked = await command.desired();
-  const scope = unlocked.settings.publication ? mirrorOnly : command.scope;
+  const role = roleOf(unlocked.settings);
+  const scope = { member: command.scope, mirror: command.mirrorScope }[role];
+  if (scope === undefined) throw new Error(`"${name}" has no plan for a ${role}`);
+  const context =
+    role === given.machine.role ? given : { ...given, machine: given.machine.inRole(role) };
+  const { machine, options, say } = context;
   for (const warning of unlocked.certificate?.warnings ?? []) say(`! ${warning}`);
   if (options.dryRun) {
     const observed = await lookAt(context, unlocked, scope);
@@ -83,7 +89,7 @@ export async function changeCluster(context: Context, command: ClusterCommand): 
       },
     });
     requireEmpty(left, machine.stderr);
-    await command.finish(desired, done);
+    await command.finish(desired, done, context);
     return 0;
   } finally {
     await lock.release();
@@ -102,7 +108,7 @@ async function lookAt(
     if (machine.stderr.isTTY) say('looking at the servers …');
   }, silentMs);
   try {
-    if (!settings.publication) await awaitLeader(machine, say);
+    if (machine.role === 'member') await awaitLeader(machine, say);
     return await observe({
       ports: machine,
       self,

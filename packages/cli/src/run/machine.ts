@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
+import type { Machine } from '@krillmanager/agent';
 import {
   askForTrial,
   clusterCopies,
@@ -14,6 +15,7 @@ import {
   tcpReaches,
   tryServing,
 } from '@krillmanager/agent';
+import type { Role } from '@krillmanager/core';
 import {
   agentPort,
   type Desired,
@@ -45,6 +47,7 @@ import {
 import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
+import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
 import { clustersKrill, rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
@@ -57,8 +60,12 @@ export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: n
  * All that a command knows of its server and does to it. Opening it changes nothing.
  * Tests give a command a server of the simulated cluster instead (testkit/src/world).
  */
-export function openCommandMachine() {
-  const machine = openMachine();
+export const openCommandMachine = (role?: Role): CommandMachine => ({
+  ...openParts(openMachine(role)),
+  inRole: openCommandMachine,
+});
+
+function openParts(machine: Machine) {
   return {
     ...machine,
     agents: httpAgents(),
@@ -134,6 +141,7 @@ export function openCommandMachine() {
       volume: paths.brick as string,
     }),
 
+    dryRunKrillsync,
     tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) =>
       tryServing(service, desired, machine),
     tryKrill: (node: Ip, self: Ip) => askForTrial(machine, node, self),
@@ -148,7 +156,10 @@ export function openCommandMachine() {
   };
 }
 
-export type CommandMachine = ReturnType<typeof openCommandMachine>;
+export interface CommandMachine extends ReturnType<typeof openParts> {
+  /** This server in a role that `init` is about to give it. */
+  readonly inRole: (role: Role) => CommandMachine;
+}
 
 /** A second signal ends the process at once. @returns a function that ends the listening */
 function onInterrupt(listener: () => void): () => void {

@@ -134,4 +134,8 @@ function plainValue(document: Document.Parsed, file: NamedText | null): unknown 
 }
 
 /** All keys with their effective values, as a file that can be read again. */
-export const configurationYaml = (configuration: Configuration): string => stringify(configuration);
+export function configurationYaml(configuration: Configuration): string {
+  // A mirror has no use for these.
+  const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...ofMirror } = configuration;
+  return stringify(configuration.publication.mode === 'mirror' ? ofMirror : configuration);
+}

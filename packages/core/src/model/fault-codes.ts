@@ -10,7 +10,13 @@ interface Row<Code> {
 }
 
 /** A node that lacks the volume also takes its copy for down, and cannot start krillsync. */
-const withoutVolume = ['copy-down', 'nothing-new', 'node-behind', 'service-missing'] as const;
+const withoutVolume = [
+  'copy-down',
+  'nothing-new',
+  'node-behind',
+  'service-missing',
+  'task-fails',
+] as const;
 
 /** The audit sees the end of every chain of faults. */
 const ofAudit = ['roas-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
@@ -85,6 +91,14 @@ const table = {
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
     explains: ['service-missing'],
   },
+  'task-fails': {
+    means: 'A background task of the agent keeps failing',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
+  'task-hangs': {
+    means: 'A background task of the agent has missed its deadline',
+    manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
+  },
   'images-missing': {
     means: 'Images of the release are not loaded',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
@@ -109,6 +123,7 @@ const table = {
   'disk-full': {
     means: 'Less than 3 % of a disk is free',
     manual: 'troubleshooting.md#a-disk-fills-up',
+    explains: ['task-fails'],
   },
   'docker-down': {
     means: 'Docker does not answer',

@@ -120,3 +120,7 @@ export const smallestWith = <T extends { readonly network: Ipv4Network }>(
   routes
     .filter(({ network }) => overlaps(network, address))
     .toSorted((a, b) => prefixOf(b.network) - prefixOf(a.network))[0];
+
+/** The address of this node in the cluster's list; null if none is listed. */
+export const ownAddress = (nodes: readonly Ip[], addresses: readonly Ip[]): Ip | null =>
+  nodes.find((ip) => addresses.includes(ip)) ?? null;

@@ -24,3 +24,9 @@ export function durationText(ms: number): string {
   const [unit, unitMs] = units.find(([, length]) => ms >= 2 * length) ?? ['s', 1000];
   return `${Math.max(Math.floor(ms / unitMs), 0)} ${unit}${unit === 'day' ? 's' : ''}`;
 }
+
+/**
+ * Whether this time is less than the limit, both in milliseconds. A negative time means that the
+ * clock was set back, so the real time is unknown.
+ */
+export const isFresh = (agoMs: number, withinMs: number): boolean => agoMs >= 0 && agoMs < withinMs;

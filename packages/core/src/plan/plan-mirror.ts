@@ -12,7 +12,9 @@ export const mirrorOnly: CommandScope = {
     version: 1,
     steps: [
       ...(observed.contents === null ? [{ kind: 'mirror.prepare' } as const] : []),
-      ...(observed.agentEnabled ? [] : [{ kind: 'agent.enable', node: desired.self } as const]),
+      ...(observed.agentEnabled && observed.contents !== null
+        ? []
+        : [{ kind: 'agent.enable', node: desired.self } as const]),
       ...planServingTrial(observed, desired),
       ...planCluster(observed, desired),
       ...planServing(observed, desired, () => false),

@@ -110,3 +110,8 @@ export interface HostFiles extends Pick<VolumeFiles, 'directory' | 'list' | 'rem
   /** Writes the whole file system of this path to its disk, also what other programs wrote. */
   sync(path: string): Promise<void>;
 }
+
+export interface RecordFiles extends Pick<VolumeFiles, 'read'> {
+  /** For messages, if it is not the volume. */
+  readonly root?: string;
+}

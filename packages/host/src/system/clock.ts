@@ -5,3 +5,6 @@ export const systemClock: Clock = {
   now: () => Date.now(),
   sleep: async (ms) => void (await sleep(ms)),
 };
+
+/** Milliseconds of CLOCK_MONOTONIC, which all processes and containers of a machine share. */
+export const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;

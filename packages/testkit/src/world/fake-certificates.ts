@@ -15,7 +15,7 @@ export function fakeCertificates(clock: Clock): Certificates {
     serial += 1;
     const notBeforeMs = clock.now();
     const notAfterMs = notBeforeMs + days * dayMs;
-    const content: Content = { names, notBeforeMs, notAfterMs, serial, issuer };
+    const content: Content = { names, notBeforeMs, notAfterMs, serial, issuer: issuer ?? serial };
     return { certificate: JSON.stringify(content), key: new Secret(`key ${serial}`) };
   };
   return {
@@ -45,3 +45,6 @@ export function fits(certificate: string, key: string, authority: string): boole
   const { serial, issuer } = parse(certificate);
   return issuer === parse(authority).serial && key === `key ${serial}`;
 }
+
+export const isFakePair = (certificate: string, key: string): boolean =>
+  key === `key ${parse(certificate).serial}`;

@@ -1,10 +1,6 @@
-import {
-  type Installation,
-  type Ip,
-  onVolume,
-  type Release,
-  type ReleaseOrder,
-} from '@krillmanager/core';
+import { changeFile } from '@krillmanager/agent/logic';
+import type { HostFiles, ReleaseChange } from '@krillmanager/core';
+import { type Installation, onVolume, type Release, rootOnly } from '@krillmanager/core';
 import type { VolumeTree } from './volume-tree.ts';
 
 export interface FakeRelease extends Release {
@@ -14,7 +10,7 @@ export interface FakeRelease extends Release {
   readonly schema?: object;
 }
 
-/** The releases of one server. It follows the orders of `upgrade`, as the agent and `install` do. */
+/** The releases of one server. It stands in for the unit that the agent starts to change them. */
 export class FakeInstallation {
   present: FakeRelease;
   state: Installation = { by: 'archive', previous: null };
@@ -23,21 +19,25 @@ export class FakeInstallation {
     this.present = release;
   }
 
-  /** An order takes two looks: the server tries the release, and then keeps it or goes back. */
-  follow(ip: Ip, tree: VolumeTree | null, releases: ReadonlyMap<string, FakeRelease>): void {
-    const { change, previous } = this.state;
-    if (change?.state === 'trying') {
-      const { problem } = this.present;
-      if (problem === undefined)
-        this.state = { ...this.state, change: { ...change, state: 'done' } };
-      else this.#install(change.from, releases, { ...change, state: 'returned', problem });
+  /** A change takes two looks: the server tries the release, and then keeps it or rolls back. */
+  async follow(
+    local: HostFiles,
+    tree: VolumeTree | null,
+    releases: ReadonlyMap<string, FakeRelease>,
+  ): Promise<void> {
+    const change: ReleaseChange | null = JSON.parse((await local.read(changeFile)) ?? 'null');
+    if (change?.state !== 'trying') return;
+    const { release, problem } = this.present;
+    if (release !== change.to) {
+      const archive = `${onVolume.releases}/${change.sha256}.tar.gz`;
+      const isThere =
+        change.sha256 === null ? this.state.previous === change.to : tree?.files.has(archive);
+      if (isThere) this.#install(change.to, releases, change);
       return;
     }
-    const order = tree?.json<ReleaseOrder>(onVolume.releaseOrder(ip));
-    if (!order || order.id === change?.id || order.from !== this.present.release) return;
-    const archive = `${onVolume.releases}/${order.sha256}.tar.gz`;
-    const isThere = order.sha256 === null ? previous === order.to : tree?.files.has(archive);
-    if (isThere) this.#install(order.to, releases, { ...order, state: 'trying' });
+    if (problem === undefined) this.state = { ...this.state, change: { ...change, state: 'done' } };
+    else this.#install(change.from, releases, { ...change, state: 'returned', problem });
+    await local.write(changeFile, JSON.stringify(this.state.change), rootOnly);
   }
 
   #install(

@@ -43,7 +43,16 @@ export class FakeWorld {
     this.#certificates = fakeCertificates(this.cluster.clock);
     const { cluster, releases } = this;
     const agents = { status: (ip: Ip) => this.#agentsSeenFrom(this.at(ip)).status(ip) };
-    const around = { cluster, trees: new VolumeTrees(), release, releases, agents };
+    const taskPortsAt = (ip: Ip) => {
+      const { units, certificates, agents } = this.portsAt(ip);
+      const askPeer = async (other: Ip) => {
+        const { machine, agentActive, peerReport } = this.at(other);
+        return machine.host.up && agentActive ? peerReport : null;
+      };
+      const volumeLock = (command: string) => this.lock('volume', ip, command);
+      return { units, certificates, agents, askPeer, volumeLock };
+    };
+    const around = { cluster, trees: new VolumeTrees(), release, releases, agents, taskPortsAt };
     this.nodes = cluster.machines.map((machine) => new SimulatedNode(machine, around));
   }
 
@@ -114,13 +123,31 @@ export class FakeWorld {
     };
   }
 
+  /** @param taken gets the function that releases it, for the end of its process */
+  lock(name: string, ip: Ip, command: string, taken?: (release: () => unknown) => void) {
+    const { locks, cluster } = this;
+    return {
+      tryLock: async () => {
+        const holder = locks.get(name);
+        if (holder !== undefined) return { held: false, holder } as const;
+        const own = { host: `host-${ip}`, pid: 1, command, sinceMs: cluster.clock.now() };
+        locks.set(name, own);
+        const release = async () => void (locks.get(name) === own && locks.delete(name));
+        taken?.(release);
+        return { held: true, release, renew: async () => undefined } as const;
+      },
+    };
+  }
+
   factsAt(ip: Ip): Promise<NodeFacts> {
     return this.at(ip).facts();
   }
 
   #unitsOf(node: SimulatedNode): Units {
     const set = (active: boolean) => async (unit: string) => {
-      if (unit === agentUnit) node.agentActive = active;
+      if (unit !== agentUnit) return;
+      node.agentActive = active;
+      if (!active) node.endAgent();
     };
     return {
       isActive: async (unit) => unit === agentUnit && node.agentActive,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
 import type { CommandMachine } from '@krillmanager/cli';
+import type { Role } from '@krillmanager/core';
 import {
   configurationJsonSchema,
   type Ip,
@@ -50,17 +51,12 @@ export function simulatedMachine(
     ends.push(() => rm(directory, { recursive: true, force: true }));
     return directory;
   };
-  const lock = (name: string, command: string) => ({
-    tryLock: async () => {
-      const holder = world.locks.get(name);
-      if (holder !== undefined) return { held: false, holder } as const;
-      const own = { host: `host-${ip}`, pid: 1, command, sinceMs: ports.clock.now() };
-      world.locks.set(name, own);
-      const release = async () => void (world.locks.get(name) === own && world.locks.delete(name));
-      ends.push(release);
-      return { held: true, release, renew: async () => undefined } as const;
-    },
-  });
+  const lock = (name: string, command: string) =>
+    world.lock(name, ip, command, (release) => ends.push(release));
+  const inRole = (role: Role): CommandMachine => {
+    const own = { ...machine, ...across(node.storeOf(role), crossing) };
+    return { ...own, ...replace?.(own) };
+  };
   let steps = 0;
   let interrupt = (): void => undefined;
   const machine: CommandMachine = {
@@ -68,7 +64,10 @@ export function simulatedMachine(
     ...ports,
     addresses: () => [ip],
     hasIpv6: () => true,
-    isMirror: () => false,
+    role: node.role,
+    inRole,
+    becomeMirror: () => crossing('becomeMirror', () => node.becomeMirror()),
+    dryRunKrillsync: async () => ({}),
     facts: () => node.facts(),
     storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
@@ -166,7 +165,7 @@ export function simulatedMachine(
   const close = async (): Promise<void> => {
     for (const end of ends) await end();
   };
-  return { machine: { ...machine, ...replace?.(machine) }, stdout, stderr, close };
+  return { machine: inRole(node.role), stdout, stderr, close };
 }
 
 const installed = (release: Release) => ({
@@ -183,7 +182,7 @@ const refuse = (): never => {
 };
 
 const notSimulated = {
-  becomeMirror: refuse,
+  obtainCertificate: refuse,
   readLog: refuse,
   memoryOf: refuse,
   uploadLogs: refuse,

@@ -1,25 +1,28 @@
+import type { Store, TaskPorts, Tasks } from '@krillmanager/agent/logic';
 import {
   type Attempts,
   describeTick,
   localStore,
+  mirrorMount,
   type NodePorts,
   newAttempts,
+  newShared,
   nodeFacts,
   nodeStatus,
   nodesRead,
   pauseAfter,
-  pollStorage,
   type RemovalWatch,
   rejoinPool,
   removalWatch,
   type ServedContent,
+  startTasks,
   storageTls,
   type Tick,
   takeTrust,
   tick,
-  unfinishedInit,
   wentWrong,
 } from '@krillmanager/agent/logic';
+import type { Role } from '@krillmanager/core';
 import {
   type Agents,
   type ContainerState,
@@ -34,6 +37,7 @@ import {
   type PoolRecord,
   paths,
   type RepositoryVersion,
+  rootOnly,
   Secret,
   sessionAndSerial,
   type TrustOffer,
@@ -45,7 +49,8 @@ import { FakeHostFiles } from './fake-host-files.ts';
 import { FakeHostNames } from './fake-host-names.ts';
 import { FakeInstallation, type FakeRelease } from './fake-installation.ts';
 import { FakeMount, type VolumeTrees } from './fake-mount.ts';
-import { fakeVolumeFiles, type VolumeTree } from './volume-tree.ts';
+import { simulatedTaskPorts } from './simulated-tasks.ts';
+import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
 
 const archive = '/images.tar';
 const nothing = { session: null, serial: null, certificateProblem: null } as const;
@@ -58,6 +63,10 @@ export interface Surroundings {
   readonly release: FakeRelease;
   readonly releases: ReadonlyMap<string, FakeRelease>;
   readonly agents: Pick<Agents, 'status'>;
+  /** What the tasks of a node get from the world. */
+  readonly taskPortsAt: (
+    ip: Ip,
+  ) => Pick<TaskPorts, 'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer'>;
 }
 
 /** A machine with our package. It runs the agent's own code with fake daemons. */
@@ -77,10 +86,14 @@ export class SimulatedNode {
   readonly #trees: VolumeTrees;
   readonly #ports: NodePorts;
   #tick: Tick | null = null;
-  #storage: Pick<Awaited<ReturnType<typeof pollStorage>>, 'health' | 'volume'> = {
-    health: 'absent',
-    volume: null,
-  };
+  /** The agent's log. A warning begins with "!". */
+  readonly log: string[] = [];
+  /** On a mirror: its directory, and the notification of its origin. */
+  mirrorTree = new VolumeTree();
+  origin = '<notification session_id="8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11" serial="7">';
+  readonly #taskPortsAt: Surroundings['taskPortsAt'];
+  #tasks: Tasks | null = null;
+  #shared = newShared();
   #isComplete = false;
   #keys = 0;
   #published: RepositoryVersion | null = null;
@@ -90,7 +103,11 @@ export class SimulatedNode {
   readonly #agents: Pick<Agents, 'status'>;
   #removal: RemovalWatch;
 
-  constructor(machine: FakeMachine, { cluster, trees, release, releases, agents }: Surroundings) {
+  constructor(
+    machine: FakeMachine,
+    { cluster, trees, release, releases, agents, taskPortsAt }: Surroundings,
+  ) {
+    this.#taskPortsAt = taskPortsAt;
     const { host, ip } = machine;
     this.machine = machine;
     this.#agents = agents;
@@ -117,14 +134,14 @@ export class SimulatedNode {
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
       addresses: () => [ip],
       hasIpv6: () => true,
-      isMirror: () => false,
+      role: 'member',
       recruitedOver: () => null,
       removal: { look: (seen) => this.#removal.look(seen) },
       glusterd: this.glusterd,
       storageTls: this.storageTls,
       agents,
       brick: this.brick,
-      lag: () => null,
+      lag: () => this.#shared.peers.lag,
       greetRsyncd: () => Promise.reject(new Error('no answer')),
       nginxStatus: async () =>
         this.refusesFiles ? 'ok' : ((await this.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
@@ -200,7 +217,9 @@ export class SimulatedNode {
   async act(interposed: (ports: NodePorts) => NodePorts): Promise<void> {
     const { host } = this.machine;
     if (!host.up || !this.agentActive || host.clock.now() < this.#restsUntilMs) return;
-    const ports = interposed(this.#ports);
+    const { role, files, mount } = this.storeOf(this.role);
+    const ports = interposed({ ...this.#ports, role, mount, volume: files });
+    this.#tasks ??= await this.#startTasks();
     try {
       const done = await tick(ports, localStore(ports.local), this.#attempts);
       // No other cause makes a look fail here.
@@ -208,14 +227,60 @@ export class SimulatedNode {
       this.#tick = done;
       this.#failures = wentWrong(done) ? this.#failures + 1 : 0;
       this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
-      const { view } = done;
-      this.#storage = await pollStorage(ports, view, view.swarm?.leader === true);
+      await this.#tasks.look(done.view);
     } catch {
       // The agent died during its look. systemd restarts it.
-      this.#forgetAttempts();
+      this.endAgent();
     }
     await this.#synchronise();
-    this.installation.follow(this.machine.ip, this.mount.tree, this.#releases);
+    await this.installation.follow(this.local, this.mount.tree, this.#releases);
+  }
+
+  #startTasks(): Promise<Tasks> {
+    const { machine, local, glusterd, brick, storageTls, installation, log } = this;
+    const inodes = { freeInodes: 1, totalInodes: 1 };
+    return startTasks(
+      simulatedTaskPorts({
+        log,
+        published: () => this.#published,
+        machine: {
+          ...machine,
+          ...this.storeOf(this.role),
+          ...this.#taskPortsAt(machine.ip),
+          ...{ local, glusterd, brick, storageTls },
+          clock: machine.host.clock,
+          shared: this.#shared,
+          status: () => this.status(),
+          release: () => installation.present.release,
+          installationOf: async () => installation.state,
+          diskFacts: async () => [{ ...this.#disk, ...inodes }],
+        },
+      }),
+    );
+  }
+
+  get #disk() {
+    return { path: paths.state, freeBytes: this.freeBytes, totalBytes: 40 * 2 ** 30 };
+  }
+
+  /** What its agent tells the others with its heartbeats. */
+  get peerReport() {
+    return { cluster: this.#tick?.view.memory.cluster ?? null, serves: this.#published };
+  }
+
+  get role(): Role {
+    return this.local.directories.has(paths.mirror) ? 'mirror' : 'member';
+  }
+
+  storeOf(role: Role): Store {
+    if (role === 'member') return { role, files: this.files, mount: this.mount };
+    const files = fakeVolumeFiles(() => this.mirrorTree);
+    return { role, files, mount: mirrorMount(() => this.role === 'mirror') };
+  }
+
+  async becomeMirror(): Promise<void> {
+    if (this.role === 'member') this.mirrorTree = new VolumeTree();
+    await this.local.directory(paths.mirror, rootOnly);
   }
 
   #newAttempts(): Attempts {
@@ -223,7 +288,7 @@ export class SimulatedNode {
   }
 
   #newRemovalWatch(): RemovalWatch {
-    return removalWatch(this.#agents, this.machine.host.clock);
+    return removalWatch(this.#agents, this.machine.host.clock, () => this.#shared.peers.isOutdated);
   }
 
   /** Puts a new machine in its place, with the same address and an agent that waits for a master. */
@@ -239,7 +304,7 @@ export class SimulatedNode {
     this.local.directories.clear();
     this.#pools.endBrick({ host: hostName(ip), path: paths.brick }, { lost: true });
     this.#pools.forget(ip);
-    this.#forgetAttempts();
+    this.endAgent();
     this.#published = null;
     this.#isComplete = false;
     await this.storageTls.close();
@@ -261,8 +326,10 @@ export class SimulatedNode {
   }
 
   /** Only the files of the agent remain. */
-  #forgetAttempts(): void {
+  endAgent(): void {
     this.#tick = null;
+    this.#tasks = null;
+    this.#shared = newShared();
     this.#attempts = this.#newAttempts();
     this.#removal = this.#newRemovalWatch();
     this.#failures = 0;
@@ -286,7 +353,7 @@ export class SimulatedNode {
         addresses: [ip],
         clockMs: host.clock.now(),
         brick: this.#brick(),
-        disks: [{ path: paths.state, freeBytes: this.freeBytes, totalBytes: 40 * 2 ** 30 }],
+        disks: [this.#disk],
         memoryBytes: 8 * 2 ** 30,
         named: await this.names.named(),
       }),
@@ -295,18 +362,15 @@ export class SimulatedNode {
 
   async status(): Promise<NodeStatus | null> {
     // The agent may die during the request.
-    const last = this.#tick;
-    if (last === null) return null;
+    const [last, tasks] = [this.#tick, this.#tasks];
+    if (last === null || tasks === null) return null;
     const containers = await this.containers().catch(() => null);
-    const { mounted, answering } = await this.mount.state();
-    const { health, volume } = this.#storage;
+    const { mounted, answering } = await this.storeOf(this.role).mount.state();
     const status = nodeStatus({
       release: this.installation.present.release,
       view: { ...last.view, containers },
-      storage: health,
+      ...tasks.sources(),
       brick: await this.brick.report(),
-      copyCount: volume?.bricks.length,
-      faults: unfinishedInit(last.view, volume?.options['auth.allow']?.split(',') ?? []),
       copies: mounted && answering ? await this.mount.copies() : undefined,
       content: this.#content(containers ?? []),
       krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),
@@ -314,6 +378,7 @@ export class SimulatedNode {
       held: null,
       doing: describeTick(last),
     });
+    tasks.learn(status);
     const installation = this.installation.state;
     return { ...status, ...nodesRead(last.view, this.machine.host.clock.now()), installation };
   }
@@ -347,7 +412,8 @@ export class SimulatedNode {
     const source = `${onVolume.krillData}/repo/rrdp/notification.xml`;
     const running = await this.machine.containers.list();
     if (!running.some(({ name }) => name === 'krillsync')) return;
-    const notification = this.mount.tree?.files.get(source);
+    const notification =
+      this.role === 'mirror' ? { content: this.origin } : this.mount.tree?.files.get(source);
     if (notification !== undefined) this.#published = sessionAndSerial(notification.content);
   }
 
@@ -369,6 +435,8 @@ export class SimulatedNode {
     }
     // The agent creates these directories when it starts.
     if (path.startsWith(`${paths.run}/`)) return true;
-    return path.startsWith('/opt/krillmanager/') || this.local.exists(path);
+    return (
+      path.startsWith('/opt/krillmanager/') || path === paths.authorities || this.local.exists(path)
+    );
   }
 }

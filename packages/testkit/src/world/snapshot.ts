@@ -11,6 +11,10 @@ const random: readonly string[] = [
   ...[onVolume.krillCertificate, onVolume.krillKey],
 ];
 
+/** Tasks write these as time passes, whatever a command does. */
+const isLasting = ([path]: readonly [string, unknown]): boolean =>
+  path !== onVolume.audit && !/\/(history|compared)\.json$/.test(path);
+
 /** Everything that lasts, without random names. So equal results give equal text. */
 export async function snapshot(world: FakeWorld, master: Ip): Promise<string> {
   const node = world.at(master);
@@ -29,11 +33,14 @@ export async function snapshot(world: FakeWorld, master: Ip): Promise<string> {
     })),
     peers: (await pool.peers()).map(({ hosts, state, connected }) => ({ hosts, state, connected })),
     volume: await pool.volume(volumeName),
-    files: [...(tree?.files ?? [])].toSorted(byKey).map(([path, { content, access }]) => ({
-      path,
-      access,
-      content: random.includes(path) ? 'random' : content,
-    })),
+    files: [...(tree?.files ?? [])]
+      .filter(isLasting)
+      .toSorted(byKey)
+      .map(([path, { content, access }]) => ({
+        path,
+        access,
+        content: random.includes(path) ? 'random' : content,
+      })),
     directories: [...(tree?.directories ?? [])].toSorted(byKey),
     nodes: await Promise.all(world.nodes.map(ownPart)),
   };
@@ -53,6 +60,7 @@ async function ownPart({ machine, local, names, mount, agentActive }: SimulatedN
     named: await names.named(),
     containers: containers.map(({ name, specHash, health }) => ({ name, specHash, health })),
     files: [...local.files]
+      .filter(isLasting)
       .toSorted(byKey)
       .map(([path, { bytes, access }]) => ({ path, access, content: contentOf(path, bytes) })),
   };

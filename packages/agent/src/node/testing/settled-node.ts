@@ -34,7 +34,7 @@ export const settled: View = {
   removed: false,
   family: 'ipv4',
   storageTls: null,
-  isMirror: false,
+  role: 'member',
   recruitedOver: null,
   pool: null,
   mount: { mounted: true, answering: true, sinceMs: 1000 },

@@ -9,7 +9,7 @@ import { count } from '../../model/count.ts';
 import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
-import { certificateDays, patienceMs } from '../../policy.ts';
+import { agentUnit, certificateDays, patienceMs } from '../../policy.ts';
 import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
 import type { Handlers } from '../step.ts';
@@ -29,7 +29,7 @@ const authorityName = 'Krill Manager';
 
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
-    describe: ({ cluster }) => `create cluster ${cluster.id} on the volume`,
+    describe: ({ cluster }) => `record the new id ${cluster.id}`,
     apply: async ({ cluster }, { ports: { files } }) => {
       const present = await readJson<ClusterRecord>(files, onVolume.cluster);
       if (present !== null && present.id !== cluster.id) {
@@ -42,7 +42,11 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
   'mirror.prepare': {
     describe: () => `make this server a mirror, with its settings in ${paths.mirror}`,
-    apply: (_step, { ports }) => ports.becomeMirror(),
+    apply: async (_step, { ports: { units, becomeMirror } }) => {
+      // An agent learns its role at its start.
+      if (await units.isActive(agentUnit)) await units.disable(agentUnit);
+      await becomeMirror();
+    },
   },
   'cluster.renew': {
     describe: ({ cluster }) =>
@@ -81,7 +85,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     apply: ({ names }, { ports }) => issueCertificate(names, ports),
   },
   'certificate.copy': {
-    describe: ({ names }) => `copy your certificate for ${names.join(', ')} to the volume`,
+    describe: ({ names }) => `use your certificate for ${names.join(', ')}`,
     apply: async (_step, { ports, desired: { certificate } }) => {
       // NGINX always verifies Krill by a certificate of the cluster's own authority.
       await authorityOf(ports);

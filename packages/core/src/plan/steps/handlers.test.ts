@@ -119,7 +119,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     'create a copy of volume v on c:/b instead of the lost one on a:/b',
   ],
   'volume.mount': [{ kind: 'volume.mount', volume: 'krillmanager' }, 'mount volume krillmanager'],
-  'cluster.found': [{ kind: 'cluster.found', cluster }, 'create cluster c1 on the volume'],
+  'cluster.found': [{ kind: 'cluster.found', cluster }, 'record the new id c1'],
   'cluster.renew': [
     { kind: 'cluster.renew', cluster: { ...cluster, epoch: 2 } },
     'begin epoch 2 of the cluster: its servers leave the old Swarm',
@@ -156,7 +156,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'certificate.copy': [
     { kind: 'certificate.copy', names: ['a.lab'] },
-    'copy your certificate for a.lab to the volume',
+    'use your certificate for a.lab',
   ],
   'acme.prepare': [
     { kind: 'acme.prepare', directory: 'https://acme.example/directory' },

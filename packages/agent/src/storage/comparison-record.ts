@@ -1,0 +1,20 @@
+import type { HostFiles, Ip } from '@krillmanager/core';
+import { paths, rootOnly } from '@krillmanager/core';
+import { recallJson } from '@krillmanager/host';
+
+/** What `krillmanager compare-copies` has found. */
+export interface Comparison {
+  /** Milliseconds since the epoch. */
+  readonly atMs: number;
+  readonly mended?: readonly { readonly node: Ip; readonly path: string }[];
+  /** Files for which no majority was found, or that could not be replaced. */
+  readonly differing?: readonly string[];
+}
+
+const file = `${paths.local}/compared.json`;
+
+export const recordComparison = (local: HostFiles, comparison: Comparison): Promise<void> =>
+  local.write(file, JSON.stringify(comparison), rootOnly);
+
+export const readComparison = (local: HostFiles): Promise<Comparison | null> =>
+  recallJson<Comparison>(local, file);

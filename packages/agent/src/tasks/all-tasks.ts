@@ -1,0 +1,104 @@
+import type { NodeStatus } from '@krillmanager/core';
+import { checkAccounts } from './accounts.ts';
+import { acmeTasks } from './acme.ts';
+import { auditTasks } from './audit.ts';
+import { backupTasks } from './backups.ts';
+import { renewCertificates } from './certificates.ts';
+import { checkClosedPorts } from './closed-ports.ts';
+import { comparisonTasks } from './compare-bricks.ts';
+import { checkDisks } from './disks.ts';
+import { keepFirewall } from './firewall.ts';
+import { restartGlusterd } from './glusterd.ts';
+import { keepHealing } from './healing.ts';
+import { addToHistory, keepHistory, recallHistory } from './history.ts';
+import { reviewHold } from './hold.ts';
+import { checkKrillFiles } from './krill-files.ts';
+import { checkKrillMemory } from './krill-memory.ts';
+import { keepLink } from './link.ts';
+import { copyLogs, countRequests, rotateLogs } from './logs.ts';
+import { resolveOrigins } from './origins.ts';
+import { followOwnCertificate } from './own-certificate.ts';
+import { checkPeers } from './peers.ts';
+import { prepareGluster, prepareStorage } from './prepare-storage.ts';
+import { followRelease, readInstallation } from './release.ts';
+import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
+import { checkRsyncModules } from './rsync-modules.ts';
+import { scheduler } from './scheduler.ts';
+import { checkServedCertificate } from './served-certificate.ts';
+import { checkSettings } from './settings.ts';
+import { storageTasks } from './storage.ts';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** All that the agent does beside its loop. `status` shows faults and notes in this order. */
+const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
+  keepLink,
+  checkPeers,
+  checkClosedPorts,
+  prepareStorage,
+  storageTasks,
+  restartGlusterd,
+  keepHealing,
+  comparisonTasks,
+  auditTasks,
+  reviewHold,
+  checkRsyncTree,
+  checkRsyncConnections,
+  checkRsyncModules,
+  resolveOrigins,
+  checkDisks,
+  renewCertificates,
+  followOwnCertificate,
+  acmeTasks,
+  checkServedCertificate,
+  keepFirewall,
+  rotateLogs,
+  copyLogs,
+  countRequests,
+  backupTasks,
+  checkAccounts,
+  checkSettings,
+  checkKrillFiles,
+  checkKrillMemory,
+  followRelease,
+  keepHistory,
+];
+
+/** The tasks of one agent, on a real server or on a simulated one. */
+export async function startTasks(ports: TaskPorts) {
+  const { shared } = ports;
+  // These come before the agent answers: a master may call at once, and a release that is being
+  // tried must not look like a good one. Their tasks report a failure.
+  const before = ports.role === 'member' ? [prepareGluster, readInstallation] : [readInstallation];
+  for (const step of [...before, recallHistory]) await step(ports).catch(() => undefined);
+  const { look, findings, metrics } = scheduler(
+    allTasks.flatMap((make) => make(ports)),
+    ports,
+  );
+  return {
+    look,
+    metrics,
+    /** Their part of the node's status. */
+    sources: () => {
+      const { faults, notes, status } = findings();
+      const { storage, peers, renewAtMs, installation, hold } = shared;
+      return {
+        faults,
+        notes,
+        fields: { audit: null, ...status, ...(installation && { installation }) },
+        storage: storage.health,
+        copyCount: storage.copyCount,
+        foreign: peers.isForeign,
+        renewAtMs,
+        hold,
+      };
+    },
+    /** Takes each status that anybody asks for. */
+    learn: (status: NodeStatus): void => {
+      shared.faults = status.faults ?? [];
+      addToHistory(status, ports);
+    },
+  };
+}
+
+export type Tasks = Awaited<ReturnType<typeof startTasks>>;

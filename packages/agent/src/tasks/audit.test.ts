@@ -1,0 +1,59 @@
+import { expect, test } from '@jest/globals';
+import { type AuditRecord, auditFindings, dayMs, minuteMs, noAudit } from '@krillmanager/core';
+import type { View } from '../node/view.ts';
+import { auditTasks } from './audit.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+const view = { volume: {}, memory: { serving: {}, settings: {} } } as View;
+
+function keeperOf(change: Partial<AuditRecord> = {}) {
+  const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
+  let record: string | null = null;
+  const keeper = tryTasks(auditTasks, {
+    files: { read: async () => record } as never,
+    clock: { now: () => scene.nowMs },
+    release: () => 'r',
+    served: { rsync: async () => ({ session: 's', serial: scene.serial }) },
+    link: { polls: () => scene.isChosen },
+    audit: async () => {
+      const [{ nowMs }, state] = [scene, `r s ${scene.serial}`];
+      scene.seconds.push((nowMs - dayMs) / 1000);
+      const found = auditFindings([], '', noAudit, nowMs);
+      record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
+    },
+  });
+  const pass = async (minutes: number, isChosen = true) => {
+    for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 5000) {
+      scene.isChosen = isChosen;
+      await keeper.look(view);
+    }
+  };
+  return { keeper, scene, pass };
+}
+
+test('the chosen agent audits every ten minutes, and soon after a new serial', async () => {
+  const { scene, pass } = keeperOf();
+  await pass(12);
+  scene.serial = 2;
+  await pass(2);
+  scene.serial = 3;
+  await pass(20, false);
+  expect(scene.seconds).toEqual([20, 620, 725]);
+});
+
+test('audits take a hundredth of a core at most', async () => {
+  const { scene, pass } = keeperOf({ cpuMs: 9000, state: 'always another' });
+  await pass(31);
+  expect(scene.seconds).toEqual([20, 920, 1820]);
+});
+
+test('an audit that fails is a note at first, and a problem after half an hour', async () => {
+  const { keeper, pass } = keeperOf({ failure: { sinceMs: dayMs, why: 'no data' } });
+  await pass(29);
+  expect([keeper.notes[0], keeper.faults]).toEqual([
+    expect.stringContaining('not checked since'),
+    [],
+  ]);
+  await pass(2);
+  expect(keeper.faults).toMatchObject([{ code: 'audit-fails' }]);
+});

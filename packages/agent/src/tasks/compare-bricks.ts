@@ -1,0 +1,106 @@
+import {
+  count,
+  dayMs,
+  type Fault,
+  type FaultCode,
+  fault,
+  hourMs,
+  isFresh,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
+import type { View } from '../node/view.ts';
+import { hasSettings } from '../node/view.ts';
+import type { Comparison } from '../storage/comparison-record.ts';
+import { readComparison, recordComparison } from '../storage/comparison-record.ts';
+import type { Task } from './task.ts';
+import { backOff, failsAfter } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** A damaged copy may cause these. They do not have to wait for the next day. */
+const symptoms: readonly FaultCode[] = [
+  'volume-file-stale',
+  'volume-unreadable',
+  'volume-copies-missing',
+  'nothing-new',
+  'krill-not-publishing',
+  'krill-ends',
+  'data-damaged',
+  'copies-differ',
+];
+
+/** One agent compares the bricks once a day, and any agent does if it has a symptom. */
+export function comparisonTasks({
+  local,
+  clock,
+  compareCopies,
+  link,
+  shared,
+}: Pick<TaskPorts, 'local' | 'clock' | 'compareCopies' | 'link' | 'shared'>): readonly Task[] {
+  let last: Comparison | null = null;
+  const hasReplicas = (view: View): boolean =>
+    hasSettings(view) && (shared.storage.copyCount ?? 0) > 1;
+  const hasSymptom = (): boolean =>
+    shared.faults.some(({ code }) => symptoms.some((each) => each === code));
+
+  const report: Task = {
+    name: 'comparison-result',
+    roles: membersOnly,
+    everyMs: 5000,
+    deadlineMs: 5 * minuteMs,
+    isNeeded: hasReplicas,
+    run: async () => {
+      last = await readComparison(local);
+      // The bricks of a new cluster are equal.
+      if (last === null) await recordComparison(local, { atMs: clock.now() });
+      const { atMs = 0, mended = [], differing = [] } = last ?? {};
+      const isNews = mended.length > 0 && isFresh(clock.now() - atMs, dayMs);
+      return {
+        faults: differing.length > 0 ? [differs(differing)] : [],
+        notes: isNews ? [mendedText(mended)] : [],
+      };
+    },
+  };
+
+  const daily: Task = {
+    name: 'comparison',
+    roles: membersOnly,
+    everyMs: dayMs,
+    deadlineMs: 2 * hourMs,
+    isNeeded: (view) => hasReplicas(view) && last !== null && link.polls(view) && !hasSymptom(),
+    doneAtMs: () => last?.atMs ?? null,
+    retryMs: backOff(minuteMs, hourMs),
+    run: async () => {
+      const beforeMs = last?.atMs;
+      const { stderr } = await compareCopies();
+      last = await readComparison(local);
+      if (last?.atMs === beforeMs) throw new Error(/✗ (.*)/.exec(stderr)?.[1] ?? stderr.trim());
+    },
+    // It fails while a brick is down, which is a fault of its own, or drained.
+    explain: failsAfter(7 * dayMs, 'comparison'),
+  };
+
+  const forSymptom: Task = {
+    name: 'comparison-for-symptom',
+    roles: membersOnly,
+    everyMs: backOff(minuteMs / 2, hourMs),
+    deadlineMs: 2 * hourMs,
+    isNeeded: (view) => hasReplicas(view) && hasSymptom(),
+    firstAfterMs: minuteMs / 4,
+    retryMs: backOff(minuteMs / 2, hourMs),
+    run: async () => void (await compareCopies()),
+  };
+  return [report, daily, forSymptom];
+}
+
+function mendedText(mended: NonNullable<Comparison['mended']>): string {
+  const nodes = [...new Set(mended.map(({ node }) => node))].join(', ');
+  return `the other copies have replaced ${count(mended.length, 'file')} of the copy on ${nodes}: check the disk there`;
+}
+
+const differs = (differing: readonly string[]): Fault =>
+  fault(
+    'copies-differ',
+    `the copies of the volume differ in ${count(differing.length, 'file')}, such as ${differing[0]}`,
+    'make a backup on each node with a copy. Then see "krillmanager compare-copies"',
+  );

@@ -1,0 +1,102 @@
+import {
+  allRoles,
+  type Ip,
+  ipOfHost,
+  knownNetworks,
+  minuteMs,
+  type PoolPeer,
+  servedPorts,
+  usualSettings,
+} from '@krillmanager/core';
+import {
+  type FirewallRecord,
+  type FirewallScope,
+  readFirewallCall,
+  readLetIn,
+  writeLetIn,
+} from '@krillmanager/host';
+import type { View } from '../node/view.ts';
+import type { Task } from './task.ts';
+import { failsAs } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+const addressesOf = ({ hosts }: PoolPeer): readonly Ip[] =>
+  hosts.map(ipOfHost).filter((ip) => ip !== null);
+
+/** Keeps the firewall as configured: after a boot or a flush, and when nodes join or leave. */
+export function keepFirewall({
+  local,
+  firewall,
+  say,
+}: Pick<TaskPorts, 'local' | 'firewall' | 'say'>): Task {
+  let applied: string | null = null;
+  let admitted: readonly Ip[] = [];
+  let pool: readonly Ip[] = [];
+
+  const findWanted = async ({ memory: { settings }, volume, pool: seen }: View) => {
+    pool = seen?.peers.flatMap(addressesOf) ?? pool;
+    admitted = volume?.admitted ?? admitted;
+    const { record, call } = await readFirewallCall(local);
+    // The nodes count even while the node's own address is missing, e.g. because a link is down.
+    // A member's ports are open to no other addresses.
+    const scope = wantedScope(record, { nodes: settings?.nodes ?? null, admitted, pool });
+    const present = settings ?? usualSettings;
+    return { scope, call, ports: servedPorts(present), networks: knownNetworks(present.access) };
+  };
+
+  return {
+    name: 'firewall',
+    roles: allRoles,
+    everyMs: minuteMs,
+    deadlineMs: 5 * minuteMs,
+    dependsOn: async (view) => JSON.stringify(await findWanted(view)),
+    retryMs: minuteMs,
+    run: async (view) => {
+      const wanted = await findWanted(view);
+      const { scope, ports, networks } = wanted;
+      if (scope === null) return;
+      if (JSON.stringify(wanted) === applied && (await firewall.isLoaded())) return;
+      applied = null;
+      const gone = (await readLetIn(local)).filter(
+        (ip) => scope === 'world' || !scope.includes(ip),
+      );
+      await firewall.apply(scope, { ports, networks, gone });
+      await writeLetIn(local, scope);
+      applied = JSON.stringify(wanted);
+      say(`cluster ports are open to ${scope === 'world' ? 'the world' : scope.join(', ')}`);
+    },
+    explain: failsAs(
+      'firewall-fails',
+      'firewall: ',
+      'run "open-cluster-ports" on this server, and see what it says',
+    ),
+  };
+}
+
+interface Neighbours {
+  /** The nodes of this server's cluster; null if it is in none. */
+  readonly nodes: readonly Ip[] | null;
+  /** The pool that this server joined before it became a member. */
+  readonly pool: readonly Ip[];
+  /** Addresses that may reach the volume, including servers that are joining. */
+  readonly admitted: readonly Ip[];
+}
+
+/**
+ * The addresses that may reach the ports between servers. Before this server is a member, these are
+ * the operator's choice and the servers that the master adds. Afterwards they are the cluster's
+ * nodes. Null: the operator never configured it, so nothing changes.
+ */
+export function wantedScope(
+  record: FirewallRecord | null,
+  { nodes, admitted, pool }: Neighbours,
+): FirewallScope | null {
+  if (record === null || record.keepOpen) return record?.scope ?? null;
+  const { scope } = record;
+  if (nodes === null) {
+    // GlusterFS accepts a server's brick only if all servers are connected to each other.
+    const known = scope !== 'world' && pool.some((ip) => scope.includes(ip));
+    return known ? [...new Set([...scope, ...pool])].sort() : scope;
+  }
+  return [...new Set([...nodes, ...admitted])].sort();
+}

@@ -1,0 +1,51 @@
+import { allRoles, minuteMs, type NodeStatus, paths, rootOnly } from '@krillmanager/core';
+import { asHistory, type History, type HistoryEvent, record } from '../status-page/history.ts';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+const file = `${paths.local}/history.json`;
+
+/** @throws Error if the file is damaged. The history then begins anew */
+export async function recallHistory({
+  local,
+  shared,
+}: Pick<TaskPorts, 'local' | 'shared'>): Promise<void> {
+  shared.history = asHistory(JSON.parse((await local.read(file)) ?? 'null'));
+}
+
+export function addToHistory(
+  status: NodeStatus,
+  { link, clock, shared }: Pick<TaskPorts, 'link' | 'clock' | 'shared'>,
+): void {
+  shared.history = record(shared.history, { status, heartbeats: link.seen(), nowMs: clock.now() });
+}
+
+/** Keeps this node's history for the status page. A restart of the agent loses a minute at most. */
+export function keepHistory({
+  local,
+  status,
+  shared,
+}: Pick<TaskPorts, 'local' | 'status' | 'shared'>): Task {
+  let saved = shared.history;
+  return {
+    name: 'history',
+    roles: allRoles,
+    everyMs: minuteMs,
+    deadlineMs: 5 * minuteMs,
+    run: async () => {
+      // Each status adds to the history, and nobody else may ask for one.
+      await status();
+      const { history } = shared;
+      if (history === null || !hasNews(saved, history)) return;
+      await local.write(file, JSON.stringify(history), rootOnly);
+      saved = history;
+    },
+  };
+}
+
+/** The disk is not written for a problem whose numbers change. */
+const hasNews = (before: History | null, now: History): boolean =>
+  before?.serials.at(-1)?.[0] !== now.serials.at(-1)?.[0] ||
+  JSON.stringify(before?.events.map(timesOf)) !== JSON.stringify(now.events.map(timesOf));
+
+const timesOf = ({ fromMs, toMs }: HistoryEvent) => [fromMs, toMs];

@@ -1,0 +1,17 @@
+import { fault, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** `init` has checked `krill.files`. But without this, a later loss would show only at a failover. */
+export const checkKrillFiles = ({ missingFiles }: Pick<TaskPorts, 'missingFiles'>): Task => ({
+  name: 'krill-files',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  deadlineMs: 5 * minuteMs,
+  run: async ({ memory: { settings } }) => {
+    const missing = await missingFiles(settings?.krill.files ?? []);
+    if (missing.length === 0) return {};
+    const what = `Krill cannot move here: this node lacks ${missing.join(', ')} of krill.files`;
+    return { faults: [fault('krill-files-missing', what, 'put it there, as on the other nodes')] };
+  },
+});

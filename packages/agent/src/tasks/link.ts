@@ -1,0 +1,14 @@
+import { membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from './task.ts';
+import { failsAs, seeLog } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** Keeps the port and the heartbeats between agents, and on the leader its duties. */
+export const keepLink = ({ link }: Pick<TaskPorts, 'link'>): Task => ({
+  name: 'link',
+  roles: membersOnly,
+  everyMs: 0,
+  deadlineMs: 5 * minuteMs,
+  run: async (view) => ({ faults: await link.follow(view) }),
+  explain: failsAs('cluster-port-fails', 'cluster port: ', seeLog),
+});

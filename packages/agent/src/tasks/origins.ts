@@ -1,0 +1,47 @@
+import type { Ip } from '@krillmanager/core';
+import {
+  isIp,
+  minuteMs,
+  mirrorsOnly,
+  onVolume,
+  originsForNginx,
+  originsOf,
+  parseIp,
+  readableToAll,
+} from '@krillmanager/core';
+import type { View } from '../node/view.ts';
+import { hasSettings, settingsOf } from '../node/view.ts';
+import type { Task } from './task.ts';
+import { failsAs, seeLog } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** NGINX reloads after each change, and some names have other addresses at each question. */
+const everyMs = 5 * minuteMs;
+
+/** Tells a mirror's NGINX the addresses of its origins. They stay while the DNS fails. */
+export function resolveOrigins({ files, resolve }: Pick<TaskPorts, 'files' | 'resolve'>): Task {
+  const known = new Map<string, readonly Ip[]>();
+  const originsIn = (view: View) => originsOf(settingsOf(view));
+  return {
+    name: 'origins',
+    roles: mirrorsOnly,
+    everyMs: (_, view) =>
+      originsIn(view).every(({ host }) => known.has(host)) ? everyMs : minuteMs / 2,
+    deadlineMs: 5 * minuteMs,
+    isNeeded: hasSettings,
+    dependsOn: (view) => JSON.stringify(originsIn(view)),
+    run: async (view) => {
+      const origins = originsIn(view);
+      for (const { host } of origins) {
+        const found = (await resolve(host).catch(() => [])).filter(isIp).map(parseIp);
+        if (found.length > 0) known.set(host, [...new Set(found)].toSorted());
+      }
+      const text = originsForNginx(
+        origins.map((each) => ({ ...each, addresses: known.get(each.host) ?? [] })),
+      );
+      if ((await files.read(onVolume.origins)) !== text)
+        await files.write(onVolume.origins, text, readableToAll);
+    },
+    explain: failsAs('action-fails', 'writing the addresses of the origins failed: ', seeLog),
+  };
+}

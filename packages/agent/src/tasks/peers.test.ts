@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { type Ip, parseIp } from '@krillmanager/core';
+import type { PeerReport } from '../http/agents-client.ts';
+import type { View } from '../node/view.ts';
+import { problemIn } from '../testing/problem-in.ts';
+import { checkPeers } from './peers.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
+const view = {
+  memory: { cluster: { id: 'old', epoch: 1 }, settings: { nodes } },
+  addresses: [nodes[0]],
+} as unknown as Pick<View, 'memory' | 'addresses'>;
+const version = (serial: number) => ({ session: 's', serial });
+const report = (id: string, serial: number, epoch = 1): PeerReport => ({
+  cluster: { id, epoch },
+  serves: version(serial),
+});
+
+async function watched(reports: readonly (PeerReport | null)[]) {
+  let nowMs = 0;
+  const watch = tryTasks(checkPeers, {
+    askPeer: async (ip: Ip) => reports[nodes.indexOf(ip) - 1] ?? null,
+    served: { rrdp: async () => version(5) },
+    monotonicMs: () => nowMs,
+  });
+  await watch.look(view);
+  nowMs = 30_000;
+  await watch.look(view);
+  return watch;
+}
+
+test.each([
+  ['a newer epoch of this cluster', report('old', 5, 2), true],
+  ['a newer epoch of another cluster', report('new', 5, 2), false],
+  ['the same epoch', report('old', 5), false],
+])('a single node with %s shows whether this one is outdated', async (_what, other, isOutdated) => {
+  expect((await watched([other, null])).shared.peers.isOutdated).toBe(isOutdated);
+});
+
+test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
+  ['serve the same', [report('old', 5), report('old', 5)], null, false],
+  ['are silent', [null, null], null, false],
+  ['are of a release that says nothing', [{}, {}], null, false],
+  ['are ahead', [report('old', 7), null], /has served serial 5 for 30 s .* serial 7/, false],
+  [
+    'are another cluster',
+    [report('new', 7), report('new', 7)],
+    /cluster old, .* cluster new/,
+    true,
+  ],
+  ['are a later one', [report('old', 5, 2), report('old', 5, 2)], /epoch 1, .* epoch 2/, true],
+  ['are partly another cluster', [report('new', 7), report('old', 5)], null, false],
+  ['are several other clusters', [report('new', 7), report('newer', 7)], null, false],
+])('when the others %s', async (_what, reports, problem, isForeign) => {
+  const watch = await watched(reports);
+  if (problem === null) expect(problemIn(watch)).toBeNull();
+  else expect(problemIn(watch)).toMatch(problem);
+  expect(watch.shared.peers.isForeign).toBe(isForeign);
+});

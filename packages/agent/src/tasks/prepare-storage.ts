@@ -1,0 +1,44 @@
+import { dirname } from 'node:path';
+import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
+import { tuneGlusterd } from '@krillmanager/host';
+import type { Task } from './task.ts';
+import { failsAs } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+type PreparationPorts = Pick<
+  TaskPorts,
+  'local' | 'units' | 'storageTls' | 'syncGlusterdWrites' | 'shared'
+>;
+
+/** Prepares this machine for GlusterFS. One step that fails does not stop the others. */
+export async function prepareGluster(ports: PreparationPorts): Promise<void> {
+  const { local, units, storageTls, syncGlusterdWrites } = ports;
+  const failures: string[] = [];
+  const note = (error: unknown) => void failures.push(messageOf(error));
+  // glusterd creates a brick's directory, but not the parent directory.
+  await local.directory(dirname(paths.brick), openDirectory).catch(note);
+  await syncGlusterdWrites().catch(note);
+  await storageTls
+    .facts()
+    .then((ours) => ours && storageTls.prepare())
+    .catch(note);
+  await tuneGlusterd(local, units).catch(note);
+  if (failures.length > 0) throw new Error(failures.join('; '));
+  ports.shared.isGlusterPrepared = true;
+}
+
+/** Repeats a preparation that has failed at the agent's start. */
+export const prepareStorage = (ports: PreparationPorts): Task => ({
+  name: 'prepare-storage',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  deadlineMs: 10 * minuteMs,
+  isNeeded: () => !ports.shared.isGlusterPrepared,
+  retryMs: minuteMs,
+  run: async () => void (await prepareGluster(ports)),
+  explain: failsAs(
+    'gluster-unprepared',
+    'GlusterFS is not prepared: ',
+    'remove the cause: the agent tries again every minute',
+  ),
+});

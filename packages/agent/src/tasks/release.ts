@@ -1,0 +1,66 @@
+import type { ReleaseChange, ReleaseOrder } from '@krillmanager/core';
+import {
+  isUnderWay,
+  membersOnly,
+  minuteMs,
+  onVolume,
+  ownAddress,
+  readableToAll,
+  readJson,
+  rootOnly,
+} from '@krillmanager/core';
+import { recallJson } from '@krillmanager/host';
+import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '../release/change-unit.ts';
+import type { Task } from './task.ts';
+import { failsAs } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+type InstallationPorts = Pick<TaskPorts, 'local' | 'release' | 'installationOf' | 'shared'>;
+
+/** @returns the last change of the release on this server */
+export async function readInstallation(ports: InstallationPorts): Promise<ReleaseChange | null> {
+  const change = await recallJson<ReleaseChange>(ports.local, changeFile);
+  // Each time, because `install` removes older releases only after it has started this agent.
+  const installed = await ports.installationOf(ports.release());
+  ports.shared.installation = { ...installed, ...(change && { change }) };
+  return change;
+}
+
+/**
+ * Follows the order on the volume to install another release. The installation replaces this agent,
+ * so it runs in a unit of its own. The unit runs the present release, which is known to work here.
+ */
+export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files' | 'units'>): Task {
+  const { local, files, units, release } = ports;
+  const begin = async (change: ReleaseChange): Promise<void> => {
+    await local.write(changeFile, JSON.stringify(change), rootOnly);
+    await local.write(changeUnitFile, changeUnitText(change), readableToAll);
+    await units.enable(changeUnit);
+  };
+
+  return {
+    name: 'release',
+    roles: membersOnly,
+    everyMs: 1000,
+    deadlineMs: 5 * minuteMs,
+    run: async ({ volume, memory, addresses }) => {
+      const change = await readInstallation(ports);
+      if (change !== null && isUnderWay(change)) {
+        // Its unit may have been removed, or this agent died before it started the unit.
+        if (!(await units.isActive(changeUnit))) await begin(change);
+        return {};
+      }
+      const self = volume && ownAddress(memory.settings?.nodes ?? [], addresses);
+      const order = self && (await readJson<ReleaseOrder>(files, onVolume.releaseOrder(self)));
+      if (order && order.id !== change?.id && order.from === release() && order.to !== release())
+        await begin({ ...order, state: 'trying' });
+      if (change?.state !== 'returned') return {};
+      return { notes: [`release ${change.to} was not kept on this server: ${change.problem}`] };
+    },
+    explain: failsAs(
+      'release-change-fails',
+      'the change of the release: ',
+      'remove the cause: the agent tries again by itself',
+    ),
+  };
+}

@@ -1,0 +1,17 @@
+import { minuteMs, mirrorsOnly, missingModules } from '@krillmanager/core';
+import { hasSettings, settingsOf } from '../node/view.ts';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** An origin may get another rsync module at any time. A mirror's krillsync lists them. */
+export const checkRsyncModules = ({ served }: Pick<TaskPorts, 'served'>): Task => ({
+  name: 'rsync-modules',
+  roles: mirrorsOnly,
+  everyMs: 0,
+  deadlineMs: 5 * minuteMs,
+  isNeeded: hasSettings,
+  run: async (view) => {
+    const missing = missingModules((await served.health())['modules'], settingsOf(view));
+    return { faults: missing ? [missing] : [] };
+  },
+});

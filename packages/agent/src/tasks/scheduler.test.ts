@@ -1,0 +1,111 @@
+import { expect, test } from '@jest/globals';
+import { allRoles, dayMs, hourMs, membersOnly, minuteMs } from '@krillmanager/core';
+import { problemIn } from '../testing/problem-in.ts';
+import type { Task } from './task.ts';
+import { backOff } from './task.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+/** A task that runs every minute. @returns also the seconds at which it has run */
+function scheduled(change: Partial<Task> = {}) {
+  const ranAt: number[] = [];
+  const wall = { aheadMs: 0 };
+  let ms = 0;
+  const task: Task = {
+    ...{ name: 'example', roles: membersOnly, everyMs: minuteMs, deadlineMs: minuteMs },
+    ...change,
+    run: (view) => {
+      ranAt.push(ms / 1000);
+      return change.run?.(view) ?? Promise.resolve({ notes: ['seen'] });
+    },
+  };
+  const clock = { now: () => dayMs + ms + wall.aheadMs };
+  const tried = tryTasks(() => task, { clock, monotonicMs: () => ms });
+  const pass = async (seconds: number, view: object = {}) => {
+    for (const end = ms + seconds * 1000; ms < end; ms += 10_000) {
+      void tried.look(view);
+      await new Promise(setImmediate);
+    }
+    return ranAt;
+  };
+  return { tried, pass, wall };
+}
+
+const fail = (): never => {
+  throw new Error('no answer');
+};
+
+test.each([100 * dayMs, -2 * hourMs])(
+  'a clock that jumps by %d ms changes no interval',
+  async (aheadMs) => {
+    const { pass, wall } = scheduled();
+    await pass(30);
+    wall.aheadMs = aheadMs;
+    expect(await pass(100)).toEqual([0, 60, 120]);
+  },
+);
+
+test.each<[string, Partial<Task>, object, number]>([
+  ['of members, on a mirror', {}, { role: 'mirror' }, 0],
+  ['of the leader, on another node', { onlyLeader: true }, {}, 0],
+  ['of the leader, on the leader', { onlyLeader: true }, { swarm: { leader: true } }, 1],
+  ['of the leader, on a mirror', { onlyLeader: true, roles: allRoles }, { role: 'mirror' }, 1],
+])('a task %s', async (_, change, view, runs) => {
+  expect(await scheduled(change).pass(10, view)).toHaveLength(runs);
+});
+
+test('a former leader drops its findings, and a new one does not wait for the interval', async () => {
+  const { tried, pass } = scheduled({ onlyLeader: true, everyMs: hourMs });
+  await pass(10, { swarm: { leader: true } });
+  await pass(10);
+  expect(tried.notes).toEqual([]);
+  await pass(10, { swarm: { leader: true } });
+  expect(tried.notes).toEqual(['seen']);
+});
+
+test.each(['run', 'isNeeded', 'dependsOn', 'everyMs'])(
+  'errors of %s are logged once, and are a fault after two minutes',
+  async (part) => {
+    const { tried, pass } = scheduled({ [part]: fail });
+    await pass(120);
+    expect(tried.faults).toEqual([]);
+    await pass(10);
+    expect(problemIn(tried)).toMatch(/task "example" keeps failing: no answer.*\[task-fails\]$/);
+    expect(tried.log).toEqual(['task example: no answer']);
+  },
+);
+
+test('an error in the explanation of an error does not end the agent', async () => {
+  const { tried } = scheduled({ run: fail, explain: fail });
+  await tried.look();
+  expect(tried.log).toHaveLength(2);
+});
+
+test('failures back off, hide no earlier finding, and end with a success', async () => {
+  let runs = 0;
+  const run = async () => (++runs % 5 === 1 ? { notes: [`run ${runs}`] } : fail());
+  const { tried, pass } = scheduled({ run, retryMs: backOff(20_000, 80_000) });
+  expect(await pass(210)).toEqual([0, 60, 80, 120, 200]);
+  expect(tried).toMatchObject({ notes: ['run 1'], faults: [{ code: 'task-fails' }] });
+  expect(tried.metrics()[0]?.samples).toEqual([[{ task: 'example' }, dayMs / 1000]]);
+  await pass(80);
+  expect(tried).toMatchObject({ notes: ['run 6'], faults: [] });
+});
+
+test('a task that hangs is a fault until it ends, and is not started again', async () => {
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const { tried, pass } = scheduled({ run: () => promise });
+  await pass(60);
+  expect(tried.faults).toEqual([]);
+  expect(await pass(600)).toEqual([0]);
+  expect(tried.faults).toMatchObject([{ code: 'task-hangs' }]);
+  resolve(undefined);
+  await pass(10);
+  expect(tried.faults).toEqual([]);
+});
+
+test.each([
+  ['20 s ago', -20_000, 40],
+  ['in the future', dayMs, 0],
+])('a new agent finds a stored success %s', async (_, aheadMs, second) => {
+  expect(await scheduled({ doneAtMs: () => dayMs + aheadMs }).pass(60)).toEqual([second]);
+});

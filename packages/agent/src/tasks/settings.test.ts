@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals';
+import { settingsWith } from '../supervisor/testing/local-krill.ts';
+import { checkSettings } from './settings.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+const settings = {
+  ...settingsWith({ secretsFile: '/s', settings: { auth_users: { jo: { role: 'mine' } } } }),
+  nginx: { server: 'deny all;' },
+};
+
+async function look(read: () => Promise<string | null>) {
+  const watch = tryTasks(checkSettings, { files: { read } });
+  await watch.look({ memory: { settings } });
+  return watch;
+}
+
+test('applied settings get notes, and no fault', async () => {
+  const secrets = '[auth_users.ann]\nattributes = { role = "admin", inc_cas = "a" }';
+  expect(await look(async () => secrets)).toMatchObject({
+    faults: [],
+    notes: [/jo .*"mine"/, /ann .*inc_cas/, /deny all/].map((each) => expect.stringMatching(each)),
+  });
+});
+
+test('a role is not called unknown while the secrets, which may define it, cannot be read', async () => {
+  for (const read of [
+    async () => null,
+    async () => '[',
+    () => Promise.reject(new Error('hangs')),
+  ]) {
+    expect((await look(read)).notes).toEqual([expect.stringContaining('deny all')]);
+  }
+});

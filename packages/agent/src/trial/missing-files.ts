@@ -1,0 +1,9 @@
+import { runCommand } from '@krillmanager/host';
+
+/** In another process, because a file may lie on a volume that hangs. */
+export async function missingFiles(files: readonly string[]): Promise<readonly string[]> {
+  if (files.length === 0) return [];
+  const argv = ['stat', '--dereference', '--format=%n', '--', ...files] as const;
+  const found = (await runCommand(argv, { accept: [1] })).stdout.split('\n');
+  return files.filter((file) => !found.includes(file));
+}
