@@ -75,6 +75,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-api':
+        specifier: workspace:*
+        version: link:../krill-api
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
@@ -125,6 +128,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-api':
+        specifier: workspace:*
+        version: link:../krill-api
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
@@ -187,6 +193,15 @@ importers:
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
+
+  packages/krill-api:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
 
   packages/krill-data:
     dependencies:

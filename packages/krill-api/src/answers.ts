@@ -1,0 +1,61 @@
+// The parts of Krill 0.16's answers that we use.
+
+export interface CaInfo {
+  readonly repo_info: object | null;
+  readonly parents: readonly { readonly handle: string }[];
+  readonly resources: { readonly ipv4: string; readonly ipv6: string };
+  readonly resource_classes: Readonly<Record<string, ResourceClass>>;
+  readonly children: readonly unknown[];
+}
+
+interface ResourceClass {
+  readonly parent_handle: string;
+  /** By the phase of the key rollover. */
+  readonly keys: Readonly<Record<string, { readonly active_key?: ActiveKey }>>;
+}
+
+interface ActiveKey {
+  readonly incoming_cert: {
+    readonly key: string;
+    readonly validity: { readonly not_after: string };
+  };
+}
+
+export interface Issue {
+  readonly msg: string;
+}
+
+export interface CaIssues {
+  readonly repo_issue: Issue | null;
+  readonly parent_issues: readonly { readonly parent: string; readonly issue: Issue }[];
+}
+
+/** With a parent or a repository. */
+export interface Exchanges {
+  readonly last_exchange: {
+    /** Seconds since the epoch. */
+    readonly timestamp: number;
+    readonly result: 'Success' | { readonly Failure?: Issue };
+  } | null;
+}
+
+export interface ParentStatus extends Exchanges {
+  readonly classes: readonly { readonly issued_certs: readonly { readonly cert: string }[] }[];
+}
+
+export interface ParentContact {
+  readonly service_uri: string;
+  readonly parent_handle: string;
+  readonly child_handle: string;
+  readonly id_cert: { readonly base64: string };
+}
+
+export interface RepositoryDetails {
+  readonly contact: { readonly server_info: { readonly service_uri: string } };
+}
+
+export interface RepositoryStats {
+  readonly session: string;
+  readonly serial: number;
+  readonly last_update: string;
+}

@@ -1,0 +1,64 @@
+import type {
+  CaInfo,
+  CaIssues,
+  Exchanges,
+  ParentContact,
+  ParentStatus,
+  RepositoryDetails,
+  RepositoryStats,
+} from './answers.ts';
+import type { KrillTransport } from './transports.ts';
+
+/** Krill's API. Each call throws if Krill refuses it, or does not answer. */
+export function krillApi(send: KrillTransport) {
+  const json = async <T>(path: string): Promise<T> => JSON.parse(String(await send(path, 'GET')));
+  const get = <T>(path: string) => json<T>(`/api/v1/${path}`);
+  const post = (path: string, body?: object) => send(`/api/v1/${path}`, 'POST', body);
+  return {
+    health: () => send('/health', 'GET'),
+    /** Of a test bed. */
+    trustAnchor: (file: 'ta.tal' | 'ta.cer') => send(`/ta/${file}`, 'GET'),
+    repositoryStats: () => json<RepositoryStats>('/stats/repo'),
+    resetSession: () => post('pubd/session_reset'),
+
+    cas: async () =>
+      (await get<{ cas: readonly { handle: string }[] }>('cas')).cas.map(({ handle }) => handle),
+    issues: async () =>
+      (await get<{ cas: Readonly<Record<string, CaIssues>> }>('bulk/cas/issues')).cas,
+    syncAll: (whom: 'parent' | 'repo') => post(`bulk/cas/sync/${whom}`),
+    /** Every CA issues a new manifest. */
+    forcePublish: () => post('bulk/cas/force_publish'),
+
+    addCa: (handle: string) => post('cas', { handle }),
+    ca: (ca: string) => get<CaInfo>(`cas/${ca}`),
+    roas: (ca: string) => get<readonly unknown[]>(`cas/${ca}/routes`),
+    /** XML of RFC 8183. */
+    request: (ca: string, as: 'child' | 'publisher') =>
+      send(`/api/v1/cas/${ca}/id/${as}_request.xml`, 'GET'),
+    sync: (ca: string, whom: 'parents' | 'repo') => post(`cas/${ca}/sync/${whom}`),
+    repository: (ca: string) => get<RepositoryDetails>(`cas/${ca}/repo`),
+    repositoryStatus: (ca: string) => get<Exchanges>(`cas/${ca}/repo/status`),
+
+    parentStatuses: (ca: string) =>
+      get<Readonly<Record<string, ParentStatus>>>(`cas/${ca}/parents`),
+    parent: (ca: string, parent: string) => get<ParentContact>(`cas/${ca}/parents/${parent}`),
+    removeParent: (ca: string, parent: string) =>
+      send(`/api/v1/cas/${ca}/parents/${parent}`, 'DELETE'),
+    addParent: (ca: string, handle: string, contact: ParentContact) => {
+      const { service_uri, parent_handle, child_handle, id_cert } = contact;
+      const response = {
+        service_uri,
+        parent_handle,
+        child_handle,
+        id_cert: id_cert.base64,
+        tag: null,
+      };
+      return post(`cas/${ca}/parents`, { handle, response });
+    },
+  };
+}
+
+export type KrillApi = ReturnType<typeof krillApi>;
+
+/** For a caller to whom a silent Krill is no error. */
+export const ifAnswered = <T>(call: Promise<T>): Promise<T | null> => call.catch(() => null);

@@ -1,0 +1,3 @@
+export type * from './answers.ts';
+export * from './client.ts';
+export * from './transports.ts';

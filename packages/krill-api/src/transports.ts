@@ -1,0 +1,45 @@
+import type { VolumeFiles } from '@krillmanager/core';
+import { krillTlsName, mebibyte, nginxHealthPort, onVolume } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
+
+/** Sends one request. @throws Error unless Krill answers with status 200 in time */
+export type KrillTransport = (
+  path: string,
+  method: 'GET' | 'POST' | 'DELETE',
+  body?: object,
+) => Promise<Buffer>;
+
+/** A CA with many ROAs or children has long answers. */
+const largestBytes = 512 * mebibyte;
+
+const overHttp =
+  (origin: string, reach: () => Promise<Parameters<typeof askHttp>[1]>): KrillTransport =>
+  async (path, method, body) => {
+    const answer = await askHttp(`${origin}${path}`, {
+      ...(await reach()),
+      ...(body && { body: JSON.stringify(body) }),
+      method,
+      largestBytes,
+    });
+    if (answer.status === 200) return answer.body;
+    throw new Error(`Krill refuses ${method} ${path}: ${answer.body.toString('utf8', 0, 300)}`);
+  };
+
+/** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
+const usualMs = 10_000;
+
+/** Krill's own socket needs no token, because this process's user is the administrator there. */
+export const overSocket = (socketPath: string, withinMs = usualMs): KrillTransport =>
+  overHttp('http://localhost', async () => ({ socketPath, withinMs }));
+
+/** On this address, this node's NGINX forwards to Krill, wherever it runs. */
+export const throughNginx = (
+  files: Pick<VolumeFiles, 'read'>,
+  withinMs = usualMs,
+): KrillTransport =>
+  overHttp(`https://127.0.0.2:${nginxHealthPort}`, async () => ({
+    withinMs,
+    servername: krillTlsName,
+    ca: (await files.read(onVolume.authority)) ?? '',
+    headers: { authorization: `Bearer ${(await files.read(onVolume.krillToken))?.trim()}` },
+  }));
