@@ -37,7 +37,7 @@ import {
   volumeLock,
 } from '@krillmanager/host';
 import type { ObtainOptions } from './certificates/public-certificate.ts';
-import { obtainCertificate } from './certificates/public-certificate.ts';
+import { isAcmeDue, obtainCertificate } from './certificates/public-certificate.ts';
 import { becomeMirror, openStore, presentRole } from './mirror/store.ts';
 import { nodeFacts } from './node/node-facts.ts';
 import { storageTls } from './storage/storage-tls.ts';
@@ -59,6 +59,7 @@ export const openMachine = (role: Role = presentRole()) => {
     ...adapters,
     storageTls: tls,
     becomeMirror: () => becomeMirror(tls),
+    isAcmeDue: () => isAcmeDue(adapters),
     obtainCertificate: (options: ObtainOptions) => obtainCertificate(adapters, options),
   };
 };
@@ -95,7 +96,7 @@ const openAdapters = (role: Role) => ({
     return ended.exitCode === 0 ? null : ended.stdout.trim() || ended.stderr.trim();
   },
   compareCopies: () =>
-    runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1] }),
+    runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1, 4] }),
   audit: () => runCommand(['nice', ...ourselves('audit')], { deadlineMs: hourMs, accept: [1] }),
   reviewHold: async (asksParents: boolean): Promise<HoldReview> => {
     const argv = ourselves('review-hold', ...(asksParents ? ['--ask-parents'] : []));

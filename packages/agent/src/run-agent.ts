@@ -1,5 +1,13 @@
 import type { NodeStatus } from '@krillmanager/core';
-import { agentPort, fault, krillUid, openDirectory, ownAddress, paths } from '@krillmanager/core';
+import {
+  agentPort,
+  damagedRecord,
+  fault,
+  krillUid,
+  openDirectory,
+  ownAddress,
+  paths,
+} from '@krillmanager/core';
 import { keptContext, migrateConnections, monotonicMs, notifySystemd } from '@krillmanager/host';
 import type { Logger } from 'pino';
 import { agentRoutes } from './agent-routes.ts';
@@ -9,7 +17,7 @@ import { clusterLink } from './cluster/cluster-link.ts';
 import { clusterRoutes } from './cluster-routes.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import { admitKnown } from './http/admit-known.ts';
-import { askHistory, httpAgents } from './http/agents-client.ts';
+import { askForRecord, busyMs, httpAgents } from './http/agents-client.ts';
 import { healthRoute } from './http/health-route.ts';
 import { serveHttp } from './http/serve.ts';
 import type { Machine } from './machine.ts';
@@ -26,6 +34,7 @@ import { readServedVersion } from './node/read-reports.ts';
 import { greetRsyncd } from './node/served-content.ts';
 import { watchKrillsEnd } from './node/watch-krills-end.ts';
 import type { InstalledRelease } from './release/installed-release.ts';
+import { historySchema } from './status-page/history.ts';
 import { statusPage } from './status-page/status-page.ts';
 import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
@@ -97,7 +106,7 @@ export async function runAgent(
     doing: () => known.doing,
     self: () => ownAddress(nodes(), machine.addresses()),
     status: httpAgents().status,
-    history: askHistory,
+    history: (ip) => askForRecord(historySchema, ip, agentPort, '/history', busyMs),
     ownHistory: () => shared.history,
   });
   const server = await serveHttp(
@@ -151,7 +160,9 @@ export async function runAgent(
 function learn(known: Known, done: Tick | FailedLook, doing: string): void {
   known.doing = doing;
   known.blind =
-    done.view === null ? fault('look-fails', doing, 'see "krillmanager logs agent"') : null;
+    done.view === null
+      ? (damagedRecord(doing) ?? fault('look-fails', doing, 'see "krillmanager logs agent"'))
+      : null;
   if (done.view !== null) known.tick = done;
 }
 

@@ -17,6 +17,9 @@ export const paths = {
   storageTls: '/var/lib/krillmanager/storage-tls',
   /** Exists only on a mirror, which keeps here what a cluster keeps on its volume. */
   mirror: '/var/lib/krillmanager/mirror',
+  /** A `recover` that has begun. */
+  recovery: '/var/lib/krillmanager/local/recovery.json',
+  dockerConfiguration: '/etc/docker/daemon.json',
   /** Debian's public certificate authorities. */
   authorities: '/etc/ssl/certs/ca-certificates.crt',
   /** krillsync writes it; NGINX and rsyncd serve it. */

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { messageOf } from '@krillmanager/core';
 import { writeExport } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../supervisor/krill-process.ts';
-import type { Supervision } from '../supervisor/supervise.ts';
+import type { Supervision } from '../supervisor/supervision.ts';
 import { standStillOf } from './stand-still.ts';
 
 /**

@@ -1,48 +1,24 @@
+import type { AcmeState, Issued } from '@krillmanager/core';
 import {
   type AcmeAccount,
+  acmeAccountSchema,
+  acmeStateSchema,
   type CertificateFacts,
   type ClusterSettings,
   covers,
   onVolume,
-  openSettings,
   type Ports,
   readableToAll,
-  readJson,
+  readRecord,
   type VolumeFiles,
 } from '@krillmanager/core';
 import { certificateId, isPair, type NamedLock } from '@krillmanager/host';
+import { readSettings } from '@krillmanager/core';
 
 export interface AcmePorts extends Pick<Ports, 'files' | 'certificates' | 'clock'> {
   readonly acmeLock: (command: string) => NamedLock;
   /** A tmpfs for keys. */
   readonly scratch?: string;
-}
-
-/** What the volume keeps of the work with a public certificate authority. */
-export interface AcmeState {
-  /** An order that is not finished. Its key is in a file beside this one. */
-  readonly order?: { readonly url: string; readonly directory: string; readonly names: string };
-  readonly issued?: Issued;
-  readonly failure?: Failure;
-}
-
-/** The certificate that was issued last. */
-export interface Issued {
-  readonly directory: string;
-  readonly id: string | null;
-  /** Milliseconds since the epoch. */
-  readonly renewAtMs: number;
-  /** The window that the authority suggested; absent without one. */
-  readonly window?: string;
-  readonly askAgainMs: number;
-}
-
-export interface Failure {
-  readonly because: string;
-  /** Failures in a row. */
-  readonly times: number;
-  /** The time of the next try, milliseconds since the epoch. */
-  readonly againMs: number;
 }
 
 type AcmeTls = Extract<ClusterSettings['tls'], { mode: 'acme' }>;
@@ -63,12 +39,11 @@ export interface Served extends CertificateFacts {
 
 /** What the volume keeps of the account and its work; empty without one. */
 export const readAcmeState = async (files: Pick<VolumeFiles, 'read'>): Promise<AcmeState> =>
-  (await readJson<AcmeState>(files, onVolume.acmeState)) ?? {};
+  (await readRecord(files, onVolume.acmeState, acmeStateSchema)) ?? {};
 
 export async function readSituation({ files, certificates }: AcmePorts): Promise<Situation | null> {
-  const stored = await readJson<object>(files, onVolume.settings);
-  const settings = stored && openSettings(stored);
-  const account = await readJson<AcmeAccount>(files, onVolume.acmeAccount);
+  const settings = await readSettings(files);
+  const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   if (settings?.tls.mode !== 'acme' || account === null || settings.stopped) return null;
   const pem = await files.read(onVolume.certificate);
   const isWhole = isPair(pem ?? '', (await files.read(onVolume.certificateKey)) ?? '');

@@ -1,3 +1,4 @@
+import type { AcmeFailure } from '@krillmanager/core';
 import {
   hourMs,
   type KeyPair,
@@ -21,7 +22,6 @@ import {
 } from '@krillmanager/host';
 import {
   type AcmePorts,
-  type Failure,
   ownRenewal,
   readAcmeState,
   readSituation,
@@ -112,7 +112,7 @@ function failureOf(
   faulty: readonly string[],
   { state, served, tls }: Situation,
   nowMs: number,
-): Failure {
+): AcmeFailure {
   const times = (state.failure?.times ?? 0) + 1;
   const notBeforeMs = error instanceof AcmeProblem ? error.notBeforeMs : 0;
   const leftMs = served === null ? 0 : served.notAfterMs - nowMs;
@@ -125,7 +125,7 @@ function failureOf(
   };
 }
 
-export const describeFailure = ({ because, againMs }: Failure): string =>
+export const describeFailure = ({ because, againMs }: AcmeFailure): string =>
   `${because}. The next try is at ${new Date(againMs).toISOString()}`;
 
 /**

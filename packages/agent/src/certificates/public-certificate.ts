@@ -41,6 +41,15 @@ export async function obtainCertificate(
   }
 }
 
+/** A failure has announced the next try, also if it was that of a forced renewal. */
+const isDue = (now: Situation, nowMs: number): boolean =>
+  now.state.failure !== undefined || (ownRenewal(now)?.renewAtMs ?? 0) <= nowMs;
+
+export async function isAcmeDue(ports: AcmePorts): Promise<boolean> {
+  const now = await readSituation(ports);
+  return now !== null && isDue(now, ports.clock.now());
+}
+
 /** Null if there is something to do now. */
 function verdict(
   now: Situation | null,
@@ -49,11 +58,8 @@ function verdict(
 ): Obtained | null {
   if (now === null) return 'valid';
   const nowMs = clock.now();
-  const renewal = ownRenewal(now);
-  // A failure has announced the next try, also if it was that of a forced renewal.
-  const isWanted = force === true || now.state.failure !== undefined;
-  const isDue = isWanted || renewal === null || renewal.renewAtMs <= nowMs;
-  if (!isDue) return renewal.askAgainMs <= nowMs ? null : 'valid';
+  if (force !== true && !isDue(now, nowMs))
+    return (ownRenewal(now)?.askAgainMs ?? 0) <= nowMs ? null : 'valid';
   return atOnce !== true && (now.state.failure?.againMs ?? 0) > nowMs ? 'later' : null;
 }
 

@@ -26,7 +26,7 @@ export function suggestedRenewal(
   return Math.round(Math.min(startMs + chance * (endMs - startMs), latestMs));
 }
 
-interface Failure {
+interface AcmeFailure {
   /** Failures in a row, from 1. */
   readonly times: number;
   /** The authority wants no request before this time; 0: any time. */
@@ -40,7 +40,7 @@ interface Failure {
  * @param leftMs how long the present certificate is valid
  */
 export function nextTry(
-  { times, notBeforeMs }: Failure,
+  { times, notBeforeMs }: AcmeFailure,
   nowMs: number,
   leftMs: number,
   chance: number,

@@ -2,9 +2,9 @@ import {
   type Ip,
   krillLabel,
   krillLabelValues,
-  type MemberRecord,
+  memberSchema,
   onVolume,
-  readJson,
+  readRecord,
   type ServiceState,
   type Swarm,
   type SwarmNode,
@@ -46,7 +46,7 @@ export function labelKeeper(
   const idOf = async (ip: Ip, known: readonly SwarmNode[]): Promise<string | null> => {
     const cached = ids.get(ip);
     if (cached !== undefined && known.some(({ id }) => id === cached)) return cached;
-    const member = await readJson<MemberRecord>(volume, onVolume.member(ip));
+    const member = await readRecord(volume, onVolume.member(ip), memberSchema);
     if (member === null) return null;
     ids.set(ip, member.swarmNodeId);
     return member.swarmNodeId;

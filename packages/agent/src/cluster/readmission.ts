@@ -2,9 +2,9 @@ import {
   type Ip,
   type JoinMaterial,
   krillLabel,
-  type MemberRecord,
+  memberSchema,
   onVolume,
-  readJson,
+  readRecord,
   rootOnly,
   type Swarm,
   type SwarmNode,
@@ -82,7 +82,7 @@ export function readmission(
     try {
       const known = await swarm.nodes();
       // The node recorded its new entry in the Swarm itself.
-      const member = await readJson<MemberRecord>(volume, onVolume.member(ip));
+      const member = await readRecord(volume, onVolume.member(ip), memberSchema);
       const back = known.find(({ id, ready }) => id === member?.swarmNodeId && ready);
       if (back === undefined) await admit(ip, self, nodes, nowMs);
       else await settle(ip, back, known);

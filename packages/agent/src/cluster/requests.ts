@@ -1,4 +1,4 @@
-import { type Ip, isIp, onVolume, parseIp } from '@krillmanager/core';
+import { field, type Ip, isIp, onVolume, parseIp, recordOf } from '@krillmanager/core';
 
 /** A node's request to a manager's agent, as a file on the volume. */
 export interface NodeRequest {
@@ -10,6 +10,8 @@ export interface JoinRequest {
   /** The clock of the asking node, milliseconds since the epoch; absent from older releases. */
   readonly atMs?: number;
 }
+
+export const joinRequestSchema = recordOf<JoinRequest>(() => ({ atMs: field.number.optional() }));
 
 export const requestPath = ({ ip, wants }: NodeRequest): string =>
   `${onVolume.requests}/${ip}.${wants}`;

@@ -2,15 +2,18 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import {
+  field,
   hourMs,
   type LogSettings,
   mebibyte,
   messageOf,
   type ProxySettings,
   paths,
+  recallRecord,
+  recordOf,
   rootOnly,
 } from '@krillmanager/core';
-import { below, hostFiles, orWhenMissing, rclone, recallJson } from '@krillmanager/host';
+import { below, hostFiles, orWhenMissing, rclone } from '@krillmanager/host';
 import { localStore } from '../node/local-store.ts';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
@@ -21,6 +24,11 @@ interface State extends PackState {
   /** When Krill's messages were last copied, milliseconds since the epoch. */
   readonly messagesAtMs?: number;
 }
+
+const stateSchema = recordOf<State>(() => ({
+  next: field.number,
+  packed: field.map(field.number),
+}));
 
 const usual = {
   accessLogs: paths.accessLogs as string,
@@ -40,7 +48,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
   const { accessLogs: from, upload, host, now } = setup;
   const [ready, record] = [join(upload, 'ready'), join(upload, 'state.json')];
   const files = hostFiles();
-  const recalled = await recallJson<State>(files, record);
+  const recalled = await recallRecord(files, record, stateSchema);
   let state = recalled ?? { next: now(), packed: {} };
   const save = async (change: Partial<State>): Promise<void> => {
     state = { ...state, ...change };

@@ -1,3 +1,4 @@
+import type { WantedServing } from '@krillmanager/core';
 import {
   type ClusterRecord,
   type ClusterSettings,
@@ -23,7 +24,7 @@ import { loadImages } from '../release/load-images.ts';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';
-import type { FileChange, WantedServing } from './view.ts';
+import type { FileChange } from './view.ts';
 
 export type Action =
   | { readonly do: 'rest' }

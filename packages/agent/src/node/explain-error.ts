@@ -1,5 +1,11 @@
 import { basename } from 'node:path';
-import { type Fault, fault, messageOf, type SwarmMembership } from '@krillmanager/core';
+import {
+  damagedRecord,
+  type Fault,
+  fault,
+  messageOf,
+  type SwarmMembership,
+} from '@krillmanager/core';
 
 /**
  * What an error of the volume means; null if it is another error. Other processes touch the volume,
@@ -14,7 +20,7 @@ export function volumeFault(error: unknown): Fault | null {
       'see with "gluster volume status" which copies are down, and whether this node reaches the others',
     );
   }
-  if (!/ESTALE: |Unknown system error -116\b/.test(message)) return null;
+  if (!/ESTALE: |Unknown system error -116\b/.test(message)) return damagedRecord(message);
   const [, path = 'a file'] = /, \w+ '([^']+)'/.exec(message) ?? [];
   return fault(
     'volume-file-stale',

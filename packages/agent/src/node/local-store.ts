@@ -1,13 +1,19 @@
+import type { RecordSchema, WantedServing } from '@krillmanager/core';
 import {
   type ClusterRecord,
   type ClusterSettings,
+  clusterSchema,
+  field,
   type HostFiles,
   openSettings,
   paths,
+  recallRecord,
+  recordOf,
   rootOnly,
+  servingSchema,
+  settingsSchema,
 } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
-import type { Memory, WantedServing } from './view.ts';
+import type { Memory } from './view.ts';
 
 const at = (name: string): string => `${paths.local}/${name}`;
 
@@ -18,9 +24,13 @@ interface Departure {
   readonly outlived?: true;
 }
 
+const departureSchema = recordOf<Departure>(() => ({ cluster: field.text }));
+
+const loadedSchema = recordOf<{ readonly hash: string }>(() => ({ hash: field.text }));
+
 /** The agent's memory: a few JSON files, each replaced as a whole. */
 export function localStore(files: HostFiles) {
-  const read = <T>(name: string): Promise<T | null> => recallJson<T>(files, at(name));
+  const read = <T>(name: string, schema: RecordSchema<T>) => recallRecord(files, at(name), schema);
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
@@ -31,18 +41,18 @@ export function localStore(files: HostFiles) {
   };
   return {
     recall: async (): Promise<Memory> => {
-      const departure = await read<Departure>('left.json');
+      const departure = await read('left.json', departureSchema);
       const left = departure?.cluster ?? null;
       // Files that a crashed agent did not remove yet are no longer valid.
       if (left !== null)
         return { ...nothing, left, ...(departure?.outlived && { outlived: true }) };
-      const settings = await read<object>('settings.json');
+      const settings = await read('settings.json', settingsSchema);
       return {
-        cluster: await read<ClusterRecord>('cluster.json'),
+        cluster: await read('cluster.json', clusterSchema),
         settings: settings && openSettings(settings),
-        serving: await read<WantedServing>('serving.json'),
+        serving: await read('serving.json', servingSchema),
         left,
-        loaded: (await read<{ hash: string }>('loaded.json'))?.hash ?? null,
+        loaded: (await read('loaded.json', loadedSchema))?.hash ?? null,
       };
     },
     remember: async (cluster: ClusterRecord, settings: ClusterSettings): Promise<void> => {

@@ -1,16 +1,18 @@
+import type { Containers, DockerSetup, Glusterd, HostFiles, Ports } from '@krillmanager/core';
 import {
   clusterPort,
   krillPortOf,
   type NodeFacts,
   nginxHealthPort,
+  paths,
   type RecruitFacts,
   recruitText,
   servedPorts,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
+import type { OwnStorageTls } from '../storage/storage-tls.ts';
 import { localStore } from './local-store.ts';
-import type { NodePorts } from './node-ports.ts';
 import { type RecruitTerms, readTerms } from './recruitment.ts';
 
 /** Facts that only the operating system knows. */
@@ -19,11 +21,15 @@ type MachineFacts = Omit<
   'release' | 'docker' | 'gluster' | 'swarm' | 'cluster' | 'takenPorts' | 'recruit'
 >;
 
+interface FactPorts extends Pick<Ports, 'swarm' | 'pool' | 'seal'> {
+  readonly storageTls: OwnStorageTls;
+  readonly containers: Containers;
+  readonly glusterd: Glusterd;
+  readonly local: HostFiles;
+}
+
 export interface FactSources {
-  readonly ports: Pick<
-    NodePorts,
-    'storageTls' | 'containers' | 'swarm' | 'pool' | 'glusterd' | 'local' | 'seal'
-  >;
+  readonly ports: FactPorts;
   readonly release: string;
   /** TCP ports on which any program listens. */
   readonly listening: () => Promise<readonly number[]>;
@@ -39,7 +45,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
   const [memory, running, docker, gluster, membership] = await Promise.all([
     localStore(local).recall(),
     runningParts(containers).catch(() => null),
-    containers.info().catch(() => null),
+    dockerSetup(ports),
     glusterFacts(ports).catch(() => null),
     swarm.membership().catch(() => null),
   ]);
@@ -58,7 +64,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
   return {
     ...machine,
     release,
-    docker,
+    ...docker,
     gluster,
     ...silent,
     ...(storageTls === null && { hasOwnGlusterTls: true }),
@@ -74,10 +80,10 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
 const recruitFacts = (
   { master, secret }: RecruitTerms,
   machine: MachineFacts,
-  { seal }: Pick<NodePorts, 'seal'>,
+  { seal }: Pick<FactPorts, 'seal'>,
 ): RecruitFacts => ({ master, proof: secret && seal(secret, recruitText(machine)) });
 
-async function runningParts(containers: NodePorts['containers']): Promise<readonly string[]> {
+async function runningParts(containers: Containers): Promise<readonly string[]> {
   const found = (await Promise.all([containers.list(), containers.singletons()])).flat();
   return found.filter(({ running }) => running).map(({ name }) => name);
 }
@@ -93,10 +99,7 @@ function portsOf(parts: readonly string[], settings: typeof usualSettings): read
   return parts.flatMap((part) => used[part] ?? []);
 }
 
-async function glusterFacts({
-  pool,
-  glusterd,
-}: FactSources['ports']): Promise<NodeFacts['gluster']> {
+async function glusterFacts({ pool, glusterd }: FactPorts): Promise<NodeFacts['gluster']> {
   const [peers, version, family, uuid, opVersion] = await Promise.all([
     pool.peers(),
     pool.version(),
@@ -115,11 +118,23 @@ async function glusterFacts({
   };
 }
 
-async function silentGluster({ glusterd }: FactSources['ports'], isMember: boolean) {
+async function silentGluster({ glusterd }: FactPorts, isMember: boolean) {
   const uuid = await glusterd.uuid().catch(() => null);
   const starts = isMember && (await glusterd.hasFailed().catch(() => false));
   return {
     ...(uuid !== null && { glusterUuid: uuid }),
     ...(starts && { glusterStarts: true as const }),
+  };
+}
+
+export async function dockerSetup({
+  containers,
+  local,
+}: Pick<FactPorts, 'containers' | 'local'>): Promise<DockerSetup> {
+  const file = await local.read(paths.dockerConfiguration).catch(() => null);
+  const docker = await containers.info().catch(() => null);
+  return {
+    docker,
+    ...(/"live-restore"\s*:\s*true/.test(file ?? '') && { configuresLiveRestore: true }),
   };
 }

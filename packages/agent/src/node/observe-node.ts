@@ -1,25 +1,27 @@
 import { join } from 'node:path';
 import {
-  type ClusterRecord,
+  addressesSchema,
+  clusterSchema,
   type HostFiles,
   hasTlsOptions,
   type Ip,
-  type JoinMaterial,
-  type KeyOffer,
-  type MemberRecord,
+  joinSchema,
+  keyOfferSchema,
+  memberSchema,
   messageOf,
   onVolume,
-  openSettings,
   ownAddress,
   paths,
-  readJson,
+  readRecord,
   type ServingSpec,
-  type StorageTrust,
+  servingSchema,
+  trustSchema,
   type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
-import { type JoinRequest, requestPath } from '../cluster/requests.ts';
+import { joinRequestSchema, requestPath } from '../cluster/requests.ts';
 import { imagesToLoad } from '../release/load-images.ts';
+import { readSettings } from '@krillmanager/core';
 import type { LocalStore } from './local-store.ts';
 import type { NodePorts } from './node-ports.ts';
 import { readHeldUpdate, readReport } from './read-reports.ts';
@@ -34,7 +36,6 @@ import {
   type TlsView,
   type View,
   type VolumeView,
-  type WantedServing,
 } from './view.ts';
 
 /** The view without the agent's own attempts. */
@@ -130,22 +131,21 @@ async function seeVolume(
   out: boolean,
 ): Promise<VolumeView> {
   const readAtMs = clock.now();
-  const [stored, join, trust] = await Promise.all([
-    readJson<object>(volume, onVolume.settings),
-    readJson<JoinMaterial>(volume, onVolume.joinMaterial),
-    readJson<StorageTrust>(volume, onVolume.storageTrust),
+  const [settings, join, trust] = await Promise.all([
+    readSettings(volume),
+    readRecord(volume, onVolume.joinMaterial, joinSchema),
+    readRecord(volume, onVolume.storageTrust, trustSchema),
   ]);
-  const settings = stored && openSettings(stored);
   const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
   const self = ownAddress(nodes, addresses());
   const [cluster, member, askedAtMs, wanted, admitted, evicted, offer] = await Promise.all([
-    readJson<ClusterRecord>(volume, onVolume.cluster),
-    self && readJson<MemberRecord>(volume, onVolume.member(self)),
+    readRecord(volume, onVolume.cluster, clusterSchema),
+    self && readRecord(volume, onVolume.member(self), memberSchema),
     out && self !== null ? seeRequest(volume, self) : null,
-    self && readJson<WantedServing>(volume, onVolume.wanted(self)),
-    readJson<Ip[]>(volume, onVolume.admitted),
+    self && readRecord(volume, onVolume.wanted(self), servingSchema),
+    readRecord(volume, onVolume.admitted, addressesSchema),
     isEvicted(volume, self === null ? addresses() : [self]),
-    trust?.renewal && self ? readJson<KeyOffer>(volume, onVolume.keyOffer(self)) : null,
+    trust?.renewal && self ? readRecord(volume, onVolume.keyOffer(self), keyOfferSchema) : null,
   ]);
   return {
     readAtMs,
@@ -189,7 +189,7 @@ async function seeTls(ports: NodePorts, { settings }: Memory): Promise<TlsView |
 }
 
 async function seeRequest(volume: VolumeFiles, ip: Ip): Promise<number | null> {
-  const asked = await readJson<JoinRequest>(volume, requestPath({ ip, wants: 'join' }));
+  const asked = await readRecord(volume, requestPath({ ip, wants: 'join' }), joinRequestSchema);
   return asked && (asked.atMs ?? 0);
 }
 

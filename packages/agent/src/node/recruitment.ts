@@ -1,3 +1,4 @@
+import type { SealText } from '@krillmanager/core';
 import {
   type ClusterRecord,
   type Glusterd,
@@ -16,7 +17,6 @@ import {
   sealedText,
 } from '@krillmanager/core';
 import { localStore } from './local-store.ts';
-import type { NodePorts } from './node-ports.ts';
 
 /** Which master may add this server to a cluster. `init --slave=1` writes these terms. */
 export interface RecruitTerms {
@@ -130,7 +130,7 @@ interface Offer {
 export function checkSeal(
   secret: Secret,
   { cluster, join, node }: Offer,
-  { images, seal }: Pick<NodePorts, 'images' | 'seal'>,
+  { images, seal }: { readonly images: readonly string[]; readonly seal: SealText },
 ): Seal {
   const given = node === null ? undefined : join?.seals?.[node];
   if (cluster === null || join === null || node === null || given === undefined) return 'missing';

@@ -10,20 +10,14 @@ import type {
   MountState,
   PoolPeer,
   Role,
-  ServingSpec,
   StorageTlsFacts,
   StorageTrust,
   SwarmMembership,
+  WantedServing,
 } from '@krillmanager/core';
 import type { Lag } from '../cluster/lag.ts';
 import type { Tried } from './attempts.ts';
 import type { Seal } from './recruitment.ts';
-
-/** A serving stack with the hash that its author computed. */
-export interface WantedServing {
-  readonly hash: string;
-  readonly spec: ServingSpec;
-}
 
 /** What this node keeps on its own disk, for when no other node answers. */
 export interface Memory {

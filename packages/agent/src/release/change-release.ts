@@ -15,11 +15,13 @@ import {
   paths,
   type ReleaseChange,
   type ReleaseOrder,
+  recallRecord,
+  releaseChangeSchema,
   rootOnly,
   UserError,
   until,
 } from '@krillmanager/core';
-import { hostFiles, recallJson, runCommand, runTar } from '@krillmanager/host';
+import { hostFiles, runCommand, runTar } from '@krillmanager/host';
 import { httpAgents } from '../http/agents-client.ts';
 import { type Machine, openMachine } from '../machine.ts';
 import { changeFile, changeUnit, changeUnitFile } from './change-unit.ts';
@@ -29,7 +31,7 @@ import { imagesToLoad, loadImages } from './load-images.ts';
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
 export async function runReleaseChange(): Promise<number> {
   const local = hostFiles();
-  const change = await recallJson<ReleaseChange>(local, changeFile);
+  const change = await recallRecord(local, changeFile, releaseChangeSchema);
   if (change !== null && isUnderWay(change)) {
     const machine = openMachine();
     await changeRelease(change, {

@@ -1,10 +1,12 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Installation, paths } from '@krillmanager/core';
-import { hostFiles, orWhenMissing, recallJson } from '@krillmanager/host';
+import { field, type Installation, paths, recallRecord, recordOf } from '@krillmanager/core';
+import { hostFiles, orWhenMissing } from '@krillmanager/host';
 
 /** Where the Debian package has its release. */
 const packaged = '/usr/lib/krillmanager';
+
+const packageSchema = recordOf<{ readonly release: string }>(() => ({ release: field.text }));
 
 /** How this release was installed here, and which one was installed before it. */
 export async function installationOf(
@@ -23,9 +25,6 @@ export async function installationOf(
     if (directory !== null) times.set(name, directory.mtimeMs);
   }
   const [previous = null] = [...times].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
-  const found = await recallJson<{ readonly release: string }>(
-    hostFiles(),
-    join(ofPackage, 'release.json'),
-  );
+  const found = await recallRecord(hostFiles(), join(ofPackage, 'release.json'), packageSchema);
   return { by: found?.release === release ? 'package' : 'archive', previous };
 }

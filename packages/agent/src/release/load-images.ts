@@ -1,5 +1,11 @@
-import { type Containers, type HostFiles, paths, rootOnly } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
+import {
+  type Containers,
+  type HostFiles,
+  paths,
+  recallRecord,
+  rootOnly,
+  textsSchema,
+} from '@krillmanager/core';
 
 interface ImagePorts {
   readonly containers: Pick<Containers, 'info' | 'missingImages' | 'loadImages' | 'removeImage'>;
@@ -13,7 +19,7 @@ interface ImagePorts {
 const record = `${paths.local}/loading.json`;
 
 const readUnfinished = async ({ local }: ImagePorts): Promise<readonly string[]> =>
-  (await recallJson<readonly string[]>(local, record)) ?? [];
+  (await recallRecord(local, record, textsSchema)) ?? [];
 
 /** The images that are missing, or may be incomplete. */
 export async function imagesToLoad(

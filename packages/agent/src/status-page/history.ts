@@ -1,4 +1,12 @@
-import { faultsOf, hasPart, type Ip, type NodeStatus, refusalFault } from '@krillmanager/core';
+import {
+  faultsOf,
+  field,
+  hasPart,
+  type Ip,
+  type NodeStatus,
+  recordOf,
+  refusalFault,
+} from '@krillmanager/core';
 import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
 
 /** All times are in milliseconds since the epoch. */
@@ -33,18 +41,13 @@ const textMaxLength = 300;
 const recursWithinMs = 90_000;
 const awayAfterMs = 10_000;
 
-/** What is read from a file or another agent; null if it is no history. */
-export function asHistory(value: unknown): History | null {
-  const { cluster, sinceMs, serials, events, values } = Object(value);
-  const isHistory =
-    typeof cluster === 'string' &&
-    typeof sinceMs === 'number' &&
-    Array.isArray(serials) &&
-    Array.isArray(events) &&
-    events.every((event) => typeof event?.text === 'string' && typeof event.fromMs === 'number') &&
-    typeof values === 'object';
-  return isHistory ? (value as History) : null;
-}
+export const historySchema = recordOf<History>(() => ({
+  cluster: field.text,
+  sinceMs: field.number,
+  serials: field.number.array().array(),
+  events: field.list({ text: field.text, fromMs: field.number }),
+  values: field.object(),
+}));
 
 interface Look {
   readonly status: NodeStatus;

@@ -1,6 +1,5 @@
 import type { HostFiles, Ip } from '@krillmanager/core';
-import { paths, rootOnly } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
+import { field, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
 
 /** What `krillmanager compare-copies` has found. */
 export interface Comparison {
@@ -11,10 +10,16 @@ export interface Comparison {
   readonly differing?: readonly string[];
 }
 
+const comparisonSchema = recordOf<Comparison>(() => ({
+  atMs: field.number,
+  mended: field.list({ node: field.text, path: field.text }).optional(),
+  differing: field.texts.optional(),
+}));
+
 const file = `${paths.local}/compared.json`;
 
 export const recordComparison = (local: HostFiles, comparison: Comparison): Promise<void> =>
   local.write(file, JSON.stringify(comparison), rootOnly);
 
 export const readComparison = (local: HostFiles): Promise<Comparison | null> =>
-  recallJson<Comparison>(local, file);
+  recallRecord(local, file, comparisonSchema);

@@ -1,5 +1,6 @@
 import {
   type Brick,
+  field,
   hostName,
   type Ip,
   messageOf,
@@ -7,7 +8,8 @@ import {
   onVolume,
   ownAddress,
   readableToAll,
-  readJson,
+  readRecord,
+  recordOf,
   type StorageHealth,
   type VolumeState,
   volumeName,
@@ -59,7 +61,7 @@ export async function pollStorage(
   const { files, clock } = ports;
   const answering = view.mount.mounted && view.mount.answering;
   // A volume without its quorum answers, and gives no file.
-  const read = () => readJson<StorageReport>(files, onVolume.storage).catch(() => null);
+  const read = () => readRecord(files, onVolume.storage, reportSchema).catch(() => null);
   const stored = answering && !polls ? await read() : null;
   const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
   const brick = await ports.brick.report();
@@ -153,3 +155,10 @@ interface StorageReport {
   /** The clock of the agent that asked, milliseconds since the epoch. */
   readonly atMs: number;
 }
+
+const reportSchema = recordOf<StorageReport>(() => ({
+  volume: field.object({ bricks: field.list({ host: field.text }), options: field.object() }),
+  online: field.list({ host: field.text }),
+  healPending: field.numberOrNull,
+  atMs: field.number,
+}));

@@ -3,11 +3,12 @@ import {
   type HostFiles,
   type KeyPair,
   paths,
+  recallRecord,
   rootOnly,
   type StorageTlsFacts,
   type StorageTrust,
+  trustSchema,
 } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
 
 const identityFile = `${paths.storageTls}/identity.pem`;
 const nextFile = `${paths.storageTls}/next-identity.pem`;
@@ -26,7 +27,7 @@ const certificateIn = (identity: string | null): string | null =>
 /** This server's key for GlusterFS, which never leaves its disk, and whom GlusterFS trusts. */
 export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
   const own = async () => certificateIn(await local.read(identityFile));
-  const trust = () => recallJson<StorageTrust>(local, trustFile);
+  const trust = () => recallRecord(local, trustFile, trustSchema);
 
   const makeKey = async (file: string): Promise<string> => {
     const { key, certificate } = await selfSigned();

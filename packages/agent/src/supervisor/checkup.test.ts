@@ -5,7 +5,7 @@ import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { checkup } from './checkup.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
-import { answersOfKrill } from './testing/answers-of-krill.ts';
+import { answersOfKrill, apiWith } from './testing/answers-of-krill.ts';
 
 const startedMs = Date.parse('2026-12-01T12:00:00Z');
 const before = '2026-12-01T11:59:59.123456789Z';
@@ -28,7 +28,13 @@ beforeEach(() => {
     const text = answers.get(path);
     return text === undefined ? null : Buffer.from(text);
   };
-  const options = { answer, say: () => undefined, publishes: true, places: { data }, delayMs: 0 };
+  const options = {
+    api: apiWith(answer),
+    say: () => undefined,
+    publishes: true,
+    places: { data },
+    delayMs: 0,
+  };
   look = checkup(options, startedMs);
 });
 

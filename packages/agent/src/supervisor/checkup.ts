@@ -1,5 +1,6 @@
 import { type Fault, fault } from '@krillmanager/core';
-import type { KrillAnswers } from './krill-process.ts';
+import type { Issue, KrillApi } from '@krillmanager/krill-api';
+import { ifAnswered } from '@krillmanager/krill-api';
 import type { Places } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import {
@@ -10,9 +11,9 @@ import {
   readPublication,
   waitingChanges,
 } from './publication.ts';
-import type { Supervision } from './supervise.ts';
+import type { Supervision } from './supervision.ts';
 
-interface Asked extends Pick<Supervision, 'answer' | 'say'> {
+interface Asked extends Pick<Supervision, 'api' | 'say'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
   readonly places: Pick<Places, 'data'>;
@@ -26,14 +27,14 @@ interface Asked extends Pick<Supervision, 'answer' | 'say'> {
  * @returns a function that gives the lasting faults; null if Krill does not answer. If
  *   Krill recorded a version without writing its files, it is told to publish again.
  */
-export function checkup({ answer, say, publishes, places, delayMs }: Asked, startedMs: number) {
+export function checkup({ api, say, publishes, places, delayMs }: Asked, startedMs: number) {
   /** For each finding, in how many consecutive looks it appeared. */
   let streaks: ReadonlyMap<string, number> = new Map();
   const streakOf = (key: string): number => streaks.get(key) ?? 0;
 
   return async (): Promise<readonly Fault[] | null> => {
-    const issues = await readIssues(answer);
-    const publication = publishes ? await readPublication(answer, places) : null;
+    const issues = await readIssues(api);
+    const publication = publishes ? await readPublication(api, places) : null;
     const late = publication !== null && isUnwritten(publication) ? publication : null;
     const unpublished = new Map([
       ...(publication === null ? [] : await waitingChanges(places, delayMs)),
@@ -51,13 +52,12 @@ export function checkup({ answer, say, publishes, places, delayMs }: Asked, star
       // among Krill's own tasks, so that two tasks never write at once. Restored data has no files
       // yet. A new session brings them at once, while manifests of many CAs take too long.
       const isRestored = written.session === nothingWritten.session;
-      const way = isRestored ? 'pubd/session_reset' : 'bulk/cas/force_publish';
-      await answer(`/api/v1/${way}`, 'POST');
+      await ifAnswered(isRestored ? api.resetSession() : api.forcePublish());
     }
     if (issues === null) return null;
     if ([...issues.keys()].some((key) => streakOf(key) === lastingLooks / 2)) {
       // Krill repeats some failed exchanges only after hours.
-      for (const whom of ['parent', 'repo']) await answer(`/api/v1/bulk/cas/sync/${whom}`, 'POST');
+      for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
     }
     const lasting = (faults: ReadonlyMap<string, Fault>, looks: number): readonly Fault[] =>
       [...faults].filter(([key]) => streakOf(key) >= looks).map(([, each]) => each);
@@ -81,16 +81,6 @@ const lateness = ({ recorded, written }: Publication): [string, Fault] => [
   ),
 ];
 
-interface Issue {
-  readonly msg: string;
-}
-
-/** The issues of one CA in Krill 0.16's answer. */
-interface Issues {
-  readonly repo_issue: Issue | null;
-  readonly parent_issues: readonly { readonly parent: string; readonly issue: Issue }[];
-}
-
 /** Some of the text comes from a third party's server. */
 const longest = 300;
 
@@ -98,10 +88,9 @@ const longest = 300;
  * The parents and repositories with which the last exchange of Krill's CAs failed, and why; null if
  * Krill does not answer. The same fault keeps its key, whatever its message is.
  */
-async function readIssues(answer: KrillAnswers): Promise<ReadonlyMap<string, Fault> | null> {
-  const text = await answer('/api/v1/bulk/cas/issues');
-  if (text === null) return null;
-  const { cas } = JSON.parse(text.toString('utf8')) as { cas: Record<string, Issues> };
+async function readIssues(api: KrillApi): Promise<ReadonlyMap<string, Fault> | null> {
+  const cas = await ifAnswered(api.issues());
+  if (cas === null) return null;
   return new Map(
     Object.entries(cas).flatMap(([ca, { repo_issue: repository, parent_issues: parents }]) => [
       ...(repository === null ? [] : [worded(ca, 'its repository', repository)]),

@@ -4,7 +4,7 @@ import type { FaultCode } from '@krillmanager/core';
 import { deadline, unless } from './abortable.ts';
 import { contendEveryMs, longWaitMs, unreachableMs } from './policy.ts';
 import { report } from './records.ts';
-import type { Supervision } from './supervise.ts';
+import type { Supervision } from './supervision.ts';
 import { type NotHeld, TwoLocks } from './two-locks.ts';
 
 type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;

@@ -2,19 +2,22 @@ import { randomUUID } from 'node:crypto';
 import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
-  type ClusterRecord,
   type ClusterSettings,
+  clusterSchema,
+  krillStateSchema,
   onVolume,
   openSettings,
   paths,
+  recordOf,
+  settingsSchema,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
 import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';
 import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
 import type { Places } from './paths.ts';
-import { readRecord } from './records.ts';
+import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
-import type { Supervision } from './supervise.ts';
+import type { Supervision } from './supervision.ts';
 
 /** Krill's directory as the operator sees it. */
 const onHost = `${paths.volume}/${onVolume.krill}`;
@@ -37,7 +40,7 @@ export async function assertPlace({
       todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
     });
   }
-  const sentinel = await readRecord<ClusterRecord>(places.sentinel);
+  const sentinel = await readGuarded(places.sentinel, clusterSchema);
   if (sentinel === null) {
     throw new Refusal(
       'krill-unprepared',
@@ -99,17 +102,25 @@ const probe = '.room.';
 export const isFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
 
+const permitSchema = recordOf<object>(() => ({}));
+
 /** @throws Refusal if the state on the volume and the data do not allow a start. */
 export async function permission(places: Places): Promise<Permission> {
-  const record = await readRecord<{ state: unknown; mode?: unknown }>(places.state);
-  const settings = await readRecord<ClusterSettings>(places.settings);
+  const record = await readGuarded(places.state, krillStateSchema);
+  const settings = await readGuarded(places.settings, settingsSchema);
   // In every mode, an initialised Krill has a CA, unless the operator has deleted it.
   const authorities = await listCas(places.data);
-  const permitted = (await readRecord<object>(places.permit)) !== null;
+  const permitted = (await readGuarded(places.permit, permitSchema)) !== null;
   const state = record === null ? 'absent' : record.state;
   const hasContent =
     authorities.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
-  return judge({ state, hasContent, permitted, begun: record?.mode, wanted: settings?.krill.mode });
+  return judge({
+    state,
+    hasContent,
+    permitted,
+    begun: record?.mode,
+    wanted: (settings && openSettings(settings))?.krill.mode,
+  });
 }
 
 /** `resume` continues an initialisation that died. */
@@ -178,7 +189,7 @@ export function judge(evidence: Evidence): Permission {
 }
 
 export async function readSettings(places: Places): Promise<ClusterSettings> {
-  const settings = await readRecord<object>(places.settings);
+  const settings = await readGuarded(places.settings, settingsSchema);
   if (settings === null) {
     throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
       todo: 'run "krillmanager init"',

@@ -2,7 +2,9 @@ import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, type KrillSettings, repositoryUris } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
-import { type KrillAnswers, krillc } from './krill-process.ts';
+import type { KrillApi } from '@krillmanager/krill-api';
+import { ifAnswered } from '@krillmanager/krill-api';
+import { krillc } from './krill-process.ts';
 import type { Places } from './paths.ts';
 
 const askEveryMs = 100;
@@ -21,7 +23,7 @@ export async function beginInitialisation(
 interface Initialisation {
   readonly places: Places;
   readonly settings: ClusterSettings;
-  readonly answer: KrillAnswers;
+  readonly api: KrillApi;
   /** An earlier initialisation died, and some of its commands may be done. */
   readonly resumed: boolean;
   /** Aborted if Krill has ended. */
@@ -39,13 +41,10 @@ export async function completeInitialisation(initialisation: Initialisation): Pr
 }
 
 /** Krill listens once its data is ready. With a test bed, all its CAs and ROAs exist then. */
-export async function awaitAnswer<T>(
-  ask: () => Promise<T | null>,
-  wanted: AbortSignal,
-): Promise<T> {
+export async function awaitAnswer<T>(ask: () => Promise<T>, wanted: AbortSignal): Promise<T> {
   for (;;) {
     wanted.throwIfAborted();
-    const answered = await ask();
+    const answered = await ifAnswered(ask());
     if (answered !== null) return answered;
     await pause(askEveryMs);
   }
@@ -53,13 +52,13 @@ export async function awaitAnswer<T>(
 
 export async function keepTrustAnchor({
   places,
-  answer,
+  api,
   wanted,
-}: Pick<Initialisation, 'answer' | 'wanted'> & {
+}: Pick<Initialisation, 'api' | 'wanted'> & {
   readonly places: Pick<Places, 'trustAnchor'>;
 }): Promise<void> {
-  const locator = await awaitAnswer(() => answer('/ta/ta.tal'), wanted);
-  const certificate = await awaitAnswer(() => answer('/ta/ta.cer'), wanted);
+  const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), wanted);
+  const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), wanted);
   const published = { mode: 0o644, wanted };
   const encoded = certificate.toString('base64');
   await writeDurably(`${places.trustAnchor}/ta.cer.b64`, encoded, published);
@@ -74,7 +73,7 @@ async function makeCa(
   const ask = (argv: readonly string[]) => krillc(argv, wanted);
   const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
   // The socket appears a moment after the port.
-  await awaitAnswer(() => ask(['health']).catch(() => null), wanted);
+  await awaitAnswer(() => ask(['health']), wanted);
   const { ca, mode } = krill;
   const lists = async (argv: readonly string[]) =>
     resumed && handles(await ask([...json, ...argv])).includes(ca);

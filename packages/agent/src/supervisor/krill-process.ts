@@ -2,8 +2,6 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { mebibyte } from '@krillmanager/core';
-import { askHttp } from '@krillmanager/host';
 import { krillStopMs } from './policy.ts';
 
 /** Krill's exit code after a failed write (docs/adr/0031). */
@@ -72,28 +70,6 @@ const endOf = (child: ChildProcess): Promise<KrillEnd> =>
       resolve({ code, how: signal === null ? `exit code ${code}` : signal }),
     );
   });
-
-/** Krill's answer; null if there is none, or if its status is not 200. */
-export type KrillAnswers = (path: string, method?: 'GET' | 'POST') => Promise<Buffer | null>;
-
-/** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
-const patienceMs = 10_000;
-/** A CA with many ROAs or children has long answers. */
-const largestBytes = 128 * mebibyte;
-
-/** Krill's own socket needs no token, because this process's user is the administrator there. */
-export const krillAnswerAt =
-  (socketPath: string): KrillAnswers =>
-  (path, method = 'GET') =>
-    askHttp(`http://localhost${path}`, {
-      socketPath,
-      method,
-      withinMs: patienceMs,
-      largestBytes,
-    }).then(
-      ({ status, body }) => (status === 200 ? body : null),
-      () => null,
-    );
 
 /**
  * The output of krillc, which uses the same socket.

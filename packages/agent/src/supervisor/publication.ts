@@ -1,6 +1,7 @@
 import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
+import type { KrillApi } from '@krillmanager/krill-api';
+import { ifAnswered } from '@krillmanager/krill-api';
 import { publishedCa, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
-import type { KrillAnswers } from './krill-process.ts';
 import type { Places } from './paths.ts';
 
 /**
@@ -20,17 +21,17 @@ export const nothingWritten: RepositoryVersion = { session: 'none', serial: 0 };
 
 /** Null if Krill does not answer, or has no repository. */
 export async function readPublication(
-  answer: KrillAnswers,
+  api: KrillApi,
   { data }: Pick<Places, 'data'>,
 ): Promise<Publication | null> {
-  const stats = await answer('/stats/repo');
+  const stats = await ifAnswered(api.repositoryStats());
   // The volume hangs more often than Krill. So the file is read only if Krill answers.
   if (stats === null) return null;
   // It is read from the volume, not from Krill: with restored data, Krill may write and read a place
   // that no service uses. A version that is written in between is newer than the recorded one, which
   // is no fault.
   const notification = await readNotification(data);
-  const { session, serial, last_update: recordedAt } = JSON.parse(stats.toString('utf8'));
+  const { session, serial, last_update: recordedAt } = stats;
   return {
     recorded: { session, serial },
     recordedMs: Date.parse(recordedAt),

@@ -1,6 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
+import type { RecordSchema } from '@krillmanager/core';
 import {
   describeEmptyFiles,
   describeFault,
@@ -18,12 +19,12 @@ import { Refusal } from './refusal.ts';
  * A JSON file on the volume; null if there is none.
  * @throws Refusal if it is damaged, and the system's error if it cannot be read
  */
-export async function readRecord<T extends object>(path: string): Promise<T | null> {
+export async function readGuarded<T>(path: string, isRecord: RecordSchema<T>): Promise<T | null> {
   const text = await orWhenMissing(null, readText(path));
   if (text === null) return null;
   try {
-    const record: T | null = JSON.parse(text);
-    if (typeof record === 'object' && record !== null) return record;
+    const record: unknown = JSON.parse(text);
+    if (isRecord(record)) return record;
   } catch {
     // The same as another value.
   }

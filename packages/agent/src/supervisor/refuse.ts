@@ -6,7 +6,7 @@ import type { Places } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';
 import { Refusal, RefusalAfterStart } from './refusal.ts';
-import type { Supervision } from './supervise.ts';
+import type { Supervision } from './supervision.ts';
 
 /**
  * Reports the refusal once, and waits: a container that restarts all the time would tell the

@@ -1,6 +1,7 @@
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { comparesWithBgp, describeEmptyFiles, messageOf } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
+import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import { openExportPort } from '../backup/export-port.ts';
 import { unless } from './abortable.ts';
@@ -11,7 +12,7 @@ import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.
 import type { LockKeeper } from './lock-keeper.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
-import type { Supervision, Task } from './supervise.ts';
+import type { Supervision, Task } from './supervision.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
 import { watchKrill } from './watch-krill.ts';
@@ -104,7 +105,7 @@ function endOf(krill: KrillProcess): AbortSignal {
 
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function attend(
-  { places, answer, say }: Supervision,
+  { places, api, say }: Supervision,
   { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: Task,
   pid: number,
   over: AbortSignal,
@@ -119,7 +120,7 @@ async function attend(
   try {
     if (as !== 'run') {
       const resumed = as === 'resume';
-      const complete = completeInitialisation({ places, settings, answer, wanted, resumed });
+      const complete = completeInitialisation({ places, settings, api, wanted, resumed });
       await unless(wanted, complete);
       say('Krill is initialised');
     } else {
@@ -127,7 +128,7 @@ async function attend(
       const told = () =>
         say(`Krill answers after ${((performance.now() - began) / 1000).toFixed(1)} s`);
       // If Krill never answers, the health check decides.
-      const answered = awaitAnswer(() => answer('/health'), wanted);
+      const answered = awaitAnswer(api.health, wanted);
       await unless(wanted, answered).then(told, () => undefined);
     }
   } finally {
@@ -136,7 +137,7 @@ async function attend(
   // It has answered, so the former settings are not needed any more.
   if (hasNewSettings && !wanted.aborted) void rm(places.former).catch(() => undefined);
   await rm(places.waiting, { force: true });
-  if (hasLostTasks) void answer('/api/v1/bulk/cas/sync/repo', 'POST');
+  if (hasLostTasks) void ifAnswered(api.syncAll('repo'));
   // This may take any time. If files are left, the supervisor of the next Krill removes them.
   void removeLeftovers().catch(() => undefined);
 }

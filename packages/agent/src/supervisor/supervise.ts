@@ -2,6 +2,7 @@ import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, krillNumber, messageOf } from '@krillmanager/core';
 import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { deadline, unless } from './abortable.ts';
@@ -12,7 +13,6 @@ import {
   hasRoom,
   isFull,
   isOnFuse,
-  type Permission,
   permission,
   readSecrets,
   readSettings,
@@ -20,9 +20,9 @@ import {
 } from './guard.ts';
 import { beginInitialisation } from './initialise.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
-import { failedWriteCode, type KrillAnswers, krillAnswerAt } from './krill-process.ts';
-import { keepLocks, type MajoritySeen, majoritySeenIn } from './lock-keeper.ts';
-import { type Places, placesBelow } from './paths.ts';
+import { failedWriteCode } from './krill-process.ts';
+import { keepLocks, majoritySeenIn } from './lock-keeper.ts';
+import { placesBelow } from './paths.ts';
 import {
   holdersEndMs,
   lookEveryMs,
@@ -33,33 +33,7 @@ import {
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
 import { runKrill } from './run-krill.ts';
-
-export interface Supervision {
-  readonly places: Places;
-  readonly clusterId: string;
-  /** Writes one line to the container's log. Never a secret. */
-  readonly say: (line: string) => void;
-  /** Aborted by SIGTERM. */
-  readonly signal: AbortSignal;
-  /** Whether a directory is on the replicated volume. */
-  readonly isVolume: (path: string) => Promise<boolean>;
-  readonly answer: KrillAnswers;
-  readonly majoritySeen: MajoritySeen;
-  readonly lookEveryMs: number;
-}
-
-/** How and with which settings Krill starts. */
-export interface Task {
-  readonly settings: ClusterSettings;
-  readonly as: Permission;
-  /** How long Krill may collect changes for one serial. */
-  readonly delayMs: number;
-  /** A CA may have objects that none of Krill's tasks will publish. */
-  readonly hasLostTasks: boolean;
-  /** Krill has not started with these settings before. */
-  readonly hasNewSettings: boolean;
-  readonly removeLeftovers: () => Promise<void>;
-}
+import type { Supervision, Task } from './supervision.ts';
 
 /** The container's exit code if the volume was the cause. */
 export const volumeTroubleCode = 75;
@@ -212,7 +186,7 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
     say: (line) => process.stderr.write(`supervisor: ${line}\n`),
     signal: stop.signal,
     isVolume: isOnFuse,
-    answer: krillAnswerAt(places.socket),
+    api: krillApi(overSocket(places.socket)),
     majoritySeen: majoritySeenIn(places.majority),
     lookEveryMs,
   });

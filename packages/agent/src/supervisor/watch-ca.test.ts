@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type Places, placesBelow } from './paths.ts';
+import { apiWith } from './testing/answers-of-krill.ts';
 import { judgeCa, watchCa } from './watch-ca.ts';
 
 const nowMs = Date.parse('2026-12-01T00:00:00Z');
@@ -43,7 +44,7 @@ const judge = (info: object | null, routes: string | null = '[{}]', isComplete =
     const text = answers[path] ?? null;
     return text === null ? null : Buffer.from(text);
   };
-  return judgeCa(answer, { ca: 'main', isComplete, nowMs });
+  return judgeCa(apiWith(answer), { ca: 'main', isComplete, nowMs });
 };
 
 test.each<readonly [string, string | null, object, string?]>([
@@ -100,7 +101,7 @@ describe('while Krill runs', () => {
     become({ ...empty, repo_info: null });
     // The configuration has got another name since Krill made its CA.
     const krill = { mode: 'third-party', ca: 'renamed' } as const;
-    watched = watchCa({ places, lookEveryMs: 50, answer }, krill, over.signal);
+    watched = watchCa({ places, lookEveryMs: 50, api: apiWith(answer) }, krill, over.signal);
   });
 
   const reported = (lacks: string | null) =>

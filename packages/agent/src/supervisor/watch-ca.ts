@@ -1,10 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
 import { readText, writeDurably } from '@krillmanager/host';
+import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
+import { ifAnswered } from '@krillmanager/krill-api';
 import { unless } from './abortable.ts';
-import type { KrillAnswers } from './krill-process.ts';
 import { replaceRecord } from './records.ts';
-import type { Supervision } from './supervise.ts';
+import type { Supervision } from './supervision.ts';
 
 /**
  * Reports to the agent what Krill's CA lacks, and which certificates end soon, until Krill
@@ -12,7 +13,7 @@ import type { Supervision } from './supervise.ts';
  * rejects.
  */
 export async function watchCa(
-  { places, lookEveryMs, answer }: Pick<Supervision, 'places' | 'lookEveryMs' | 'answer'>,
+  { places, lookEveryMs, api }: Pick<Supervision, 'places' | 'lookEveryMs' | 'api'>,
   krill: KrillSettings,
   over: AbortSignal,
 ): Promise<void> {
@@ -20,16 +21,16 @@ export async function watchCa(
   let { ca } = krill;
   let isComplete = false;
   const look = async (): Promise<void> => {
-    const report = await judgeCa(answer, { ca, isComplete, nowMs: Date.now() });
+    const report = await judgeCa(api, { ca, isComplete, nowMs: Date.now() });
     if (report === null) {
-      ca = (await onlyCa(answer)) ?? ca;
+      ca = (await onlyCa(api)) ?? ca;
       return;
     }
     const { lacks } = report;
     isComplete = lacks === null;
-    if (lacks === 'repository') await keepRequest('publisher', ca, { places, answer, over });
+    if (lacks === 'repository') await keepRequest('publisher', ca, { places, api, over });
     if (lacks === 'repository' || lacks === 'parent') {
-      await keepRequest('child', ca, { places, answer, over });
+      await keepRequest('child', ca, { places, api, over });
     }
     over.throwIfAborted();
     await replaceRecord(places.ca, { ...report, atMs: Date.now() });
@@ -44,14 +45,12 @@ export async function watchCa(
 }
 
 /** The configured name may have changed since Krill made its CA. */
-async function onlyCa(answer: KrillAnswers): Promise<string | null> {
-  const text = await answer('/api/v1/cas');
-  if (text === null) return null;
-  const { cas }: { cas: readonly { readonly handle: string }[] } = JSON.parse(text.toString());
-  return cas.length === 1 ? (cas[0]?.handle ?? null) : null;
+async function onlyCa(api: KrillApi): Promise<string | null> {
+  const [only = null, ...others] = await api.cas();
+  return others.length === 0 ? only : null;
 }
 
-interface Asked extends Pick<Supervision, 'places' | 'answer'> {
+interface Asked extends Pick<Supervision, 'places' | 'api'> {
   readonly over: AbortSignal;
 }
 
@@ -59,33 +58,14 @@ interface Asked extends Pick<Supervision, 'places' | 'answer'> {
 async function keepRequest(
   what: 'child' | 'publisher',
   ca: string,
-  { places, answer, over }: Asked,
+  { places, api, over }: Asked,
 ): Promise<void> {
-  const request = await answer(`/api/v1/cas/${ca}/id/${what}_request.xml`);
+  const request = await ifAnswered(api.request(ca, what));
   if (request === null) return;
   const path = what === 'child' ? places.childRequest : places.publisherRequest;
   const kept = await readText(path).catch(() => '');
   if (kept === request.toString('utf8')) return;
   await writeDurably(path, request, { mode: 0o600, wanted: over });
-}
-
-interface ActiveKey {
-  readonly incoming_cert: { readonly validity: { readonly not_after: string } };
-}
-
-/** The needed part of Krill 0.16's answer. */
-interface CaInfo {
-  readonly repo_info: object | null;
-  readonly parents: readonly unknown[];
-  readonly resources: { readonly ipv4: string; readonly ipv6: string };
-  readonly resource_classes: Readonly<Record<string, ResourceClass>>;
-  readonly children: readonly unknown[];
-}
-
-interface ResourceClass {
-  readonly parent_handle: string;
-  /** By the phase of the key roll-over. */
-  readonly keys: Readonly<Record<string, { readonly active_key?: ActiveKey }>>;
 }
 
 interface CaReport extends CaProgress {
@@ -107,23 +87,22 @@ interface Judged {
  * @returns null if Krill does not answer, or does not have this CA
  */
 export async function judgeCa(
-  answer: KrillAnswers,
+  api: KrillApi,
   { ca, isComplete, nowMs }: Judged,
 ): Promise<CaReport | null> {
-  const text = await answer(`/api/v1/cas/${ca}`);
-  if (text === null) return null;
-  const info: CaInfo = JSON.parse(text.toString('utf8'));
+  const info = await ifAnswered(api.ca(ca));
+  if (info === null) return null;
   const ends = endsOf(info);
   const leftMs = ({ at }: CertificateEnd) => Date.parse(at) - nowMs;
   const told = ({ parent, at }: CertificateEnd) =>
     `the certificate of Krill's CA ${ca} from its parent ${parent} ends at ${at}`;
   const lack = lackOf(info, ends);
   const routes =
-    lack === null && !isComplete && needsRoa(info) ? await answer(`/api/v1/cas/${ca}/routes`) : '';
+    lack === null && !isComplete && needsRoa(info) ? await ifAnswered(api.roas(ca)) : undefined;
   if (routes === null) return null;
   return {
     handle: ca,
-    lacks: lack ?? (routes.toString() === '[]' ? 'roas' : null),
+    lacks: lack ?? (routes?.length === 0 ? 'roas' : null),
     notes: ends
       .filter((end) => leftMs(end) > 0 && leftMs(end) < soonMs)
       .map((end) => `${told(end)}, and the parent has not renewed it. See ${where}`),

@@ -5,17 +5,17 @@ import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-da
 import { checkup } from './checkup.ts';
 import { steadyLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
-import type { Supervision, Task } from './supervise.ts';
+import type { Supervision, Task } from './supervision.ts';
 
 /** Reports the problems of a running Krill to the agent until Krill ends. Never rejects. */
 export async function watchKrill(
-  { places, lookEveryMs, answer, say }: Supervision,
+  { places, lookEveryMs, api, say }: Supervision,
   { settings, delayMs }: Task,
   over: AbortSignal,
   notes: () => Promise<readonly string[]>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
-  const check = checkup({ answer, say, publishes, places, delayMs }, Date.now());
+  const check = checkup({ api, say, publishes, places, delayMs }, Date.now());
   let answered = 0;
   let empty: readonly string[] = [];
   let halfDeleted: readonly string[] = [];

@@ -1,12 +1,14 @@
 import type { NodeStatus } from '@krillmanager/core';
 import { checkAccounts } from './accounts.ts';
 import { acmeTasks } from './acme.ts';
+import { checkAddress } from './address.ts';
 import { auditTasks } from './audit.ts';
 import { backupTasks } from './backups.ts';
 import { renewCertificates } from './certificates.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { comparisonTasks } from './compare-bricks.ts';
 import { checkDisks } from './disks.ts';
+import { checkDocker, checkKrillService } from './docker.ts';
 import { keepFirewall } from './firewall.ts';
 import { restartGlusterd } from './glusterd.ts';
 import { keepHealing } from './healing.ts';
@@ -32,6 +34,9 @@ import type { TaskPorts } from './task-ports.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
+  checkAddress,
+  checkDocker,
+  checkKrillService,
   keepLink,
   checkPeers,
   checkClosedPorts,

@@ -1,14 +1,14 @@
-import type { AuditRecord } from '@krillmanager/core';
 import {
   auditEveryMs,
   auditRestMs,
+  auditSchema,
   hourMs,
   judgeAudit,
   membersOnly,
   minuteMs,
   noAudit,
   onVolume,
-  readJson,
+  readRecord,
 } from '@krillmanager/core';
 import { auditState } from '../node/read-reports.ts';
 import { isRunning } from '../node/view.ts';
@@ -33,7 +33,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     deadlineMs: 5 * minuteMs,
     run: async ({ volume }) => {
       // While the volume is away, the last result stays, and shows its age.
-      if (volume !== null) record = (await readJson<AuditRecord>(files, onVolume.audit)) ?? noAudit;
+      if (volume !== null)
+        record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
       hasNews = record.state !== (await auditState(release(), served.rsync));
       shared.keysSinceMs = record.keysSinceMs;
       const { faults, note } = judgeAudit(record, clock.now());

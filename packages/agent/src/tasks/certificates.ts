@@ -7,11 +7,10 @@ import {
   issueKrillCertificate,
   minuteMs,
   onVolume,
-  openSettings,
-  readJson,
   renewAuthority,
 } from '@krillmanager/core';
 import { publishedSettings } from '../node/view.ts';
+import { readSettings } from '@krillmanager/core';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -22,8 +21,8 @@ type RenewerPorts = RenewalPorts & Pick<TaskPorts, 'volumeLock' | 'link' | 'say'
 export function renewCertificates(ports: RenewerPorts): Task {
   const { files, volumeLock, link, say } = ports;
   const findDue = async (): Promise<readonly Renewal[]> => {
-    const stored = await readJson<object>(files, onVolume.settings);
-    return stored === null ? [] : dueRenewals(openSettings(stored), ports);
+    const settings = await readSettings(files);
+    return settings === null ? [] : dueRenewals(settings, ports);
   };
   return {
     name: 'certificates',

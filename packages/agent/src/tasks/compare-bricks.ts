@@ -21,6 +21,7 @@ import type { TaskPorts } from './task-ports.ts';
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
   'volume-unreadable',
+  'record-damaged',
   'volume-copies-missing',
   'nothing-new',
   'krill-not-publishing',

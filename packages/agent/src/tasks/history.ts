@@ -1,5 +1,12 @@
-import { allRoles, minuteMs, type NodeStatus, paths, rootOnly } from '@krillmanager/core';
-import { asHistory, type History, type HistoryEvent, record } from '../status-page/history.ts';
+import {
+  allRoles,
+  minuteMs,
+  type NodeStatus,
+  paths,
+  recallRecord,
+  rootOnly,
+} from '@krillmanager/core';
+import { type History, type HistoryEvent, historySchema, record } from '../status-page/history.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
@@ -10,7 +17,7 @@ export async function recallHistory({
   local,
   shared,
 }: Pick<TaskPorts, 'local' | 'shared'>): Promise<void> {
-  shared.history = asHistory(JSON.parse((await local.read(file)) ?? 'null'));
+  shared.history = await recallRecord(local, file, historySchema);
 }
 
 export function addToHistory(

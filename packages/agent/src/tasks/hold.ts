@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import {
   type Answers,
   type ClusterSettings,
+  field,
   type HeldUpdate,
   type HoldReview,
   holdDelayMinutes,
@@ -16,7 +17,8 @@ import {
   ownAddress,
   type RepositoryVersion,
   readableToAll,
-  readJson,
+  readRecord,
+  recordOf,
   statusOfAll,
 } from '@krillmanager/core';
 import { backupsIn } from '../backup/list-backups.ts';
@@ -35,6 +37,14 @@ interface HoldRecord extends RepositoryVersion {
   /** Since when a new or repaired payload may have waited. */
   readonly waitingSinceMs: number | null;
 }
+
+const holdSchema = recordOf<HoldRecord>(() => ({
+  session: field.text,
+  serial: field.number,
+  review: field.object({ losses: field.list(), points: field.texts }),
+  atMs: field.number,
+  waitingSinceMs: field.numberOrNull,
+}));
 
 /** A new certificate may come without a new serial. */
 const reviewEveryMs = minuteMs;
@@ -86,7 +96,7 @@ export function reviewHold(ports: HoldPorts): Task {
   };
 
   const decide = async (held: HeldUpdate, settings: ClusterSettings, self: Ip): Promise<void> => {
-    const stored = await readJson<HoldRecord>(files, onVolume.hold).catch(() => record);
+    const stored = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
     const isOpen = stored?.session === held.session && !serves(await served.rrdp(), stored);
     record = isOpen ? stored : null;
     const answers = await statusOfAll(settings.nodes, ports.agents);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { PeerReport } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
-import type { PeerReport } from '../http/agents-client.ts';
 import type { View } from '../node/view.ts';
 import { problemIn } from '../testing/problem-in.ts';
 import { checkPeers } from './peers.ts';

@@ -1,4 +1,4 @@
-import type { ReleaseChange, ReleaseOrder } from '@krillmanager/core';
+import type { ReleaseChange } from '@krillmanager/core';
 import {
   isUnderWay,
   membersOnly,
@@ -6,10 +6,12 @@ import {
   onVolume,
   ownAddress,
   readableToAll,
-  readJson,
+  readRecord,
+  recallRecord,
+  releaseChangeSchema,
+  releaseOrderSchema,
   rootOnly,
 } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
 import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '../release/change-unit.ts';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
@@ -19,7 +21,7 @@ type InstallationPorts = Pick<TaskPorts, 'local' | 'release' | 'installationOf' 
 
 /** @returns the last change of the release on this server */
 export async function readInstallation(ports: InstallationPorts): Promise<ReleaseChange | null> {
-  const change = await recallJson<ReleaseChange>(ports.local, changeFile);
+  const change = await recallRecord(ports.local, changeFile, releaseChangeSchema);
   // Each time, because `install` removes older releases only after it has started this agent.
   const installed = await ports.installationOf(ports.release());
   ports.shared.installation = { ...installed, ...(change && { change }) };
@@ -51,7 +53,8 @@ export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files'
         return {};
       }
       const self = volume && ownAddress(memory.settings?.nodes ?? [], addresses);
-      const order = self && (await readJson<ReleaseOrder>(files, onVolume.releaseOrder(self)));
+      const order =
+        self && (await readRecord(files, onVolume.releaseOrder(self), releaseOrderSchema));
       if (order && order.id !== change?.id && order.from === release() && order.to !== release())
         await begin({ ...order, state: 'trying' });
       if (change?.state !== 'returned') return {};

@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, hourMs, messageOf, minuteMs } from '@krillmanager/core';
-import { askHttp } from '@krillmanager/host';
+import type { KrillApi } from '@krillmanager/krill-api';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { unless } from '../supervisor/abortable.ts';
 import { awaitAnswer, keepTrustAnchor } from '../supervisor/initialise.ts';
 import { krillKeys } from '../supervisor/krill-configuration.ts';
-import { krillAnswerAt, startKrill } from '../supervisor/krill-process.ts';
+import { startKrill } from '../supervisor/krill-process.ts';
 
 export interface Rehearsal {
   /** Why this data cannot work; null if it does. */
@@ -64,15 +65,11 @@ export async function rehearseKrill(
   });
   const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(hourMs)]);
   const tryAll = async (): Promise<Rehearsal> => {
-    const answer = krillAnswerAt(places.socket);
-    await awaitAnswer(() => answer('/health'), wanted);
-    const found = await tryCas(
-      await listCas(data),
-      apiAt(places.socket),
-      String(keys['service_uri']),
-    );
+    const api = krillApi(overSocket(places.socket, 10 * minuteMs));
+    await awaitAnswer(api.health, wanted);
+    const found = await tryCas(await listCas(data), api, String(keys['service_uri']));
     if (settings.krill.mode === 'testbed')
-      await keepTrustAnchor({ places: { trustAnchor }, answer, wanted });
+      await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
     return found;
   };
   try {
@@ -86,39 +83,30 @@ export async function rehearseKrill(
   }
 }
 
-type Api = ReturnType<typeof apiAt>;
-
-const apiAt =
-  (socketPath: string) =>
-  async (path: string, method = 'GET') => {
-    const asked = { socketPath, method, withinMs: 10 * minuteMs, largestBytes: 2 ** 29 };
-    const { status, body } = await askHttp(`http://localhost/api/v1/cas/${path}`, asked);
-    const text = body.toString();
-    if (status === 200) return text === '' ? null : JSON.parse(text);
-    throw new Error(`CA ${path.split('/')[0]} does not load: ${text.slice(0, 300)}`);
-  };
-
-async function tryCas(cas: readonly string[], ask: Api, address: string): Promise<Rehearsal> {
+async function tryCas(cas: readonly string[], api: KrillApi, address: string): Promise<Rehearsal> {
   const publishing: string[] = [];
   for (const ca of cas) {
-    if ((await ask(ca)).repo_info === null) continue;
-    const { contact } = await ask(`${ca}/repo`);
+    const info = await api.ca(ca).catch((cause: unknown) => {
+      throw new Error(`CA ${ca} does not load: ${messageOf(cause)}`, { cause });
+    });
+    if (info.repo_info === null) continue;
+    const { contact } = await api.repository(ca);
     if (!contact.server_info.service_uri.startsWith(address)) continue;
     publishing.push(ca);
-    await ask(`${ca}/sync/repo`, 'POST');
+    await api.sync(ca, 'repo');
   }
   const warnings: string[] = [];
   for (const ca of publishing) {
-    const why = await whyNotPublished(ca, ask);
+    const why = await whyNotPublished(ca, api);
     if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
   }
   return { refusal: null, warnings };
 }
 
 /** Krill does one task at a time, and may first renew the manifests of all CAs. */
-async function whyNotPublished(ca: string, ask: Api): Promise<string | null> {
+async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null> {
   for (;;) {
-    const result = (await ask(`${ca}/repo/status`)).last_exchange?.result;
+    const result = (await api.repositoryStatus(ca)).last_exchange?.result;
     if (result !== undefined) return result === 'Success' ? null : String(result.Failure?.msg);
     await pause(200);
   }

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import {
   type Clock,
   type ContainerSpec,
@@ -6,6 +5,7 @@ import {
   printable,
   until,
 } from '@krillmanager/core';
+import { runContainer } from '@krillmanager/host';
 
 export interface TrialPorts {
   readonly containers: Pick<Containers, 'runOnce' | 'missingImages'>;
@@ -28,12 +28,7 @@ export async function runTrial(
     what: `the agent to load ${spec.image}`,
     hint: 'see "krillmanager logs agent"',
   });
-  let said = '';
-  const take = (chunk: Uint8Array): void => {
-    said = (said + Buffer.from(chunk).toString()).slice(-mostSaid);
-  };
-  const stdin = input === null ? null : Readable.from([Buffer.from(input)]);
-  const code = await containers.runOnce(spec, { stdin, stdout: take, stderr: take });
+  const { code, said } = await runContainer(containers, spec, input);
   if (code === 0) return null;
-  return printable(said.trim().replaceAll('\n', '; ')) || `exit code ${code}`;
+  return printable(said.slice(-mostSaid).trim().replaceAll('\n', '; ')) || `exit code ${code}`;
 }

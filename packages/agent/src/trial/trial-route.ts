@@ -14,9 +14,10 @@ import {
   paths,
   type Release,
   readable,
-  readJson,
+  readRecord,
   releaseDir,
   tmpfs,
+  trialSchema,
   UserError,
   until,
   writable,
@@ -35,7 +36,7 @@ export const trialPath = '/krill-trial';
 export const trialRoute =
   (ports: TrialPorts & Pick<Machine, 'files'>, release: Release): Route =>
   async (_query, to) => {
-    const trial = await readJson<KrillTrial>(ports.files, onVolume.trialOrder);
+    const trial = await readRecord(ports.files, onVolume.trialOrder, trialSchema);
     if (trial === null) throw new Error('the volume has nothing to try');
     const missing = await missingFiles(trial.settings.krill.files ?? []);
     const refusal =

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type KrillTrial, messageOf } from '@krillmanager/core';
-import { askHttp, orWhenMissing } from '@krillmanager/host';
+import { orWhenMissing } from '@krillmanager/host';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { stringify } from 'smol-toml';
 import { unless } from '../supervisor/abortable.ts';
 import { awaitAnswer } from '../supervisor/initialise.ts';
 import { krillEnvironment, krillKeys } from '../supervisor/krill-configuration.ts';
-import { krillAnswerAt, startKrill } from '../supervisor/krill-process.ts';
+import { startKrill } from '../supervisor/krill-process.ts';
 import { type KrillKeys, parseKrillSecrets, secretValues } from '../supervisor/krill-secrets.ts';
 
 /**
@@ -114,14 +115,9 @@ function forTrial({ testbed: _t, benchmark: _b, ...keys }: KrillKeys): KrillKeys
 
 /** Krill connects to all its signers when it first needs a key. */
 async function makeKey(socketPath: string, wanted: AbortSignal): Promise<void> {
-  await awaitAnswer(() => krillAnswerAt(socketPath)('/health'), wanted);
-  const { status, body } = await askHttp('http://localhost/api/v1/cas', {
-    socketPath,
-    method: 'POST',
-    body: JSON.stringify({ handle: 'trial' }),
-    withinMs: trialMs,
-  });
-  if (status !== 200) throw new Error(`it cannot make a CA: ${body.toString().slice(0, 300)}`);
+  const api = krillApi(overSocket(socketPath, trialMs));
+  await awaitAnswer(api.health, wanted);
+  await api.addCa('trial');
 }
 
 /** Without the name of the temporary file, which the operator does not know. */

@@ -1,6 +1,5 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { installedRelease } from '@krillmanager/agent';
 import { type Audited, auditCas, type RsyncShell } from '@krillmanager/audit';
 import {
@@ -17,7 +16,7 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
-import { orWhenMissing, withWorkDirectory } from '@krillmanager/host';
+import { orWhenMissing, runContainer, withWorkDirectory } from '@krillmanager/host';
 
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */
@@ -62,14 +61,10 @@ export const rsyncContainer = (
   directory,
   uid: nobody,
   run: async (script, input) => {
-    let output = '';
-    const take = (chunk: Uint8Array): void => {
-      output += Buffer.from(chunk).toString('latin1');
-    };
     const spec = {
       name: `audit-${process.pid}`,
       image: (await installedRelease()).images.rsyncd,
-      argv: ['sh', '-c', script],
+      argv: ['sh', '-c', `exec 2>&1; ${script}`],
       directory: '/mnt',
       env: { LC_ALL: 'C' },
       user: `${nobody}:${nobody}`,
@@ -82,8 +77,6 @@ export const rsyncContainer = (
       stopGraceSeconds: 2,
       health: null,
     };
-    const stdin = Readable.from([Buffer.from(input)]);
-    await containers.runOnce(spec, { stdin, stdout: take, stderr: take });
-    return output;
+    return (await runContainer(containers, spec, input)).stdout.toString('latin1');
   },
 });

@@ -3,15 +3,16 @@ import { auditState, localStore } from '@krillmanager/agent';
 import {
   type AuditRecord,
   auditFindings,
+  auditSchema,
   type ClusterSettings,
   copyState,
   isSound,
   messageOf,
   noAudit,
   onVolume,
-  type RestoreRecord,
   readableToAll,
-  readJson,
+  readRecord,
+  restoreSchema,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
@@ -30,7 +31,8 @@ export async function runAudit({ machine, say }: Context) {
     });
   }
   const [triedAtMs, state] = [clock.now(), await auditState((await machine.release()).release)];
-  const before = (await readJson<AuditRecord>(files, onVolume.audit).catch(() => null)) ?? noAudit;
+  const before =
+    (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
   const record = (change: Partial<AuditRecord>): Promise<void> => {
     const { user, system } = process.cpuUsage(usedBefore);
     const whole = {
@@ -46,7 +48,7 @@ export async function runAudit({ machine, say }: Context) {
   };
   try {
     const tell = rarely(say);
-    const restore = await readJson<RestoreRecord>(files, onVolume.restore).catch(() => null);
+    const restore = await readRecord(files, onVolume.restore, restoreSchema).catch(() => null);
     const asked = {
       restoredAtMs: restore?.stagedAtMs ?? 0,
       fromOwnCopy: await hasGoodCopy(settings, machine),

@@ -1,14 +1,20 @@
 import { localStore, recordComparison } from '@krillmanager/agent';
+import type { ClusterSettings, Step } from '@krillmanager/core';
 import {
   count,
   type Difference,
   findDifferences,
   type Ip,
   type Listing,
+  onVolume,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
+import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
+import { desiredCluster } from '../run/desired-cluster.ts';
+import { runPlan } from '../run/run-plan.ts';
+import { repairOfBricks, takeLock } from '../run/take-lock.ts';
 
 /** A change reaches all copies within this time. */
 const settlesMs = 2000;
@@ -22,7 +28,13 @@ const mostMended = 100;
 export async function compareCopiesCommand(context: Context): Promise<number> {
   const { machine, options, say, print } = context;
   machine.requireRoot('krillmanager compare-copies');
-  const holders = await findHolders(context);
+  const { settings } = await localStore(machine.local).recall();
+  if (settings === null) {
+    throw new UserError('this server is not a member of a cluster', {
+      hint: 'run "krillmanager init" first',
+    });
+  }
+  const holders = await findHolders(context, settings);
   const list = async (): Promise<ReadonlyMap<Ip, Listing>> =>
     new Map(
       await Promise.all(holders.map(async (ip) => [ip, await machine.copies.list(ip)] as const)),
@@ -34,13 +46,14 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
     await machine.clock.sleep(settlesMs);
     found = findDifferences(first, await list());
   }
-  const mended: { node: Ip; path: string }[] = [];
-  for (const { path, odd, right } of options.dryRun ? [] : found.slice(0, mostMended)) {
-    if (odd === null || right === null) continue;
-    say(`Replacing ${path} on ${odd} …`);
-    await machine.copies.replaceFile(odd, path, right);
-    mended.push({ node: odd, path });
-  }
+  const steps = (options.dryRun ? [] : found.slice(0, mostMended)).flatMap(
+    ({ path, odd, right }) =>
+      odd === null || right === null
+        ? []
+        : [{ kind: 'brick.repair', node: odd, path, right } as const],
+  );
+  if (steps.length > 0) await repair(context, settings, steps);
+  const mended = steps.map(({ node, path }) => ({ node, path }));
   const left = found.filter(({ path }) => !mended.some((each) => each.path === path));
   const differing = left.map(({ path }) => path);
   if (!options.dryRun)
@@ -57,19 +70,32 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
   return result.ok ? 0 : 1;
 }
 
+/** It observes nothing on the volume, because the corrupt file may be one that a plan reads. */
+async function repair(context: Context, settings: ClusterSettings, steps: readonly Step[]) {
+  const { machine, options } = context;
+  const self = ownAddressIn(settings.nodes, machine.addresses());
+  const desired = desiredCluster(settings, await machine.release(), {
+    self,
+    slaveDeadlineSeconds: 0,
+  });
+  // It may be the lock's own file. Then no command can have that lock.
+  const isLockCorrupt = steps.some((step) => 'path' in step && step.path.startsWith(onVolume.lock));
+  const lock = await takeLock(repairOfBricks, machine, { isLocal: isLockCorrupt });
+  // With --json, the result stays the only object on standard output.
+  const forPeople = { ...context, options: { ...options, json: false } };
+  await runPlan(forPeople, { version: 1, steps }, lock, { desired }).finally(lock.release);
+}
+
 const describe = ({ path, odd }: Difference): string =>
   odd === null
     ? `✗ ${path}: it is not clear which copy is right. See "The copies disagree about a file" in troubleshooting.md\n`
     : `✗ ${path}: the copy on ${odd} differs from the others\n`;
 
 /** The nodes whose copies have data. @throws UserError unless all of them answer, and are complete */
-async function findHolders({ machine }: Context): Promise<readonly Ip[]> {
-  const { settings } = await localStore(machine.local).recall();
-  if (settings === null) {
-    throw new UserError('this server is not a member of a cluster', {
-      hint: 'run "krillmanager init" first',
-    });
-  }
+async function findHolders(
+  { machine }: Context,
+  settings: ClusterSettings,
+): Promise<readonly Ip[]> {
   const answers = await statusOfAll(settings.nodes, machine.agents);
   const complete = settings.nodes.filter((ip) => answers.get(ip)?.brick?.complete);
   const wanted = Math.max(1, ...[...answers.values()].map(({ copyCount = 3 }) => copyCount));

@@ -1,13 +1,13 @@
 import {
   type CommandScope,
   type Desired,
+  paths,
   recovery,
   refuseNeedless,
   waitAWhile,
 } from '@krillmanager/core';
 import {
   findSurvivors,
-  forgetBegun,
   recordBegun,
   type Survivors,
   survivingSettings,
@@ -49,7 +49,7 @@ export async function recoverCommand(context: Context): Promise<number> {
     },
     isConfirmed: (step) => 'node' in step && lost.includes(step.node),
     finish: async (_desired, steps) => {
-      await forgetBegun(machine.local);
+      await machine.local.remove(paths.recovery);
       print({ event: 'finished', ok: true, steps, ...outcome }, summaryText(survivors));
     },
   });

@@ -6,16 +6,8 @@ import {
   type Ip,
   onVolume,
   parseConfiguration,
-  rootOnly,
   servicesOf,
-  type VolumeFiles,
 } from '@krillmanager/core';
-
-/** Keeps the applied file for `edit` on any manager. Its comments may be secret. */
-export async function keepAppliedText(text: string, files: VolumeFiles): Promise<void> {
-  if ((await files.read(onVolume.configuration)) === text) return;
-  await files.write(onVolume.configuration, text, rootOnly);
-}
 
 /** The applied configuration, with the comments of its file if the volume has it. */
 export const readAppliedText = async (

@@ -1,11 +1,11 @@
 import { localStore, type Machine } from '@krillmanager/agent';
 import {
+  addressFault,
   type ClusterSettings,
   checkPermanent,
   NodeErrors,
-  onVolume,
-  openSettings,
   readKrillState,
+  readSettings,
   type ServiceSettings,
   UserError,
   type VolumeFiles,
@@ -22,8 +22,7 @@ export async function presentSettings({ mount, files, local }: SettingsPlaces) {
   const { settings: remembered } = await localStore(local).recall();
   const { mounted, answering } = await mount.state();
   const readable = mounted && answering;
-  const text = readable ? await files.read(onVolume.settings) : null;
-  const settings = text === null ? remembered : openSettings(JSON.parse(text));
+  const settings = (readable ? await readSettings(files) : null) ?? remembered;
   return { settings, readable };
 }
 
@@ -57,4 +56,15 @@ export async function refusePermanentChanges(
   const krill = { state: await readKrillState(places) };
   const faults = checkPermanent({ settings, krill }, wanted);
   if (faults.length > 0) throw new NodeErrors('the cluster cannot take this configuration', faults);
+}
+
+/** @throws UserError if this member has lost its address. A plan would take it for another server */
+export async function requireOwnAddress({
+  role,
+  local,
+  addresses,
+}: Pick<Machine, 'role' | 'local' | 'addresses'>): Promise<void> {
+  const { settings } = await localStore(local).recall();
+  const lost = role === 'member' && addressFault(settings?.nodes ?? [], addresses());
+  if (lost) throw new UserError(lost.what, { hint: lost.todo });
 }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { parseConfiguration, serviceSettings } from '@krillmanager/core';
-import { isReplaced, recordReplaced } from './replaced-file.ts';
+import { parseConfiguration, recordReplaced, serviceSettings } from '@krillmanager/core';
+import { isReplaced } from './replaced-file.ts';
 
 const text = (level: string) =>
   `domains: rpki.example.net\ntls: { mode: private }\nlog: { level: ${level} }\n`;

@@ -1,48 +1,20 @@
 import {
   canonicalJson,
   decodeText,
-  onVolume,
-  openSettings,
   parseConfiguration,
   paths,
-  readJson,
-  rootOnly,
+  readReplaced,
   type ServiceSettings,
   serviceSettings,
   servicesOf,
-  type VolumeFiles,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 import { readAppliedText } from './applied-text.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
 import { presentSettings } from './present-settings.ts';
 
-type Files = Pick<VolumeFiles, 'read' | 'write'>;
-
 const isSame = (one: ServiceSettings, other: ServiceSettings): boolean =>
   canonicalJson(one) === canonicalJson(other);
-
-/** Settings that `edit` has replaced. The files of other servers may still have them. */
-async function readReplaced(files: Files): Promise<readonly ServiceSettings[]> {
-  const stored = (await readJson<readonly object[]>(files, onVolume.replacedSettings)) ?? [];
-  return stored.map((each) => servicesOf(openSettings(each)));
-}
-
-const mostReplaced = 50;
-
-/** @param before what `edit` has replaced; null after `init`, which applies what a file says */
-export async function recordReplaced(
-  files: Files,
-  before: ServiceSettings | null,
-  now: ServiceSettings,
-): Promise<void> {
-  const known = await readReplaced(files);
-  const others = known.filter((each) => !isSame(each, now) && !(before && isSame(each, before)));
-  const replaced = before === null || isSame(before, now) ? others : [...others, before];
-  if (canonicalJson(replaced) === canonicalJson(known)) return;
-  const text = JSON.stringify(replaced.slice(-mostReplaced));
-  await files.write(onVolume.replacedSettings, text, rootOnly);
-}
 
 /**
  * The applied configuration, if this server's file is older: `edit` on another server has replaced

@@ -1,8 +1,8 @@
 import {
-  type FormerKrill,
+  formerKrillSchema,
   KrillDoesNotStart,
   onVolume,
-  readJson,
+  readRecord,
   Secret,
   servicesOnly,
   UserError,
@@ -19,7 +19,7 @@ import { presentCluster } from '../run/present-cluster.ts';
 export async function bringFormerBack(context: Context, error: unknown): Promise<never> {
   const { machine, say } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
-  const former = await readJson<FormerKrill>(machine.files, onVolume.krillFormer);
+  const former = await readRecord(machine.files, onVolume.krillFormer, formerKrillSchema);
   if (former === null) throw error;
   const { settings, secrets } = former;
   say(`✗ ${error.message}\nKrill's former settings come back …`);

@@ -12,19 +12,18 @@ import {
   patienceMs,
   preflightHere,
   type Release,
+  Secret,
   serviceSettings,
-  servicesOf,
   UserError,
   waitAWhile,
+  withFinish,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
-import { keepAppliedText } from '../configuration/applied-text.ts';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { refuseNewRisks } from '../configuration/refuse-risks.ts';
-import { newerThanFile, recordReplaced } from '../configuration/replaced-file.ts';
+import { newerThanFile } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
-import { forgetBegun } from '../recover/find-survivors.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
@@ -42,7 +41,6 @@ import {
   requireQuorum,
 } from './parse-options.ts';
 import { readCa, readRequests, summaryText } from './print-summary.ts';
-import { tryPublicCertificate } from './public-certificate.ts';
 import { tryOrigins } from './try-origins.ts';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
@@ -54,16 +52,15 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   const { machine, options, say } = context;
   const isUsual = given === undefined && options.config === undefined;
   const draft = isUsual ? await newerThanFile(context) : given;
-  let text: string | null = null;
+  let certificateProblem: string | null = null;
   const warn = onChange(say);
   let tried: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'init',
-    scope: everything,
-    mirrorScope: mirrorOnly,
+    scope: withFinish(everything),
+    mirrorScope: withFinish(mirrorOnly),
     desired: async () => {
       const requested = await requestedCluster(context, draft);
-      text = requested.text;
       warn(requested.warnings.map((each) => `! ${each}`).join('\n') || undefined);
       tried ??= tryOrigins(context, requested.desired.settings);
       await tried;
@@ -81,15 +78,12 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       await sayDistance(context, desired);
     },
     confirm: async () => draft?.accept(true),
-    finish: async (desired, steps, context) => {
-      const { machine } = context;
+    warn: ({ kind }, what) => {
+      if (kind === 'acme.order') certificateProblem = what;
+    },
+    finish: async (desired, steps, inRole) => {
       await draft?.accept(false);
-      // An interrupted recovery is complete now. A later one must ask, and begin another epoch.
-      await forgetBegun(machine.local);
-      if (text !== null) await keepAppliedText(text, machine.files);
-      const before = draft?.applied ? serviceSettings(draft.applied) : null;
-      await recordReplaced(machine.files, before, servicesOf(desired.settings));
-      if (!draft?.awaitsData) await printWhenServed(context, desired, steps);
+      if (!draft?.awaitsData) await printWhenServed(inRole, desired, steps, certificateProblem);
     },
   }).catch((error: unknown) => bringFormerBack(context, error));
 }
@@ -122,9 +116,12 @@ async function awaitGlusterd(
 }
 
 /** The command ends when clients get the certificate and the repository. */
-async function printWhenServed({ machine, say, print }: Context, desired: Desired, steps: number) {
-  const isPublic = desired.settings.tls.mode === 'acme';
-  const certificateProblem = isPublic ? await tryPublicCertificate(machine, { say }) : null;
+async function printWhenServed(
+  { machine, say, print }: Context,
+  desired: Desired,
+  steps: number,
+  certificateProblem: string | null,
+) {
   if (certificateProblem !== null) say(`! ${certificateProblem}`);
   await awaitCertificate(desired.nodes, machine);
   if (desired.settings.publication) {
@@ -190,11 +187,16 @@ async function requestedCluster(context: Context, draft?: Draft) {
     ...(restarts && { restarts }),
     ...(version !== undefined && { defaultsVersion: version }),
   };
-  const more = { ...given, ...(joinSecret && { joinSecret }) };
+  const more = {
+    ...given,
+    ...(joinSecret && { joinSecret }),
+    ...(text !== null && { configuration: new Secret(text) }),
+    ...(draft?.applied && { replaces: serviceSettings(draft.applied) }),
+  };
   const desired = desiredCluster(settings, release, { self, slaveDeadlineSeconds, ...more });
   // The settings of a backup were applied in its cluster, and must not stop its restore.
   const applied = draft?.awaitsData ? settings : present;
-  return { desired, text, warnings: await refuseNewRisks(desired, applied, machine.files) };
+  return { desired, warnings: await refuseNewRisks(desired, applied, machine.files) };
 }
 
 /** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */

@@ -1,5 +1,5 @@
 import { type Machine, NotReady, type Obtained } from '@krillmanager/agent';
-import { messageOf, until } from '@krillmanager/core';
+import { until } from '@krillmanager/core';
 
 const takesMs = 300_000;
 /** NGINX loads its new configuration a moment after a change. */
@@ -38,7 +38,3 @@ export async function getPublicCertificate(machine: AcmeMachine, wish: Wish): Pr
   });
   return end;
 }
-
-/** The agents go on trying, so a failure does not end `init`. @returns why there is none, or null */
-export const tryPublicCertificate = (machine: AcmeMachine, wish: Wish): Promise<string | null> =>
-  getPublicCertificate(machine, wish).then(() => null, messageOf);

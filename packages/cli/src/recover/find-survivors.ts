@@ -3,16 +3,18 @@ import {
   type Agents,
   agentPort,
   type ClusterSettings,
+  field,
   type Ip,
   paths,
+  recallRecord,
+  recordOf,
   rootOnly,
   UserError,
 } from '@krillmanager/core';
-import { recallJson } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 
-const file = `${paths.local}/recovery.json`;
+const file = paths.recovery;
 
 /** A recovery that has begun, on this server's disk. Another run goes on with it after a crash. */
 interface BegunRecovery {
@@ -22,6 +24,12 @@ interface BegunRecovery {
   /** The servers that the operator has confirmed as lost. */
   readonly lost?: readonly Ip[];
 }
+
+const recoverySchema = recordOf<BegunRecovery>(() => ({
+  nodes: field.texts,
+  epoch: field.number,
+  lost: field.texts.optional(),
+}));
 
 export interface Survivors extends BegunRecovery {
   readonly settings: ClusterSettings;
@@ -49,7 +57,7 @@ export async function findSurvivors(
       hint: 'run the command on a server of the cluster that has a copy of the volume',
     });
   }
-  const recorded = await recallJson<BegunRecovery>(machine.local, file);
+  const recorded = await recallRecord(machine.local, file, recoverySchema);
   // The cluster may have gone on since, by commands on another server.
   const isCurrent =
     recorded !== null &&
@@ -95,7 +103,3 @@ async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> 
 
 export const recordBegun = (local: Machine['local'], { nodes, epoch, lost }: BegunRecovery) =>
   local.write(file, JSON.stringify({ nodes, epoch, lost }), rootOnly);
-
-export async function forgetBegun(local: Machine['local']): Promise<void> {
-  if ((await local.read(file)) !== null) await local.remove(file);
-}

@@ -6,9 +6,10 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { rehearseKrill } from '@krillmanager/agent';
 import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
 import { minuteMs } from '@krillmanager/core';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { checkData, copyForTrial, findOtherParties, readKrillConf } from '@krillmanager/krill-data';
 import { eventually } from '../../../testkit/src/proof/until.ts';
-import { krillApi, rejoinParents } from './rejoin-parents.ts';
+import { rejoinParents } from './rejoin-parents.ts';
 
 jest.setTimeout(5 * minuteMs);
 
@@ -127,10 +128,8 @@ test('a rehearsal gives the trust anchor, and refuses what Krill cannot load', a
 test('a CA from before a key roll gets a certificate again; a current one keeps its key', async () => {
   const said: string[] = [];
   const rejoin = () =>
-    rejoinParents(
-      ['child'],
-      krillApi('http://localhost', async () => ({ socketPath: child.socket })),
-      (line) => said.push(line),
+    rejoinParents(['child'], krillApi(overSocket(child.socket, 300_000)), (line) =>
+      said.push(line),
     );
   await rejoin();
   expect(said).toEqual([]);

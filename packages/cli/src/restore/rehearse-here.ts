@@ -1,6 +1,5 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import {
   imagesToLoad,
   installedRelease,
@@ -26,6 +25,7 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
+import { runContainer } from '@krillmanager/host';
 import {
   checkData,
   checkManifests,
@@ -125,13 +125,8 @@ async function runKrill(
     isOffline: true,
     health: null,
   } as const;
-  const [output, errors] = [[], []] as [Uint8Array[], Uint8Array[]];
-  const code = await containers.runOnce(spec, {
-    stdin: Readable.from([Buffer.from(JSON.stringify(settings))]),
-    stdout: (chunk) => void output.push(chunk),
-    stderr: (chunk) => void errors.push(chunk),
-  });
-  if (code === 0) return JSON.parse(Buffer.concat(output).toString());
-  const said = Buffer.concat(errors).toString().trim().slice(-500);
-  return { refusal: said || `exit code ${code}; limits.krillMiB may be too low`, warnings: [] };
+  const { code, stdout, said } = await runContainer(containers, spec, JSON.stringify(settings));
+  if (code === 0) return JSON.parse(stdout.toString());
+  const refusal = said.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
+  return { refusal, warnings: [] };
 }

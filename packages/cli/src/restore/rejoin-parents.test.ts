@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { type AskKrill, rejoinParents } from './rejoin-parents.ts';
+import { krillApi } from '@krillmanager/krill-api';
+import { rejoinParents } from './rejoin-parents.ts';
 
 /** A CA whose key its parent does not know. The parent fails so often after the CA has left it. */
 function rejoin(failures: number) {
@@ -22,7 +23,11 @@ function rejoin(failures: number) {
       if (joins <= failures) throw new Error('status 503');
     },
   };
-  const ask = async (path: string, method = 'GET') => answers[`${method} ${path}`]?.();
+  const api = krillApi(async (path, method) =>
+    Buffer.from(
+      JSON.stringify(answers[`${method} ${path.replace('/api/v1/cas/', '')}`]?.() ?? null),
+    ),
+  );
   let now = 0;
   const clock = {
     now: () => now,
@@ -30,7 +35,7 @@ function rejoin(failures: number) {
       now += ms;
     },
   };
-  return rejoinParents(['ca'], ask as AskKrill, () => undefined, clock).then(() => joins);
+  return rejoinParents(['ca'], api, () => undefined, clock).then(() => joins);
 }
 
 test('a short failure of the parent does not leave a CA without it', async () => {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import {
   type ClusterSettings,
+  clusterSchema,
   describeAudit,
   formerDataOnly,
   isSound,
@@ -11,9 +12,9 @@ import {
   onVolume,
   paths,
   patienceMs,
-  type RestoreRecord,
-  readJson,
+  readRecord,
   restoreOnly,
+  restoreSchema,
   UserError,
   waitAWhile,
 } from '@krillmanager/core';
@@ -115,7 +116,7 @@ async function judgeData(
   const change = await compareData(backup, settings, machine.krillData);
   const notes = [...warnings, ...(await checkNames(domains, nodes, machine.network.resolve))];
   for (const note of notes) say(`! ${note}`);
-  const cluster = await readJson<{ id: string }>(machine.files, onVolume.cluster);
+  const cluster = await readRecord(machine.files, onVolume.cluster, clusterSchema);
   const isForeign = backup.cluster !== cluster?.id;
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
   const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
@@ -145,7 +146,7 @@ async function rollBack(
 ): Promise<never> {
   const { machine, say } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
-  const record = await readJson<RestoreRecord>(machine.files, onVolume.restore);
+  const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
   if (record?.id !== id || record.before === null) throw error;
   say(`✗ ${error.message}\nKrill's former data comes back …`);
   await changeCluster(context, {
@@ -182,7 +183,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
       hint: '"krillmanager audit" says what is wrong',
     });
   }
-  const record = await readJson<RestoreRecord>(machine.files, onVolume.restore);
+  const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
   const kept = (await listFormerData(machine)).map(
     (path) =>
       `Former data is in ${paths.volume}/${path}. It holds keys: remove it when all is well.\n`,

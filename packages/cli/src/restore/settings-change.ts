@@ -3,19 +3,19 @@ import {
   canonicalJson,
   configurationText,
   type Desired,
-  onVolume,
+  keepAppliedText,
   parseConfiguration,
   paths,
-  readJson,
+  readSettings,
+  recordReplaced,
   rootOnly,
   Secret,
   servicesOf,
   UserError,
 } from '@krillmanager/core';
 import type { KrillConf } from '@krillmanager/krill-data';
-import { keepAppliedText, readAppliedText } from '../configuration/applied-text.ts';
+import { readAppliedText } from '../configuration/applied-text.ts';
 import { saveConfiguration } from '../configuration/draft.ts';
-import { recordReplaced } from '../configuration/replaced-file.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 import { secretsFile, withKrillConf } from './bring-settings.ts';
@@ -60,7 +60,7 @@ export async function settingsChange(
     end: async (): Promise<void> => {
       if (!hasBegun) return;
       hasBegun = false;
-      if (!hasSameKrill(await readJson(files, onVolume.settings), wanted))
+      if (!hasSameKrill(await readSettings(files), wanted))
         return recordReplaced(files, null, servicesOf(present));
       if (secrets !== null) await local.write(secretsFile, secrets, rootOnly);
       if ((await local.read(name)) !== null) await saveConfiguration(local, { name, text });

@@ -1,10 +1,10 @@
+import type { Execution } from '@krillmanager/core';
 import {
   type CommandScope,
   converge,
   type Desired,
   describe,
   destructiveSteps,
-  execute,
   NodeErrors,
   type Observed,
   observe,
@@ -12,15 +12,15 @@ import {
   questionsOf,
   roleOf,
   type Step,
-  type StepEvent,
   UserError,
 } from '@krillmanager/core';
+import { requireOwnAddress } from '../configuration/present-settings.ts';
 import { fitItem } from '../render/fit-terminal.ts';
-import { progressView } from '../render/progress.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';
 import type { Stream } from './machine.ts';
-import { type ClusterLock, takeLock } from './take-lock.ts';
+import { runPlan } from './run-plan.ts';
+import { takeLock } from './take-lock.ts';
 
 export interface ClusterCommand {
   readonly name: string;
@@ -37,6 +37,8 @@ export interface ClusterCommand {
   readonly confirm?: () => Promise<void>;
   /** The destructive steps that this question covers. */
   readonly isConfirmed?: (step: Step) => boolean;
+  /** Gets a failure that does not end the plan. */
+  readonly warn?: Execution['warn'];
   /** Prints the result. @param steps how many were done */
   readonly finish: (desired: Desired, steps: number, context: Context) => Promise<void> | void;
 }
@@ -49,6 +51,7 @@ export interface ClusterCommand {
 export async function changeCluster(given: Context, command: ClusterCommand): Promise<number> {
   const { name } = command;
   given.machine.requireRoot(`krillmanager ${name}`);
+  await requireOwnAddress(given.machine);
   // Wrong usage is reported without taking the lock.
   const unlocked = await command.desired();
   const role = roleOf(unlocked.settings);
@@ -85,7 +88,10 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
           context,
           plan.steps.filter((step) => !command.isConfirmed?.(step)),
         );
-        await runPlan(context, plan, desired, lock);
+        await runPlan(context, plan, lock, {
+          desired,
+          ...(command.warn && { warn: command.warn }),
+        });
       },
     });
     requireEmpty(left, machine.stderr);
@@ -102,7 +108,7 @@ const silentMs = 2000;
 async function lookAt(
   { machine, say }: Context,
   { self, nodes, settings, joinSecret }: Desired,
-  { lost }: CommandScope,
+  { lost, finishes }: CommandScope,
 ): Promise<Observed> {
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) say('looking at the servers …');
@@ -115,6 +121,7 @@ async function lookAt(
       nodes,
       ...(joinSecret && { joinSecret }),
       ...(lost && { lost }),
+      ...(finishes && { finishes }),
       ownFacts: () => machine.facts(settings.release),
     });
   } finally {
@@ -127,39 +134,6 @@ export function refuse(findings: readonly UserError[]): void {
   const asked = findings.some(({ exitCode }) => exitCode === 2);
   const why = asked ? 'the cluster cannot take this configuration' : 'the servers are not ready';
   throw new NodeErrors(`${why}; nothing was changed`, findings);
-}
-
-/**
- * Writes events to a log, and to standard error for people. Programs get them on standard output,
- * one JSON object per line.
- */
-async function runPlan(context: Context, plan: Plan, desired: Desired, lock: ClusterLock) {
-  const { machine, options, say } = context;
-  const log = machine.openLog();
-  const view = options.json ? null : progressView(machine.stderr);
-  const emit = (event: StepEvent): void => {
-    log.write(event);
-    if (view === null) context.print(event, '');
-    else view.show(event);
-  };
-  let isInterrupted = false;
-  const stopListening = machine.onInterrupt(() => {
-    isInterrupted = true;
-  });
-  try {
-    await execute(plan, {
-      ports: { ...machine, mount: lock.mount },
-      desired,
-      emit,
-      interrupted: () => isInterrupted,
-      ready: lock.renew,
-    }).finally(() => view?.end());
-  } catch (error) {
-    say(`  details: ${log.file}`);
-    throw error;
-  } finally {
-    stopListening();
-  }
 }
 
 /** @throws UserError (exit 5) if steps are left, after it has printed them */

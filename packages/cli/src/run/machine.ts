@@ -21,6 +21,8 @@ import {
   type Desired,
   type Ip,
   type KrillLocks,
+  messageOf,
+  minuteMs,
   onVolume,
   paths,
   rootOnly,
@@ -44,12 +46,14 @@ import {
   timeInName,
   withWorkDirectory,
 } from '@krillmanager/host';
+import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
 import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
+import { getPublicCertificate } from '../init/public-certificate.ts';
 import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
-import { clustersKrill, rejoinParents } from '../restore/rejoin-parents.ts';
+import { rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
 
@@ -125,7 +129,7 @@ function openParts(machine: Machine) {
     rehearseData: rehearseHere(machine),
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
-      rejoinParents(cas, clustersKrill(machine.files), say),
+      rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), say),
     holdKrill: async (withinMs: number): Promise<KrillLocks> => {
       const { check, release } = await holdKrill(withinMs);
       return { requireHeld: () => check().throwIfAborted(), release };
@@ -142,6 +146,8 @@ function openParts(machine: Machine) {
     }),
 
     dryRunKrillsync,
+    orderAcme: (say: (line: string) => void) =>
+      getPublicCertificate(machine, { say }).then(() => null, messageOf),
     tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) =>
       tryServing(service, desired, machine),
     tryKrill: (node: Ip, self: Ip) => askForTrial(machine, node, self),

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { type Clock, UserError, waitAWhile } from '@krillmanager/core';
+import { minuteMs, UserError, waitAWhile } from '@krillmanager/core';
 import type { HeldLock, HeldVolumeLock, LockHolder, RefusedLock } from '@krillmanager/host';
 import type { CommandMachine } from './machine.ts';
 
@@ -10,8 +10,8 @@ export type ClusterLock = Awaited<ReturnType<typeof takeLock>>;
  * other one is on the volume and counts for all nodes.
  * @throws UserError (exit 4) that names the command that holds the lock
  */
-export async function takeLock(command: string, machine: CommandMachine) {
-  const { mount, volumeLock, clock } = machine;
+export async function takeLock(command: string, machine: CommandMachine, { isLocal = false } = {}) {
+  const { mount, volumeLock } = machine;
   const here = await takeLocalLock(command, machine);
   let there: HeldVolumeLock | null = null;
   const release = async (): Promise<void> => {
@@ -19,11 +19,11 @@ export async function takeLock(command: string, machine: CommandMachine) {
     await here.release();
   };
   const onVolume = async (): Promise<void> => {
-    there ??= await take(volumeLock(command), clock);
+    there ??= await take(volumeLock(command), machine);
   };
   try {
     const { mounted, answering } = await mount.state();
-    if (mounted && answering) await onVolume();
+    if (mounted && answering && !isLocal) await onVolume();
   } catch (error) {
     await release();
     throw error;
@@ -47,8 +47,12 @@ export async function takeLock(command: string, machine: CommandMachine) {
 }
 
 /** Locks this server only. @throws UserError (exit 4) that names the command that holds the lock */
-export const takeLocalLock = (command: string, { localLock, clock }: CommandMachine) =>
-  take(localLock(command), clock);
+export const takeLocalLock = (command: string, machine: CommandMachine) =>
+  take(machine.localLock(command), machine);
+
+/** An agent may begin it at any time, so commands wait for this holder. */
+export const repairOfBricks = 'repair of corrupt files in a brick';
+const repairsWithinMs = 10 * minuteMs;
 
 /** Other hosts see a new holder's name, and the end of a killed one, a moment later. */
 const signedWithinMs = 3000;
@@ -57,7 +61,10 @@ interface Lock<Held extends HeldLock> {
   tryLock(): Promise<Held | RefusedLock>;
 }
 
-async function take<Held extends HeldLock>(lock: Lock<Held>, clock: Clock): Promise<Held> {
+async function take<Held extends HeldLock>(
+  lock: Lock<Held>,
+  { clock, stderr }: CommandMachine,
+): Promise<Held> {
   let attempt = await lock.tryLock();
   const isClear = (): boolean =>
     attempt.held || (attempt.holder !== null && !isGone(attempt.holder));
@@ -66,6 +73,12 @@ async function take<Held extends HeldLock>(lock: Lock<Held>, clock: Clock): Prom
     return isClear();
   };
   if (!isClear()) await waitAWhile(tryAgain, { clock, withinMs: signedWithinMs, everyMs: 250 });
+  const isRepairing = (): boolean => !attempt.held && attempt.holder?.command === repairOfBricks;
+  if (isRepairing()) {
+    stderr.write(`Waiting for the ${repairOfBricks} …\n`);
+    const hasEnded = async (): Promise<boolean> => (await tryAgain()) && !isRepairing();
+    await waitAWhile(hasEnded, { clock, withinMs: repairsWithinMs, everyMs: 2000 });
+  }
   if (attempt.held) return attempt;
   const { holder } = attempt;
   const who =

@@ -32,6 +32,12 @@ const waiting: readonly Step['kind'][] = [
 const changesOf = ({ steps }: Plan): readonly string[] =>
   steps.filter(({ kind }) => !waiting.includes(kind)).map(canonicalJson);
 
+/** An ACME server limits failed orders. After one attempt, the agents go on. */
+const withoutRepeatedOrder = (plan: Plan, tried: ReadonlySet<string>): Plan => ({
+  ...plan,
+  steps: plan.steps.filter((step) => step.kind !== 'acme.order' || !tried.has(canonicalJson(step))),
+});
+
 /** More plans than a cluster needs. It ends a run whose steps change each time. */
 const mostPlans = 5;
 
@@ -55,7 +61,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
     const wasUnreadable = isVolumeUnreadable(observed);
     observed = requireAnswers(await look(), scope);
     if (wasUnreadable) check(observed);
-    plan = scope.plan(observed, desired);
+    plan = withoutRepeatedOrder(scope.plan(observed, desired), tried);
     if (changesOf(plan).some((change) => tried.has(change))) break;
   }
   return { done, left: plan };

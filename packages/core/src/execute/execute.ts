@@ -23,6 +23,7 @@ export interface Execution {
   readonly ports: Ports;
   readonly desired: Desired;
   readonly emit: (event: StepEvent) => void;
+  readonly warn?: (step: Step, what: string) => void;
   /** If it returns true, the run ends before the next step, or when a step waits. */
   readonly interrupted: () => boolean;
   /** Awaited before each step. If it throws, the run ends there. */
@@ -81,6 +82,7 @@ async function perform(at: StepNumber, execution: Execution): Promise<void> {
     await handlerOf(at.step).apply(at.step, {
       ports: { ...ports, clock: { now: () => ports.clock.now(), sleep } },
       desired,
+      warn: (what) => execution.warn?.(at.step, what),
       progress: (what) => {
         endIfInterrupted();
         tell(what);

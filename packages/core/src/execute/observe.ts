@@ -1,25 +1,27 @@
-import { openSettings } from '../config/service-settings.ts';
 import { answersOf } from '../model/answers-of.ts';
-import type {
-  AcmeAccount,
-  MemberRecord,
-  Observed,
-  RestoreRecord,
-  VolumeContents,
-} from '../model/cluster.ts';
+import type { Observed, ObservedFinish, VolumeContents } from '../model/cluster.ts';
 import { type Ip, isIp, parseIp } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import { Secret } from '../model/secret.ts';
 import { UserError } from '../model/user-error.ts';
-import { onVolume, volumeName } from '../paths.ts';
+import { onVolume, paths, volumeName } from '../paths.ts';
 import { leavingNodes } from '../plan/plan-members.ts';
 import { recruitText } from '../plan/steps/join.ts';
 import { isKrillCertified, readKrillState } from '../plan/steps/krill.ts';
 import { agentUnit, patienceMs } from '../policy.ts';
-import { readJson } from '../ports/files.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
+import { readReplaced } from '../records/applied-configuration.ts';
+import { readRecord, readSettings } from '../records/read-record.ts';
+import {
+  acmeAccountSchema,
+  clusterSchema,
+  memberSchema,
+  restoreSchema,
+  servingSchema,
+  trustSchema,
+} from '../records/stored-records.ts';
 import { lacksQuorum } from './readable-volume.ts';
 
 const askAgainMs = 1000;
@@ -31,6 +33,7 @@ export interface Observation {
   readonly joinSecret?: Secret;
   /** Servers that are gone for good. Neither they nor a leader of the Swarm are waited for. */
   readonly lost?: readonly Ip[];
+  readonly finishes?: true;
   /** This machine's facts, read without its agent. */
   readonly ownFacts: () => Promise<NodeFacts>;
 }
@@ -101,6 +104,18 @@ export async function observe(observation: Observation): Promise<Observed> {
     volume,
     online,
     ...seen,
+    ...(observation.finishes && seen.contents && { finish: await observeFinish(ports) }),
+  };
+}
+
+async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<ObservedFinish> {
+  const text = await files.read(onVolume.configuration);
+  return {
+    configuration: text === null ? null : new Secret(text),
+    replaced: await readReplaced(files),
+    isRecovering: (await local.read(paths.recovery)) !== null,
+    // The order then reports what is wrong, without failing `init`.
+    isAcmeDue: await isAcmeDue().catch(() => true),
   };
 }
 
@@ -180,27 +195,30 @@ function isAnothers(
 
 async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents> {
   const { files, certificates } = ports;
-  const json = <T>(path: string): Promise<T | null> => readJson(files, path);
-  const settings = await json<object>(onVolume.settings);
+  const settings = await readSettings(files);
   const certificate = await files.read(onVolume.certificate);
   // Includes nodes that are no longer configured, because a removal may have been interrupted.
   const listed = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
   const recorded = [...new Set([...nodes, ...listed])];
   const token = await files.read(onVolume.krillToken);
   const secrets = await files.read(onVolume.krillSecrets);
-  const account = await json<AcmeAccount>(onVolume.acmeAccount);
-  const wanted = await answersOf(nodes, (ip) => json<{ hash: string }>(onVolume.wanted(ip)));
+  const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
+  const wanted = await answersOf(nodes, (ip) =>
+    readRecord(files, onVolume.wanted(ip), servingSchema),
+  );
   return {
-    cluster: await json(onVolume.cluster),
-    settings: settings && openSettings(settings),
-    members: await answersOf(recorded, (ip) => json<MemberRecord>(onVolume.member(ip))),
+    cluster: await readRecord(files, onVolume.cluster, clusterSchema),
+    settings,
+    members: await answersOf(recorded, (ip) =>
+      readRecord(files, onVolume.member(ip), memberSchema),
+    ),
     wanted: new Map([...wanted].map(([ip, { hash }]) => [ip, hash])),
     evicted: [...(await answersOf(recorded, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // Includes the partial file of an interrupted write, because it may hold a token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
-    trust: await json(onVolume.storageTrust),
+    trust: await readRecord(files, onVolume.storageTrust, trustSchema),
     // A damaged record must not stop a restore, which writes another one.
-    restore: await json<RestoreRecord>(onVolume.restore).catch(() => null),
+    restore: await readRecord(files, onVolume.restore, restoreSchema).catch(() => null),
     releases: await files.list(onVolume.releases),
     certificate:
       certificate === null

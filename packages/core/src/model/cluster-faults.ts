@@ -158,6 +158,13 @@ export function serviceFaults(service: Service, answers: Answers): readonly Faul
 
 function missingKrill(answers: Answers): Fault {
   const [starting] = [...answers].find(([, { krillStart }]) => krillStart !== undefined) ?? [];
+  if (starting === undefined && [...answers.values()].some((each) => each.lacksKrillService)) {
+    return fault(
+      'krill-not-running',
+      'Krill runs on no node, because the Swarm has no service for it',
+      'if a command was interrupted, run it again. Otherwise run "krillmanager init" on a manager',
+    );
+  }
   return fault(
     'krill-not-running',
     'Krill runs on no node',

@@ -51,6 +51,11 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
   const faults = foldFaults([
     ...faultsAt(null, stopped ? [clusterStopped] : []),
     ...faultsAt(null, nodes.length > 0 ? [] : [noCluster, ...faultsOf(own)]),
+    // Without its address, this server is in none of the rows.
+    ...faultsAt(
+      null,
+      faultsOf(own).filter(({ code }) => code === 'address-lost'),
+    ),
     ...faultsAt(null, ofCluster),
     ...rows.flatMap((row) => faultsAt(row.ip, row.faults)),
     ...services.flatMap((service) => serviceFaults(service, answers)),

@@ -72,6 +72,10 @@ export interface Desired {
   readonly joinSecret?: Secret;
   readonly certificate?: GivenCertificate;
   readonly acmeFiles?: AcmeFiles;
+  /** The file that `init` applies. Its comments may be secret. */
+  readonly configuration?: Secret;
+  /** The settings that `edit` replaces. */
+  readonly replaces?: ServiceSettings;
 }
 
 /** Files that `tls` names in mode `acme`; null without them. */
@@ -183,6 +187,16 @@ export interface Observed {
   readonly online: readonly Brick[] | null;
   readonly mounted: boolean;
   readonly contents: VolumeContents | null;
+  /** Only `init` looks for this, so a fault here stops no other command. */
+  readonly finish?: ObservedFinish;
+}
+
+/** What the last steps of `init` depend on. */
+export interface ObservedFinish {
+  readonly configuration: Secret | null;
+  readonly replaced: readonly ServiceSettings[];
+  readonly isRecovering: boolean;
+  readonly isAcmeDue: boolean;
 }
 
 /**
@@ -191,3 +205,19 @@ export interface Observed {
  */
 export const isVolumeUnreadable = ({ volume, contents }: Observed): boolean =>
   volume !== null && volume.status !== 'created' && contents === null;
+
+/** A serving stack with the hash that its author computed. */
+export interface WantedServing {
+  readonly hash: string;
+  readonly spec: ServingSpec;
+}
+
+/** What a slave needs to join. It exists only while a node is expected to join. */
+export interface JoinMaterial {
+  readonly managers: readonly Ip[];
+  /** Every node of the cluster. A slave finds its own address in this list. */
+  readonly nodes: readonly Ip[];
+  readonly token: string;
+  /** For each address, the proof that this master knows the server's join secret. */
+  readonly seals?: Readonly<Record<Ip, string>>;
+}

@@ -130,6 +130,26 @@ const table = {
     manual: 'troubleshooting.md#docker-does-not-answer',
     explains: ['nginx-fails', 'rsyncd-fails', 'service-missing'],
   },
+  'docker-unsupported': {
+    means: 'Docker has a version or a setting with which the services cannot run',
+    manual: 'troubleshooting.md#docker-does-not-answer',
+    explains: [
+      'docker-down',
+      'action-fails',
+      'images-missing',
+      'nginx-fails',
+      'rsyncd-fails',
+      'service-missing',
+    ],
+  },
+  'address-lost': {
+    means: 'This server no longer has the address with which it joined',
+    manual: 'troubleshooting.md#a-server-has-another-address',
+  },
+  'record-damaged': {
+    means: 'A file of Krill Manager, on the volume or on a server, is not valid',
+    manual: 'troubleshooting.md#a-record-is-damaged',
+  },
   'swarm-no-leader': {
     means: 'The managers have no leader',
     manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',

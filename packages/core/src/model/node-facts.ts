@@ -11,6 +11,8 @@ export interface NodeFacts {
   /** The node's clock when it answered, milliseconds since the epoch. */
   readonly clockMs: number;
   readonly docker: DockerFacts | null;
+  /** Docker's configuration file turns it on. */
+  readonly configuresLiveRestore?: true;
   readonly gluster: GlusterFacts | null;
   /** The operator has given GlusterFS certificates of their own. */
   readonly hasOwnGlusterTls?: true;

@@ -57,6 +57,8 @@ export interface NodeStatus {
   readonly managersWanted?: number;
   /** The nodes on which the Swarm starts nothing, by `docker node update`. Only its leader knows. */
   readonly swarmDrained?: readonly Ip[];
+  /** The Swarm has no service for Krill, although it should. Only its leader knows. */
+  readonly lacksKrillService?: true;
   /** What NGINX and rsyncd serve here; null before there is any content. */
   readonly session: string | null;
   readonly serial: number | null;

@@ -1,6 +1,8 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import type { DiskFacts, GlusterFacts } from '../model/node-facts.ts';
+import { roleOf } from '../model/role.ts';
+import { dockerFaults } from '../model/server-faults.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
@@ -41,30 +43,12 @@ export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
   });
 };
 
-export const checkDocker: CheckNode = (ip, { docker }) => {
-  if (docker === null) {
-    return finding(`Docker does not answer on ${ip}`, {
-      hint: `run "systemctl start docker" there`,
-    });
-  }
-  const { version, rootDir } = docker;
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const isOld = major < 20 || (major === 20 && minor < 10);
-  const isSnap = rootDir.startsWith('/var/snap/');
-  const [is, runs] = [`Docker ${version} on ${ip} is`, `Docker on ${ip} runs with`];
-  const refused = [
-    [isOld, `${is} too old`, 'install 20.10 or later'],
-    [docker.liveRestore, `${runs} live-restore`, noLiveRestore],
-    [docker.rootless, `${runs} rootless mode`, 'run the system-wide daemon'],
-    [isSnap, `${runs} the confinement of a snap`, noSnap],
-    [docker.usernsRemap, `${runs} userns-remap`, noRemap],
-  ] as const;
-  return refused.flatMap(([found, what, hint]) => (found ? finding(what, { hint }) : []));
+export const checkDocker: CheckNode = (ip, facts, _observed, { settings }) => {
+  const found = dockerFaults(ip, facts, roleOf(settings));
+  if (found.length > 0 || facts.docker !== null)
+    return found.flatMap(({ what, todo }) => finding(what, { hint: todo }));
+  return finding(`Docker does not answer on ${ip}`, { hint: `run "systemctl start docker" there` });
 };
-
-const noLiveRestore = 'Swarm does not work with it: set "live-restore": false';
-const noSnap = 'install the package docker.io or docker-ce instead';
-const noRemap = 'remove "userns-remap": host networking does not work with it';
 
 export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
   if (gluster === null) {

@@ -19,6 +19,8 @@ export interface CommandScope {
   readonly asks: readonly ('docker' | 'gluster')[];
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
+  /** The plan needs `Observed.finish`. */
+  readonly finishes?: true;
 }
 
 export const everything: CommandScope = {

@@ -37,6 +37,8 @@ export interface StepContext {
   readonly desired: Desired;
   /** Shows a line to the operator if it differs from the last one. */
   readonly progress: (what: string | undefined) => void;
+  /** Reports a failure that does not end the plan. */
+  readonly warn?: (what: string) => void;
 }
 
 export interface Handler<S> {

@@ -1,6 +1,4 @@
 import type { Ip } from '../model/ip.ts';
-import { UserError } from '../model/user-error.ts';
-import { paths } from '../paths.ts';
 
 /** Owner and mode of root's files and directories. */
 export const rootOnly = { mode: 0o600, uid: 0, gid: 0 } as const;
@@ -52,30 +50,6 @@ export interface VolumeFiles {
   rename(path: string, name: string): Promise<void>;
 }
 
-/**
- * The object in a JSON text; null if there is no text.
- * @throws UserError if it is damaged. Treating it as missing could undo what it records.
- */
-export function parseStored<T>(text: string | null, path: string, hint: string): T | null {
-  if (text === null) return null;
-  try {
-    return JSON.parse(text) as T;
-  } catch (cause) {
-    throw new UserError(`${path} is damaged`, { hint, cause });
-  }
-}
-
-/** The object in a JSON file on the volume. */
-export const readJson = async <T>(
-  files: Pick<VolumeFiles, 'read'>,
-  path: string,
-): Promise<T | null> =>
-  parseStored(
-    await files.read(path),
-    `${paths.volume}/${path}`,
-    'correct this file, or restore it from a backup',
-  );
-
 export interface FileAccess {
   readonly mode: number;
   readonly uid: number;
@@ -109,9 +83,4 @@ export interface HostFiles extends Pick<VolumeFiles, 'directory' | 'list' | 'rem
   write(path: string, content: string, access: FileAccess, encoding?: FileEncoding): Promise<void>;
   /** Writes the whole file system of this path to its disk, also what other programs wrote. */
   sync(path: string): Promise<void>;
-}
-
-export interface RecordFiles extends Pick<VolumeFiles, 'read'> {
-  /** For messages, if it is not the volume. */
-  readonly root?: string;
 }

@@ -4,7 +4,7 @@ import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus } from '../model/node-status.ts';
 import type { Secret } from '../model/secret.ts';
 import type { StorageTrust, TrustOffer } from '../model/storage-trust.ts';
-import type { HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
+import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';
 import type { Swarm } from './swarm.ts';
@@ -74,6 +74,7 @@ export interface Ports {
   readonly storageTls: StorageTls;
   readonly mount: VolumeMount;
   readonly files: VolumeFiles;
+  readonly local: HostFiles;
   readonly names: HostNames;
   readonly units: Units;
   readonly agents: Agents;
@@ -91,6 +92,14 @@ export interface Ports {
   readonly tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) => Promise<string | null>;
   /** Lets a node's agent try `onVolume.trialOrder`. Returns why Krill refuses it, or null. */
   readonly tryKrill: (node: Ip, self: Ip) => Promise<string | null>;
+  /** Whether the ACME certificate is missing, or due for its renewal. */
+  readonly isAcmeDue: () => Promise<boolean>;
+  /** The agents go on trying, so a failure is no error. @returns why there is none, or null */
+  readonly orderAcme: (say: (line: string) => void) => Promise<string | null>;
+  readonly copies: {
+    /** Takes a file out of a node's brick and keeps it. The other bricks then replace it. */
+    readonly replaceFile: (node: Ip, path: string, right: string) => Promise<void>;
+  };
   /** From now on, a local directory stands in for the volume. */
   readonly becomeMirror: () => Promise<void>;
   readonly clock: Clock;

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing } from '../files/read-text.ts';
+import { timeInName } from '../files/write-archive.ts';
 import { runCommand } from '../run.ts';
 import { linkOf, recordsOf } from './own-brick.ts';
 
@@ -72,7 +73,9 @@ export async function replaceFromOthers(
     }
     const damaged = join(recordsOf(brick), 'krillmanager-damaged');
     await mkdir(damaged, { recursive: true, mode: 0o700 });
-    await rename(file, join(damaged, path.replaceAll('/', '_').slice(-200)));
+    // With the time, so that a second repair of this file does not replace the first one.
+    const name = `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`;
+    await rename(file, join(damaged, name));
   }
   // A look at its name lets the volume's client find that it is missing. It remembers names for 1 s.
   await runCommand(

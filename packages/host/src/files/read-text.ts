@@ -2,7 +2,6 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { constants as system } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type HostFiles, parseStored } from '@krillmanager/core';
 
 /** GlusterFS caches names and attributes for a second, so the attempts last slightly longer. */
 const attempts = 12;
@@ -65,14 +64,3 @@ function isStale(error: unknown): boolean {
   const { errno, code, syscall } = error as NodeJS.ErrnoException;
   return errno === -system.errno.ESTALE || (code === 'ENOENT' && syscall === 'read');
 }
-
-/** The object in a JSON file that this server wrote. */
-export const recallJson = async <T>(
-  files: Pick<HostFiles, 'read'>,
-  path: string,
-): Promise<T | null> =>
-  parseStored(
-    await files.read(path),
-    path,
-    'move it away: the agent writes it again from the volume',
-  );

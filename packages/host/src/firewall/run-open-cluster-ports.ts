@@ -10,8 +10,10 @@ import {
   type PortRange,
   parseIp,
   paths,
+  recallRecord,
   servedPorts,
   serverPorts,
+  settingsSchema,
   typedWord,
   UserError,
   usageError,
@@ -19,7 +21,6 @@ import {
   wordsOfList,
 } from '@krillmanager/core';
 import { hostFiles } from '../files/host-files.ts';
-import { recallJson } from '../files/read-text.ts';
 import { type Argv, requireRoot } from '../run.ts';
 import { type FirewallRecord, writeFirewallRecord } from './firewall-record.ts';
 import { rangeText, type Scope, worldPorts } from './nft-ruleset.ts';
@@ -91,7 +92,7 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
 
 /** The settings of the cluster if this server is a member, otherwise the defaults. */
 async function servicesHere(files: HostFiles) {
-  const stored = await recallJson<object>(files, `${paths.local}/settings.json`);
+  const stored = await recallRecord(files, `${paths.local}/settings.json`, settingsSchema);
   const settings = stored === null ? usualSettings : openSettings(stored);
   return { ports: servedPorts(settings), networks: knownNetworks(settings.access) };
 }

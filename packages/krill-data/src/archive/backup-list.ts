@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { field, schemaOf } from '@krillmanager/core';
 import { filesBelow, hashFile } from '@krillmanager/host';
 
 /** The first file of an archive. It describes the others. */
@@ -19,6 +20,9 @@ export interface BackupList {
   /** SHA-256 in hex, by path. */
   readonly files: Readonly<Record<string, string>>;
 }
+
+/** A later format may have other fields. It is refused for its number. */
+export const backupListSchema = schemaOf<BackupList>(() => field.object({ format: field.number }));
 
 export async function hashesOf(directory: string): Promise<Readonly<Record<string, string>>> {
   const hashes: Record<string, string> = {};

@@ -1,11 +1,11 @@
 import { cp, lstat, mkdir, readdir, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { hourMs, onVolume, parseStored, type UnpackedData, UserError } from '@krillmanager/core';
+import { hourMs, onVolume, parseRecord, type UnpackedData, UserError } from '@krillmanager/core';
 import { hashFile, orWhenMissing, readText, runCommand, runTar } from '@krillmanager/host';
 import { findDamage } from '../empty-files.ts';
 import { isState, layout } from '../layout.ts';
 import { readKrillVersion } from '../version.ts';
-import { type BackupList, backupList, volumePart } from './backup-list.ts';
+import { type BackupList, backupList, backupListSchema, volumePart } from './backup-list.ts';
 import { findData } from './find-data.ts';
 
 export interface OpenedBackup extends UnpackedData {
@@ -32,8 +32,9 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   const copy = join(content, 'data');
   if (found.isDirectory()) await copyFiles(await realpath(file), copy);
   else await unpack(file, content);
-  const list = parseStored<BackupList>(
+  const list = parseRecord(
     await orWhenMissing(null, readText(join(content, backupList))),
+    backupListSchema,
     `${backupList} in ${file}`,
     'take another backup',
   );

@@ -12,7 +12,7 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
-import { orWhenMissing } from '@krillmanager/host';
+import { orWhenMissing, runContainer } from '@krillmanager/host';
 import type { OpenedBackup } from '../archive/open-backup.ts';
 import { layout } from '../layout.ts';
 import { byVersion } from '../version.ts';
@@ -44,12 +44,8 @@ export async function convertData(
   await keepFromMappingKeys(join(data, layout.signers));
   const configuration = join(work, 'krill.conf');
   await writeFile(configuration, krillConf(settings), { mode: 0o600 });
-  let said = '';
-  const take = (chunk: Uint8Array): void => {
-    said = (said + Buffer.from(chunk).toString('utf8')).slice(-mostSaid);
-  };
   const spec = upgradeSpec(release, settings, { data, configuration });
-  const code = await containers.runOnce(spec, { stdin: null, stdout: take, stderr: take });
+  const { code, said } = await runContainer(containers, spec);
   if (code === 0) return;
   const from = krillVersion === null ? '' : ` ${krillVersion}`;
   throw new UserError(
@@ -68,7 +64,6 @@ async function keepFromMappingKeys(signers: string): Promise<void> {
   await writeFile(join(signers, 'version'), '"0.9.0"');
 }
 
-const mostSaid = 100_000;
 const inside = '/etc/krill.conf';
 
 /** Krill needs a token, but it ends before it listens. */

@@ -93,6 +93,10 @@ export class FakeWorld {
   ): Omit<
     Ports,
     | 'becomeMirror'
+    | 'isAcmeDue'
+    | 'orderAcme'
+    | 'copies'
+    | 'local'
     | 'krillData'
     | 'holdKrill'
     | 'rejoinParents'

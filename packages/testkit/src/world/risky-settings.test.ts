@@ -1,5 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { messageOf, onVolume, readableToAll, readJson, rootOnly } from '@krillmanager/core';
+import {
+  messageOf,
+  onVolume,
+  readableToAll,
+  readRecord,
+  rootOnly,
+  settingsSchema,
+} from '@krillmanager/core';
 import { addresses, formedWorld, release } from './crash-scenarios.ts';
 import { initWith, krillmanager } from './run-command.ts';
 
@@ -46,7 +53,7 @@ test('what is applied already stops neither an upgrade nor init, but a new user 
   const world = await formedWorld(1);
   const { files } = world.at(h1);
   const more = { ...unknownRole, ...shadow };
-  const applied = { ...(await readJson<object>(files, onVolume.settings)), ...more };
+  const applied = { ...(await readRecord(files, onVolume.settings, settingsSchema)), ...more };
   await files.write(onVolume.settings, JSON.stringify(applied), readableToAll);
   world.releases.set('next', { ...release, release: 'next' });
   expect((await krillmanager(world, h1, 'upgrade next')).code).toBe(0);

@@ -62,7 +62,7 @@ export function simulatedMachine(
   const machine: CommandMachine = {
     ...notSimulated,
     ...ports,
-    addresses: () => [ip],
+    addresses: () => node.addresses,
     hasIpv6: () => true,
     role: node.role,
     inRole,
@@ -134,6 +134,8 @@ export function simulatedMachine(
 
     reviewHold: () => Promise.reject(new Error('the simulated cluster holds no update')),
     auditCas: async () => ({ cas: [], keys: [] }),
+    isAcmeDue: async () => false,
+    orderAcme: async () => 'the simulated cluster has no ACME server',
     rejoinParents: async () => undefined,
     checkData: async () => [],
     rehearseData: async ({ data }) => {

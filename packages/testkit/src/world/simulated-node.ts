@@ -79,6 +79,7 @@ export class SimulatedNode {
   agentActive = false;
   /** Whether NGINX goes on with its former files when it is to load new ones. */
   refusesFiles = false;
+  addresses: readonly Ip[];
   freeBytes = 20 * 2 ** 30;
   readonly installation: FakeInstallation;
   readonly #releases: Surroundings['releases'];
@@ -110,6 +111,7 @@ export class SimulatedNode {
     this.#taskPortsAt = taskPortsAt;
     const { host, ip } = machine;
     this.machine = machine;
+    this.addresses = [ip];
     this.#agents = agents;
     this.#attempts = this.#newAttempts();
     this.#removal = this.#newRemovalWatch();
@@ -132,7 +134,7 @@ export class SimulatedNode {
       local: this.local,
       clock: cluster.clock,
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
-      addresses: () => [ip],
+      addresses: () => this.addresses,
       hasIpv6: () => true,
       role: 'member',
       recruitedOver: () => null,

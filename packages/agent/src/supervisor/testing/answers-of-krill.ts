@@ -1,3 +1,5 @@
+import { krillApi } from '@krillmanager/krill-api';
+
 interface State {
   /** The serials in Krill's data and in its files. */
   readonly recorded?: number;
@@ -22,3 +24,7 @@ export function answersOfKrill(state: State): Map<string, string> {
     ['/api/v1/bulk/cas/issues', JSON.stringify({ cas: issues })],
   ]);
 }
+
+/** A Krill with these answers. Null: it does not answer. */
+export const apiWith = (answer: (path: string, method: string) => Promise<Buffer | null>) =>
+  krillApi(async (path, method) => (await answer(path, method)) ?? Promise.reject(new Error(path)));

@@ -3,11 +3,12 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { stringify } from 'smol-toml';
 import { quickKeys } from '../../../../testkit/src/registry/quick-keys.ts';
 import { awaitAnswer } from '../initialise.ts';
 import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
-import { krillAnswerAt, startKrill } from '../krill-process.ts';
+import { startKrill } from '../krill-process.ts';
 
 const tool = join(import.meta.dirname, '../../../../../scripts/cargo-tool');
 
@@ -53,8 +54,8 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     environment,
     onLine: (line) => log.push(line),
   });
-  const answer = krillAnswerAt(places.socket);
-  await awaitAnswer(() => answer('/health'), AbortSignal.timeout(120_000));
+  const api = krillApi(overSocket(places.socket));
+  await awaitAnswer(api.health, AbortSignal.timeout(120_000));
   const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
   return {
     ...places,

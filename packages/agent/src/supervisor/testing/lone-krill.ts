@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
+import { ifAnswered, overSocket } from '@krillmanager/krill-api';
 import { prepareData } from '@krillmanager/krill-data';
-import { krillAnswerAt } from '../krill-process.ts';
 import { type Killable, runKrillc, startKillable } from './killable.ts';
 
 /**
@@ -68,7 +68,7 @@ export class LoneKrill {
     return this.process.reaches(async () => {
       // A task may move between the directories, and is missing for a moment when it is replaced.
       for (const tasks of ['pending', 'running', 'pending', 'running']) {
-        if ((await krillAnswerAt(this.socket)('/health')) === null) return false;
+        if ((await ifAnswered(overSocket(this.socket)('/health', 'GET'))) === null) return false;
         const names = await readdir(join(this.data, 'tasks', tasks)).catch(() => []);
         if (names.some((name) => Number.parseInt(name, 10) < Date.now() + 2000)) return false;
       }
@@ -92,7 +92,7 @@ export class LoneKrill {
 
   /** An answer of the API; null if there is no such thing. */
   async read(path: string) {
-    return JSON.parse(String(await krillAnswerAt(this.socket)(`/api/v1/${path}`)));
+    return JSON.parse(String(await ifAnswered(overSocket(this.socket)(`/api/v1/${path}`, 'GET'))));
   }
 
   /** The URIs of a publisher; undefined if there is none. */

@@ -1,5 +1,5 @@
 import { flushCompileCache } from 'node:module';
-import { krillAnswerAt } from '../krill-process.ts';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { placesBelow } from '../paths.ts';
 import { lookEveryMs } from '../policy.ts';
 import { supervise } from '../supervise.ts';
@@ -21,7 +21,7 @@ process.exit(
     say: (line) => process.stderr.write(`${line}\n`),
     signal: stop.signal,
     isVolume: async () => true,
-    answer: krillAnswerAt(places.socket),
+    api: krillApi(overSocket(places.socket)),
     majoritySeen: () => 'unknown',
     lookEveryMs,
   }),

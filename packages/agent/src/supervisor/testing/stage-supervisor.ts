@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
+import { krillApi } from '@krillmanager/krill-api';
 import { isOnFuse } from '../guard.ts';
 import { majoritySeenIn } from '../lock-keeper.ts';
 import { placesBelow } from '../paths.ts';
@@ -25,10 +26,10 @@ const code = await supervise({
   say: (line) => process.stderr.write(`${monotonicMs()} ${line}\n`),
   signal: stop.signal,
   isVolume: volume === 'fuse' ? isOnFuse : async () => !existsSync(join(root, 'not-a-volume')),
-  answer: async (path, method) => {
+  api: krillApi(async (path, method) => {
     if (method === 'POST') await appendFile(join(root, 'log'), `POST ${path}\n`);
-    return readFile(join(root, 'answers', path)).catch(() => null);
-  },
+    return readFile(join(root, 'answers', path));
+  }),
   majoritySeen: majoritySeenIn(places.majority),
   lookEveryMs: 50,
 });

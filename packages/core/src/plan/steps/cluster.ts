@@ -1,17 +1,16 @@
+import { servicesOf } from '../../config/service-settings.ts';
 import { until } from '../../execute/until.ts';
-import type {
-  AcmeAccount,
-  AcmeFiles,
-  ClusterRecord,
-  ClusterSettings,
-} from '../../model/cluster.ts';
+import type { AcmeFiles, ClusterRecord, ClusterSettings } from '../../model/cluster.ts';
 import { count } from '../../model/count.ts';
 import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
 import { agentUnit, certificateDays, patienceMs } from '../../policy.ts';
-import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
+import { readableToAll, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
+import { keepAppliedText, recordReplaced } from '../../records/applied-configuration.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { acmeAccountSchema, clusterSchema } from '../../records/stored-records.ts';
 import type { Handlers } from '../step.ts';
 
 export type ClusterStep = Readonly<
@@ -23,6 +22,9 @@ export type ClusterStep = Readonly<
   | { kind: 'certificate.issue'; names: readonly string[] }
   | { kind: 'certificate.copy'; names: readonly string[] }
   | { kind: 'acme.prepare'; directory: string }
+  | { kind: 'acme.order' }
+  | { kind: 'configuration.keep' }
+  | { kind: 'recovery.end' }
 >;
 
 const authorityName = 'Krill Manager';
@@ -31,7 +33,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
     describe: ({ cluster }) => `record the new id ${cluster.id}`,
     apply: async ({ cluster }, { ports: { files } }) => {
-      const present = await readJson<ClusterRecord>(files, onVolume.cluster);
+      const present = await readRecord(files, onVolume.cluster, clusterSchema);
       if (present !== null && present.id !== cluster.id) {
         throw new UserError(`the volume belongs to cluster ${present.id} already`, {
           hint: 'run the same command again',
@@ -96,6 +98,25 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     describe: ({ directory }) => `prepare the account at ${directory.split('/')[2]}`,
     apply: (_step, { ports, desired: { acmeFiles } }) => prepareAccount(acmeFiles, ports),
   },
+  'acme.order': {
+    describe: () => 'try to get the certificate by ACME',
+    apply: async (_step, { ports, progress, warn }) => {
+      const problem = await ports.orderAcme(progress);
+      if (problem !== null) warn?.(problem);
+    },
+  },
+  'configuration.keep': {
+    describe: () => 'keep the applied configuration for "krillmanager edit"',
+    apply: async (_step, { ports: { files }, desired: { configuration, replaces, settings } }) => {
+      if (configuration !== undefined) await keepAppliedText(configuration.reveal(), files);
+      await recordReplaced(files, replaces ?? null, servicesOf(settings));
+    },
+  },
+  'recovery.end': {
+    // A later one must ask, and begin another epoch.
+    describe: () => 'record that the interrupted recovery is complete',
+    apply: (_step, { ports }) => ports.local.remove(paths.recovery),
+  },
 };
 
 /** Keeps the key of an existing account, which may have authorizations and rate limits. */
@@ -103,7 +124,7 @@ async function prepareAccount(
   given: AcmeFiles = { authority: null, eabKey: null },
   { files, certificates }: CertificatePorts,
 ): Promise<void> {
-  const present = await readJson<AcmeAccount>(files, onVolume.acmeAccount);
+  const present = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   let key = present?.key;
   if (key === undefined) {
     const made = await certificates.accountKey();

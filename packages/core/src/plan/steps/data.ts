@@ -5,8 +5,10 @@ import { heldTogether } from '../../model/held-together.ts';
 import { messageOf } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
-import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import { readableToAll, rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { restoreSchema } from '../../records/stored-records.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
 import { inheritSecrets, keepSecrets, returnSecrets } from './inherit-secrets.ts';
@@ -150,7 +152,7 @@ const record = (files: VolumeFiles, restore: RestoreRecord): Promise<void> =>
   files.write(onVolume.restore, JSON.stringify(restore), rootOnly);
 
 async function recorded(files: VolumeFiles, id: string): Promise<RestoreRecord> {
-  const found = await readJson<RestoreRecord>(files, onVolume.restore);
+  const found = await readRecord(files, onVolume.restore, restoreSchema);
   if (found?.id === id) return found;
   throw new Error('another restore has replaced the copied data');
 }

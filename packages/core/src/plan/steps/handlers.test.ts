@@ -162,6 +162,16 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'acme.prepare', directory: 'https://acme.example/directory' },
     'prepare the account at acme.example',
   ],
+  'acme.order': [{ kind: 'acme.order' }, 'try to get the certificate by ACME'],
+  'configuration.keep': [
+    { kind: 'configuration.keep' },
+    'keep the applied configuration for "krillmanager edit"',
+  ],
+  'recovery.end': [{ kind: 'recovery.end' }, 'record that the interrupted recovery is complete'],
+  'brick.repair': [
+    { kind: 'brick.repair', node: h2, path: 'a', right: '' },
+    'replace a on 10.55.0.2 from the other bricks, and keep the corrupt file',
+  ],
   'krill.permit': [{ kind: 'krill.permit' }, 'permit the one initialisation of Krill'],
   'service.apply': [
     { kind: 'service.apply', spec: krillSpec(release, 'c1', settings) },

@@ -3,8 +3,14 @@ import { Secret } from '../../model/secret.ts';
 import { dayMs } from '../../model/units.ts';
 import { onVolume } from '../../paths.ts';
 import { covers } from '../../policy.ts';
-import { readableToAll, readJson, rootOnly } from '../../ports/files.ts';
+import { readableToAll, rootOnly } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
+import { readRecord } from '../../records/read-record.ts';
+import {
+  acmeAccountSchema,
+  acmeStateSchema,
+  formerSecretsSchema,
+} from '../../records/stored-records.ts';
 import { issueCertificate, publishCertificate } from './cluster.ts';
 import { krillsSecret } from './krill.ts';
 
@@ -35,7 +41,7 @@ export async function keepSecrets(formerData: string, files: Ports['files']): Pr
 }
 
 export async function returnSecrets(formerData: string, files: Ports['files']): Promise<void> {
-  const kept = await readJson<Record<string, string | null>>(files, keptIn(formerData));
+  const kept = await readRecord(files, keptIn(formerData), formerSecretsSchema);
   if (kept === null) return;
   for (const [path, access] of Object.entries(replaced)) {
     const text = kept[path] ?? null;
@@ -58,7 +64,7 @@ export async function inheritSecrets(read: Read, settings: ClusterSettings, port
   await files.write(onVolume.authorityKey, key, rootOnly);
   await files.write(onVolume.authority, authority, readableToAll);
   const { mode } = settings.tls;
-  const acme = await readJson<{ issued?: object }>(files, onVolume.acmeState);
+  const acme = await readRecord(files, onVolume.acmeState, acmeStateSchema);
   // Clients trust the present certificate already.
   if (mode === 'own' || (mode === 'acme' && acme?.issued !== undefined)) return;
   if (mode === 'acme') await inheritAccount(read, ports);
@@ -71,7 +77,7 @@ async function inheritAccount(read: Read, { files }: SecretPorts): Promise<void>
     await read(onVolume.acmeThumbprint),
   ];
   if (account === null || thumbprint === null) return;
-  const present = await readJson<AcmeAccount>(files, onVolume.acmeAccount);
+  const present = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   const { key }: AcmeAccount = JSON.parse(account);
   await files.write(onVolume.acmeThumbprint, thumbprint, readableToAll);
   await files.write(onVolume.acmeAccount, JSON.stringify({ ...present, key }), rootOnly);

@@ -1,14 +1,16 @@
 import { until } from '../../execute/until.ts';
-import type { ClusterRecord, Desired, MemberRecord } from '../../model/cluster.ts';
+import type { ClusterRecord, Desired, JoinMaterial } from '../../model/cluster.ts';
 import { count } from '../../model/count.ts';
 import { hostName, type Ip, type Ipv4Network } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { agentUnit, patienceMs } from '../../policy.ts';
-import { readJson, rootOnly } from '../../ports/files.ts';
+import { rootOnly } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { isMember, type PoolRecord } from '../../ports/storage-pool.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { clusterSchema, memberSchema } from '../../records/stored-records.ts';
 import { canonicalJson } from '../../services/container-spec.ts';
 import type { Release } from '../../services/services.ts';
 import type { Handlers } from '../step.ts';
@@ -26,16 +28,6 @@ export type JoinStep = Readonly<
   | { kind: 'swarm.activate'; node: Ip }
   | { kind: 'swarm.label'; node: Ip; label: string; value: string }
 >;
-
-/** What a slave needs to join. It exists only while a node is expected to join. */
-export interface JoinMaterial {
-  readonly managers: readonly Ip[];
-  /** Every node of the cluster. A slave finds its own address in this list. */
-  readonly nodes: readonly Ip[];
-  readonly token: string;
-  /** For each address, the proof that this master knows the server's join secret. */
-  readonly seals?: Readonly<Record<Ip, string>>;
-}
 
 export const joinHandlers: Handlers<JoinStep> = {
   'join.open': {
@@ -58,7 +50,7 @@ export const joinHandlers: Handlers<JoinStep> = {
       const hasJoined = async (): Promise<boolean> => {
         const status = await agents.status(node);
         progress(status?.doing);
-        const record = await readJson<MemberRecord>(files, onVolume.member(node));
+        const record = await readRecord(files, onVolume.member(node), memberSchema);
         if (record === null) return false;
         return (await swarm.nodes()).some(({ id, ready }) => id === record.swarmNodeId && ready);
       };
@@ -141,7 +133,7 @@ async function sealsFor(
   { files, seal }: Ports,
   { joinSecret, release }: Desired,
 ): Promise<JoinMaterial['seals']> {
-  const cluster = await readJson<ClusterRecord>(files, onVolume.cluster);
+  const cluster = await readRecord(files, onVolume.cluster, clusterSchema);
   if (joinSecret === undefined || cluster === null) return undefined;
   const images = Object.values(release.images);
   const sealed = nodes.map((node) => {
@@ -183,7 +175,7 @@ export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'sto
 
 /** A server's Swarm node, by a record that only a server with access to the volume can write. */
 export async function recordedNodeId({ files }: Ports, node: Ip): Promise<string> {
-  const record = await readJson<MemberRecord>(files, onVolume.member(node));
+  const record = await readRecord(files, onVolume.member(node), memberSchema);
   if (record === null) {
     throw new UserError(`${node} has not recorded its Swarm membership on the volume`, {
       hint: `see "journalctl -u krillmanager-agent" on ${node}`,

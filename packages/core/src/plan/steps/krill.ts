@@ -4,9 +4,10 @@ import { UserError } from '../../model/user-error.ts';
 import { krillUid, onVolume } from '../../paths.ts';
 import { certificateDays, patienceMs } from '../../policy.ts';
 import { krillTlsName } from '../../port-numbers.ts';
-import { readJson } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import type { ServiceState } from '../../ports/swarm.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { krillStateSchema } from '../../records/stored-records.ts';
 import type { SingletonSpec } from '../../services/container-spec.ts';
 import type { Handlers } from '../step.ts';
 import { authorityOf, type CertificatePorts, tellKrill } from './cluster.ts';
@@ -183,7 +184,7 @@ export async function issueKrillCertificate(ports: CertificatePorts): Promise<vo
 }
 
 export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {
-  return (await readJson<{ state: KrillState }>(files, onVolume.krillState))?.state ?? 'absent';
+  return (await readRecord(files, onVolume.krillState, krillStateSchema))?.state ?? 'absent';
 }
 
 const krillService = async ({ swarm }: Ports): Promise<ServiceState | undefined> =>

@@ -1,9 +1,10 @@
 import { until } from '../../execute/until.ts';
-import type { MemberRecord } from '../../model/cluster.ts';
 import type { Ip } from '../../model/ip.ts';
 import { onVolume } from '../../paths.ts';
 import { agentUnit, patienceMs } from '../../policy.ts';
-import { readableToAll, readJson } from '../../ports/files.ts';
+import { readableToAll } from '../../ports/files.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { memberSchema } from '../../records/stored-records.ts';
 import { krillLabel } from '../../services/krill.ts';
 import type { Ask, Handlers } from '../step.ts';
 import { recordedNodeId } from './join.ts';
@@ -45,7 +46,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       word: `replace ${nodes.join(' ')}`,
     }),
     apply: async ({ node }, { ports: { files, swarm } }) => {
-      const record = await readJson<MemberRecord>(files, onVolume.member(node));
+      const record = await readRecord(files, onVolume.member(node), memberSchema);
       const entries = (await swarm.nodes()).filter(
         ({ id, address }) => id === record?.swarmNodeId || address === node,
       );

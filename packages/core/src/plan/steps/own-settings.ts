@@ -3,7 +3,8 @@ import type { Desired, FormerKrill, KrillTrial } from '../../model/cluster.ts';
 import type { Ip } from '../../model/ip.ts';
 import { usageError } from '../../model/user-error.ts';
 import { krillUid, onVolume, paths } from '../../paths.ts';
-import { readableToAll, readJson, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import { readableToAll, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import { readSettings } from '../../records/read-record.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
 export type OwnSettingsStep = Readonly<
@@ -49,9 +50,7 @@ export const ownSettingsHandlers: Handlers<OwnSettingsStep> = {
   'krill.keepFormer': {
     describe: () => "keep Krill's present settings, until it has started with the new ones",
     apply: async (_step, { ports: { files } }) => {
-      const { krill, proxy, limits } = openSettings(
-        (await readJson(files, onVolume.settings)) ?? {},
-      );
+      const { krill, proxy, limits } = openSettings((await readSettings(files)) ?? {});
       const secrets = await files.read(onVolume.krillSecrets);
       const former: FormerKrill = { settings: { krill, proxy, limits }, secrets };
       await files.write(onVolume.krillFormer, JSON.stringify(former), rootOnly);

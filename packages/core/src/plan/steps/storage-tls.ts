@@ -4,7 +4,6 @@ import type { Ip } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import {
   hasTlsOptions,
-  type KeyOffer,
   type NodeCertificateList,
   newerTrust,
   type StorageTlsFacts,
@@ -14,7 +13,9 @@ import {
 } from '../../model/storage-trust.ts';
 import { onVolume, volumeName } from '../../paths.ts';
 import { agentUnit, patienceMs } from '../../policy.ts';
-import { readJson, rootOnly } from '../../ports/files.ts';
+import { rootOnly } from '../../ports/files.ts';
+import { readRecord } from '../../records/read-record.ts';
+import { keyOfferSchema, trustSchema } from '../../records/stored-records.ts';
 import type { SingletonSpec } from '../../services/container-spec.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
@@ -122,7 +123,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
 
 async function heldTrust({ ports }: StepContext): Promise<StorageTrust | null> {
   const published = (await isWritable(ports))
-    ? await readJson<StorageTrust>(ports.files, onVolume.storageTrust)
+    ? await readRecord(ports.files, onVolume.storageTrust, trustSchema)
     : null;
   return newerTrust(await ports.storageTls.trust(), published);
 }
@@ -236,7 +237,7 @@ async function offeredKeys(
     for (const ip of nodes.filter((each) => !next.has(each))) {
       // The question lets the agent look at once.
       await agents.facts(ip);
-      const found = await readJson<KeyOffer>(files, onVolume.keyOffer(ip));
+      const found = await readRecord(files, onVolume.keyOffer(ip), keyOfferSchema);
       if (found?.renewal === renewal) next.set(ip, [found.certificate]);
     }
     return next.size === nodes.length;

@@ -10,6 +10,7 @@ import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-po
 import type { Handlers, StepContext } from '../step.ts';
 
 export type VolumeStep = Readonly<
+  | { kind: 'brick.repair'; node: Ip; path: string; right: string }
   | { kind: 'volume.create'; volume: VolumeSpec }
   | { kind: 'volume.set'; volume: string; options: Readonly<Record<string, string>> }
   | { kind: 'volume.start'; volume: string; bricks: number }
@@ -36,6 +37,11 @@ export type VolumeStep = Readonly<
 >;
 
 export const volumeHandlers: Handlers<VolumeStep> = {
+  'brick.repair': {
+    describe: ({ node, path }) =>
+      `replace ${path} on ${node} from the other bricks, and keep the corrupt file`,
+    apply: ({ node, path, right }, { ports }) => ports.copies.replaceFile(node, path, right),
+  },
   'volume.create': {
     describe: ({ volume }) =>
       `create volume ${volume.name} with ${volume.replica === 1 ? 'one copy' : `${volume.replica} copies`} on ${volume.bricks.map(formatBrick).join(', ')}`,

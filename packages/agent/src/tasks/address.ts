@@ -1,0 +1,13 @@
+import { addressFault, allRoles, minuteMs } from '@krillmanager/core';
+import type { Task } from './task.ts';
+
+export const checkAddress = (): Task => ({
+  name: 'address',
+  roles: allRoles,
+  everyMs: 0,
+  deadlineMs: minuteMs,
+  run: async ({ memory, addresses }) => {
+    const lost = addressFault(memory.settings?.nodes ?? [], addresses);
+    return { faults: lost === null ? [] : [lost] };
+  },
+});

@@ -1,0 +1,43 @@
+import type { Execution, Plan, StepEvent } from '@krillmanager/core';
+import { execute } from '@krillmanager/core';
+import { progressView } from '../render/progress.ts';
+import type { Context } from './context.ts';
+import type { ClusterLock } from './take-lock.ts';
+
+/**
+ * Writes events to a log, and to standard error for people. Programs get them on standard output,
+ * one JSON object per line.
+ */
+export async function runPlan(
+  context: Context,
+  plan: Plan,
+  lock: ClusterLock,
+  given: Pick<Execution, 'desired' | 'warn'>,
+) {
+  const { machine, options, say } = context;
+  const log = machine.openLog();
+  const view = options.json ? null : progressView(machine.stderr);
+  const emit = (event: StepEvent): void => {
+    log.write(event);
+    if (view === null) context.print(event, '');
+    else view.show(event);
+  };
+  let isInterrupted = false;
+  const stopListening = machine.onInterrupt(() => {
+    isInterrupted = true;
+  });
+  try {
+    await execute(plan, {
+      ports: { ...machine, mount: lock.mount },
+      ...given,
+      emit,
+      interrupted: () => isInterrupted,
+      ready: lock.renew,
+    }).finally(() => view?.end());
+  } catch (error) {
+    say(`  details: ${log.file}`);
+    throw error;
+  } finally {
+    stopListening();
+  }
+}

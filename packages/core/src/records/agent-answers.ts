@@ -1,0 +1,60 @@
+import type { ClusterRecord } from '../model/cluster.ts';
+import type { NodeFacts } from '../model/node-facts.ts';
+import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
+import { field, recordOf } from './record-schema.ts';
+import { clusterSchema } from './stored-records.ts';
+
+const { text, textOrNull, texts, number, numberOrNull, flag, object, list, record } = field;
+
+const version = { session: text, serial: number };
+
+export const statusSchema = recordOf<NodeStatus>(() => ({
+  ip: textOrNull,
+  release: text,
+  cluster: record(clusterSchema).nullable(),
+  nodes: texts,
+  domains: object({ krill: text, rrdp: text, rsync: text }).nullable(),
+  mode: textOrNull,
+  storage: text,
+  swarm: text,
+  session: textOrNull,
+  serial: numberOrNull,
+  serving: object({ hash: textOrNull, healthy: flag, ready: flag }),
+  parts: list({ name: text, running: flag, healthy: flag }),
+  problems: texts,
+  doing: text,
+  faults: list({ code: text, what: text, todo: text }).optional(),
+  notes: texts.optional(),
+  copies: texts.optional(),
+  drainedNodes: texts.optional(),
+  brick: object({ complete: flag, aheadOf: texts.nullable() }).nullish(),
+  held: object({ ...version, points: texts }).optional(),
+  audit: object({ at: text }).nullish(),
+}));
+
+export const factsSchema = recordOf<NodeFacts>(() => ({
+  release: text,
+  hostname: text,
+  addresses: texts,
+  clockMs: number,
+  docker: object({ version: text, rootDir: text }).nullable(),
+  gluster: object({ version: text, peers: texts, connected: texts }).nullable(),
+  swarm: object({ state: text }),
+  cluster: record(clusterSchema).nullable(),
+  brick: text,
+  disks: list({ path: text, freeBytes: number }),
+  memoryBytes: number,
+  takenPorts: number.array(),
+  named: texts,
+}));
+
+/** What an agent reports to the others at `/heartbeats`. Agents of release 9a20383 leave it out. */
+export interface PeerReport {
+  readonly cluster?: ClusterRecord | null;
+  readonly serves?: RepositoryVersion | null;
+}
+
+export const peerReportSchema = recordOf<PeerReport>(() => ({
+  cluster: record(clusterSchema).nullish(),
+  serves: object(version).nullish(),
+}));

@@ -1,0 +1,51 @@
+import { openSettings, servicesOf } from '../config/service-settings.ts';
+import type { ServiceSettings } from '../model/cluster.ts';
+import { onVolume } from '../paths.ts';
+import type { VolumeFiles } from '../ports/files.ts';
+import { rootOnly } from '../ports/files.ts';
+import { canonicalJson } from '../services/container-spec.ts';
+import { readRecord } from './read-record.ts';
+import { replacedSettingsSchema } from './stored-records.ts';
+
+type Files = Pick<VolumeFiles, 'read' | 'write'>;
+
+/** Keeps the applied file for `edit` on any manager. Its comments may be secret. */
+export async function keepAppliedText(text: string, files: VolumeFiles): Promise<void> {
+  if ((await files.read(onVolume.configuration)) === text) return;
+  await files.write(onVolume.configuration, text, rootOnly);
+}
+
+/** Settings that `edit` has replaced. The files of other servers may still have them. */
+export async function readReplaced(files: Files): Promise<readonly ServiceSettings[]> {
+  const stored = (await readRecord(files, onVolume.replacedSettings, replacedSettingsSchema)) ?? [];
+  return stored.map((each) => servicesOf(openSettings(each)));
+}
+
+const mostReplaced = 50;
+
+const isSame = (one: unknown, other: unknown): boolean =>
+  canonicalJson(one) === canonicalJson(other);
+
+/**
+ * The list once these settings are applied; null if it stays.
+ * @param before what `edit` has replaced; null after `init`, which applies what a file says
+ */
+export function nextReplaced(
+  known: readonly ServiceSettings[],
+  before: ServiceSettings | null,
+  now: ServiceSettings,
+): readonly ServiceSettings[] | null {
+  const others = known.filter((each) => !isSame(each, now) && !isSame(each, before));
+  const replaced = before === null || isSame(before, now) ? others : [...others, before];
+  return isSame(replaced, known) ? null : replaced.slice(-mostReplaced);
+}
+
+export async function recordReplaced(
+  files: Files,
+  before: ServiceSettings | null,
+  now: ServiceSettings,
+): Promise<void> {
+  const replaced = nextReplaced(await readReplaced(files), before, now);
+  if (replaced !== null)
+    await files.write(onVolume.replacedSettings, JSON.stringify(replaced), rootOnly);
+}

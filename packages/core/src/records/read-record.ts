@@ -1,0 +1,71 @@
+import type { Fault } from '../model/fault.ts';
+import { openSettings } from '../config/service-settings.ts';
+import type { ClusterSettings } from '../model/cluster.ts';
+import { fault } from '../model/fault.ts';
+import { messageOf, UserError } from '../model/user-error.ts';
+import { onVolume, paths } from '../paths.ts';
+import type { HostFiles, VolumeFiles } from '../ports/files.ts';
+import type { RecordSchema } from './record-schema.ts';
+import { settingsSchema } from './stored-records.ts';
+
+export interface RecordFiles extends Pick<VolumeFiles, 'read'> {
+  /** For messages, if it is not the volume. */
+  readonly root?: string;
+}
+
+/**
+ * The record in a JSON text; null if there is no text.
+ * @throws UserError if it is damaged. Treating it as missing could undo what it records.
+ */
+export function parseRecord<T>(
+  text: string | null,
+  isRecord: RecordSchema<T>,
+  path: string,
+  hint: string,
+): T | null {
+  if (text === null) return null;
+  try {
+    const value: unknown = JSON.parse(text);
+    if (isRecord(value)) return value;
+  } catch {
+    // The parser's message would quote the text, which may be a secret.
+  }
+  throw new UserError(`${path} is damaged`, { hint });
+}
+
+/** The record in a JSON file on the volume; null if there is no such file. */
+export const readRecord = async <T>(
+  files: RecordFiles,
+  path: string,
+  schema: RecordSchema<T>,
+): Promise<T | null> =>
+  parseRecord(
+    await files.read(path),
+    schema,
+    `${files.root ?? paths.volume}/${path}`,
+    onVolumeHint,
+  );
+
+/** The same on this server's own disk. */
+export const recallRecord = async <T>(
+  files: Pick<HostFiles, 'read'>,
+  path: string,
+  schema: RecordSchema<T>,
+): Promise<T | null> => parseRecord(await files.read(path), schema, path, localHint);
+
+/** The settings that were last applied. */
+export async function readSettings(files: RecordFiles): Promise<ClusterSettings | null> {
+  const stored = await readRecord(files, onVolume.settings, settingsSchema);
+  return stored && openSettings(stored);
+}
+
+const onVolumeHint = 'correct this file, or restore it from a backup';
+const localHint = 'move it away: the agent writes it again';
+
+/** The fault, if this is the error of a damaged record. Often only its words arrive. */
+export function damagedRecord(error: unknown): Fault | null {
+  const [what, path = ''] = /(\/\S+) is damaged$/.exec(messageOf(error)) ?? [];
+  if (what === undefined || !path.startsWith(paths.state)) return null;
+  const isShared = path.startsWith(paths.volume) || path.startsWith(paths.mirror);
+  return fault('record-damaged', what, isShared ? onVolumeHint : localHint);
+}

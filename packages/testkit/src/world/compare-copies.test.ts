@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals';
+import type { Ip, StepEvent } from '@krillmanager/core';
+import { onVolume } from '@krillmanager/core';
+import { addresses, formedWorld } from './crash-scenarios.ts';
+import type { Crossing } from './crossing.ts';
+import type { FakeWorld } from './fake-world.ts';
+import { krillmanager } from './run-command.ts';
+
+const [h1, h2] = addresses(2) as unknown as [Ip, Ip];
+
+/** Runs the command while this file is corrupt on h2. @returns also the locks at each call */
+async function compare(world: FakeWorld, path = 'krill/data/a.json') {
+  const seen = new Set<string>();
+  const note = (call: string) => void seen.add(`${call} [${[...world.locks.keys()]}]`);
+  const copies = {
+    list: async (ip: Ip) => {
+      note('list');
+      return new Map([[path, ip === h2 ? 'id wrong' : 'id right']]);
+    },
+    replaceFile: async (ip: Ip) => note(`replace on ${ip}`),
+  };
+  const openLog = () => ({
+    file: '',
+    write: ({ event }: StepEvent) => void seen.add(`log ${event}`),
+  });
+  const { stdout } = await krillmanager(world, h1, 'compare-copies --json', {
+    replace: () => ({ copies, openLog }),
+  });
+  return { result: JSON.parse(stdout), seen: [...seen] };
+}
+
+test('it reads without the lock, and repairs with the lock and a log', async () => {
+  expect(await compare(await formedWorld(3))).toMatchObject({
+    result: { ok: true, mended: [{ node: h2, path: 'krill/data/a.json' }] },
+    seen: ['list []', 'log started', `replace on ${h2} [${h1},volume]`, 'log done'],
+  });
+});
+
+test('it repairs nothing while a command changes the cluster', async () => {
+  const world = await formedWorld(3);
+  await world.lock('volume', h2, 'krillmanager restore').tryLock();
+  await expect(compare(world)).rejects.toMatchObject({ exitCode: 4 });
+});
+
+test('a corrupt file of the lock does not prevent its own repair', async () => {
+  const { seen } = await compare(await formedWorld(3), onVolume.lock);
+  expect(seen).toContain(`replace on ${h2} [${h1}]`);
+});
+
+test('a command waits for a repair, but not for ever', async () => {
+  const world = await formedWorld(1);
+  await world.lock('volume', h2, 'repair of corrupt files in a brick').tryLock();
+  await expect(krillmanager(world, h1, 'restart')).rejects.toMatchObject({ exitCode: 4 });
+  let sleeps = 0;
+  const crossing: Crossing = (call, through) => {
+    if (call === 'clock.sleep' && ++sleeps === 30) world.locks.delete('volume');
+    return through();
+  };
+  expect(await krillmanager(world, h1, 'restart', { crossing })).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('Waiting for the repair'),
+  });
+});
