@@ -69,27 +69,18 @@ importers:
       '@krillmanager/docker':
         specifier: workspace:*
         version: link:../docker
-      '@krillmanager/gluster':
-        specifier: workspace:*
-        version: link:../gluster
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
-      '@krillmanager/krill-api':
+      '@krillmanager/node':
         specifier: workspace:*
-        version: link:../krill-api
-      '@krillmanager/krill-data':
+        version: link:../node
+      '@krillmanager/supervisor':
         specifier: workspace:*
-        version: link:../krill-data
+        version: link:../supervisor
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
-      smol-toml:
-        specifier: 1.9.1
-        version: 1.9.1
     devDependencies:
       playwright-core:
         specifier: 1.64.1
@@ -107,9 +98,9 @@ importers:
         specifier: workspace:*
         version: link:../krillsync
     devDependencies:
-      '@krillmanager/agent':
+      '@krillmanager/supervisor':
         specifier: workspace:*
-        version: link:../agent
+        version: link:../supervisor
 
   packages/cli:
     dependencies:
@@ -137,6 +128,12 @@ importers:
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
+      '@krillmanager/node':
+        specifier: workspace:*
+        version: link:../node
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -228,6 +225,52 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/node:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/docker':
+        specifier: workspace:*
+        version: link:../docker
+      '@krillmanager/gluster':
+        specifier: workspace:*
+        version: link:../gluster
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
+
+  packages/supervisor:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+      '@krillmanager/krill-api':
+        specifier: workspace:*
+        version: link:../krill-api
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
+      smol-toml:
+        specifier: 1.9.1
+        version: 1.9.1
+    devDependencies:
+      '@krillmanager/node':
+        specifier: workspace:*
+        version: link:../node
+
   packages/testkit:
     dependencies:
       '@krillmanager/core':
@@ -252,6 +295,12 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/node':
+        specifier: workspace:*
+        version: link:../node
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       '@types/oidc-provider':
         specifier: 9.13.1
         version: 9.13.1

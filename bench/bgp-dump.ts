@@ -10,7 +10,7 @@ import {
   settingsWith,
   startLocalKrill,
   useRealKrill,
-} from '../packages/agent/src/supervisor/testing/local-krill.ts';
+} from '../packages/supervisor/src/testing/local-krill.ts';
 
 /**
  * Measures Krill's memory without a dump of BGP, with one, and after it has loaded the next one.

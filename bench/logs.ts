@@ -4,16 +4,16 @@ import { createWriteStream, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openClusterPort } from '../packages/agent/src/cluster/cluster-port.ts';
-import type { Identity } from '../packages/agent/src/cluster/identity.ts';
-import { identityOf } from '../packages/agent/src/cluster/testing/identity-of.ts';
-import { localLog } from '../packages/agent/src/logs/local-log.ts';
-import { logsRoute, remoteLog } from '../packages/agent/src/logs/remote-log.ts';
 import { showLogs } from '../packages/cli/src/commands/logs.ts';
 import { allWritten } from '../packages/cli/src/render/write-text.ts';
 import { contextHere } from '../packages/cli/src/testing/this-machine.ts';
 import { parseIp, Secret } from '../packages/core/src/index.ts';
 import { opensslCertificates } from '../packages/host/src/index.ts';
+import { openClusterPort } from '../packages/node/src/cluster-port/cluster-port.ts';
+import type { Identity } from '../packages/node/src/cluster-port/identity.ts';
+import { localLog } from '../packages/node/src/logs/local-log.ts';
+import { logsRoute, remoteLog } from '../packages/node/src/logs/remote-log.ts';
+import { identityOf } from '../packages/node/src/testing/identity-of.ts';
 
 /**
  * Measures `krillmanager logs nginx` with a million requests on each of three nodes: the time to

@@ -1,22 +1,14 @@
 // Code that acts only through ports, for the testkit's fakes. Without adapters it loads quickly.
+
+export { takeTrust } from './api/take-trust.ts';
 export { type Readmission, readmission } from './cluster/readmission.ts';
-export { requestPath } from './cluster/requests.ts';
-export { mirrorMount, type Store } from './mirror/store.ts';
-export { type Attempts, newAttempts } from './node/attempts.ts';
-export { type RemovalWatch, removalWatch } from './node/is-removed.ts';
-export { localStore } from './node/local-store.ts';
-export { describeTick, pauseAfter, type Tick, tick, wentWrong } from './node/loop.ts';
-export { nodeFacts } from './node/node-facts.ts';
-export type { NodePorts } from './node/node-ports.ts';
-export { nodeStatus, nodesRead } from './node/node-status.ts';
-export { rejoinPool, writeTerms } from './node/recruitment.ts';
-export { reloadNginx, withHash } from './node/reload-nginx.ts';
-export type { ServedContent } from './node/served-content.ts';
-export { changeFile } from './release/change-unit.ts';
-export { recordComparison } from './storage/comparison-record.ts';
-export { storageTls } from './storage/storage-tls.ts';
-export { takeTrust } from './storage/take-trust.ts';
-export { judge } from './supervisor/guard.ts';
+export { type Attempts, newAttempts } from './reconcile/attempts.ts';
+export { type RemovalWatch, removalWatch } from './reconcile/is-removed.ts';
+export { describeTick, pauseAfter, type Tick, tick, wentWrong } from './reconcile/loop.ts';
+export type { NodePorts } from './reconcile/node-ports.ts';
+export { reloadNginx, withHash } from './reconcile/reload-nginx.ts';
+export { nodeStatus, nodesRead } from './status/node-status.ts';
+export type { ServedContent } from './status/served-content.ts';
 export { startTasks, type Tasks } from './tasks/all-tasks.ts';
 export type { Probes } from './tasks/probes.ts';
 export { newShared, type Shared } from './tasks/shared.ts';

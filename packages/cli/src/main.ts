@@ -69,26 +69,26 @@ async function volumeChild(): Promise<number> {
 }
 
 async function krillSupervisor(argv: readonly string[]): Promise<number> {
-  return (await import('@krillmanager/agent')).runKrillSupervisor(argv);
+  return (await import('@krillmanager/supervisor/supervise')).runKrillSupervisor(argv);
 }
 
 /** The agent starts this process in a container. */
 async function krillTrial(): Promise<number> {
-  return (await import('@krillmanager/agent')).runKrillTrial();
+  return (await import('@krillmanager/supervisor/trial/try-krill')).runKrillTrial();
 }
 
 /** `restore` starts this process in a container. */
 async function krillRehearsal(): Promise<number> {
-  return (await import('@krillmanager/agent')).runKrillRehearsal();
+  return (await import('@krillmanager/supervisor/trial/rehearse-krill')).runKrillRehearsal();
 }
 
 async function changeRelease(): Promise<number> {
-  return (await import('@krillmanager/agent')).runReleaseChange();
+  return (await import('@krillmanager/node/release/change-release')).runReleaseChange();
 }
 
 /** The agent starts this process itself. */
 async function uploadLogs(): Promise<number> {
-  return (await import('@krillmanager/agent')).uploadNow(output.stdout);
+  return (await import('@krillmanager/node/logs/upload-logs')).uploadNow(output.stdout);
 }
 
 /** The agent starts this process itself, while an update is held. */
@@ -100,9 +100,7 @@ async function reviewHold(argv: readonly string[]): Promise<number> {
 }
 
 async function agent(): Promise<number> {
-  const { installedRelease } = await import('@krillmanager/agent');
-  const { agentCommand } = await import('./commands/agent.ts');
-  return agentCommand(await installedRelease());
+  return (await import('@krillmanager/agent')).agentMain();
 }
 
 /** Commands with a name of their own. */

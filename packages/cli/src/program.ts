@@ -1,6 +1,6 @@
-import { logSources } from '@krillmanager/agent';
 import type { Role } from '@krillmanager/core';
 import { allRoles, membersOnly, serviceNames } from '@krillmanager/core';
+import { logSources } from '@krillmanager/node/logs/log-entry';
 import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
 import { auditCommand } from './commands/audit.ts';

@@ -5,11 +5,11 @@ import { parseIp } from '@krillmanager/core';
 import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
 import { pino } from 'pino';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { settled } from '../node/testing/settled-node.ts';
-import type { View } from '../node/view.ts';
+import { settled } from '../reconcile/testing/settled-node.ts';
+import type { View } from '../reconcile/view.ts';
 import { keepLink } from '../tasks/link.ts';
+import { problemIn } from '../tasks/testing/problem-in.ts';
 import { tryTasks } from '../tasks/testing/try-tasks.ts';
-import { problemIn } from '../testing/problem-in.ts';
 import { clusterLink, type LinkPorts } from './cluster-link.ts';
 
 /** TEST-NET-1: no machine has this address. */

@@ -8,22 +8,28 @@ import {
   paths,
 } from '@krillmanager/core';
 import { keptContext, monotonicMs } from '@krillmanager/host';
-import type { Logger } from 'pino';
-import { leads, type View } from '../node/view.ts';
-import { type ClusterPort, dial, openClusterPort, type Route } from './cluster-port.ts';
-import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
-import type { NodeState } from './heartbeat-frame.ts';
-import { type Heartbeats, startHeartbeats } from './heartbeats.ts';
+import {
+  type ClusterPort,
+  dial,
+  openClusterPort,
+  type Route,
+} from '@krillmanager/node/cluster-port/cluster-port';
+import type { NodeState } from '@krillmanager/node/cluster-port/heartbeat-frame';
 import {
   type Identity,
   type IdentityPorts,
   isGood,
   keepIdentity,
   readIdentity,
-} from './identity.ts';
+} from '@krillmanager/node/cluster-port/identity';
+import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import type { Logger } from 'pino';
+import { leads, type View } from '../reconcile/view.ts';
+import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
+import { type Heartbeats, startHeartbeats } from './heartbeats.ts';
 import { type LabelPorts, labelKeeper } from './label-keeper.ts';
 import { leadership, requestAnswers } from './leadership.ts';
-import { type MajorityRecord, writeMajority } from './majority-record.ts';
+import { writeMajority } from './majority-record.ts';
 import { type ReadmissionPorts, readmission } from './readmission.ts';
 
 export type LinkPorts = IdentityPorts & LabelPorts & ReadmissionPorts;

@@ -2,13 +2,17 @@ import { type RequestOptions, request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
 import { monotonicMs, opensslCertificates } from '@krillmanager/host';
+import {
+  type ClusterPort,
+  dial,
+  openClusterPort,
+} from '@krillmanager/node/cluster-port/cluster-port';
+import type { Identity } from '@krillmanager/node/cluster-port/identity';
+import { identityOf } from '@krillmanager/node/testing/identity-of';
+import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { type ClusterPort, dial, openClusterPort } from './cluster-port.ts';
 import { startHeartbeats } from './heartbeats.ts';
-import type { Identity } from './identity.ts';
-import type { MajorityRecord } from './majority-record.ts';
-import { identityOf } from './testing/identity-of.ts';
 
 const [first, second, stranger] = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map(parseIp) as [
   Ip,

@@ -3,9 +3,16 @@ import { type RequestOptions, request } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { Ip } from '@krillmanager/core';
-import { heartbeatProtocol } from './cluster-port.ts';
-import { type Echo, echoBytes, framesOf, parseEcho, question } from './heartbeat-frame.ts';
-import { type MajorityRecord, prolonged } from './majority-record.ts';
+import { heartbeatProtocol } from '@krillmanager/node/cluster-port/cluster-port';
+import {
+  type Echo,
+  echoBytes,
+  framesOf,
+  parseEcho,
+  question,
+} from '@krillmanager/node/cluster-port/heartbeat-frame';
+import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { prolonged } from './majority-record.ts';
 import { Sight, seenWithinMs } from './peer-table.ts';
 
 const beatEveryMs = 500;

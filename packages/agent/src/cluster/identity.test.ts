@@ -1,8 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { dayMs, onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
 import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
+import {
+  type IdentityPorts,
+  keepIdentity,
+  readIdentity,
+} from '@krillmanager/node/cluster-port/identity';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { type IdentityPorts, keepIdentity, readIdentity } from './identity.ts';
 import { signCertificate } from './leadership.ts';
 
 const ip = parseIp('10.55.0.2');

@@ -9,11 +9,15 @@ import {
 } from '@krillmanager/core';
 import type { NodeCertificates } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
-import type { View } from '../node/view.ts';
+import {
+  type NodeRequest,
+  parseRequest,
+  requestPath,
+} from '@krillmanager/node/cluster-port/requests';
+import type { View } from '../reconcile/view.ts';
 import { type SeenNode, sharesTime } from './fitness.ts';
 import type { LabelKeeper } from './label-keeper.ts';
 import type { Readmission } from './readmission.ts';
-import { type NodeRequest, parseRequest, requestPath } from './requests.ts';
 
 const otherTime =
   'this agent answers no requests of other nodes, because its clock differs from those of most nodes';

@@ -2,9 +2,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
+import { majoritySeenIn } from '@krillmanager/supervisor/lock-keeper';
+import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { parseMajority } from '@krillmanager/supervisor/majority';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { majoritySeenIn } from '../supervisor/lock-keeper.ts';
-import { type MajorityRecord, parseMajority, prolonged, writeMajority } from './majority-record.ts';
+import { prolonged, writeMajority } from './majority-record.ts';
 
 const directory = temporaryDirectory();
 const path = join(directory, 'majority.json');

@@ -1,8 +1,8 @@
 import { allRoles, type Fault, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
-import { readAcmeState } from '../certificates/acme-state.ts';
-import { describeFailure, NotReady, tryNow } from '../certificates/order-certificate.ts';
-import { volumeFault } from '../node/explain-error.ts';
-import { publishedSettings, type View } from '../node/view.ts';
+import { readAcmeState } from '@krillmanager/node/acme/acme-state';
+import { describeFailure, NotReady, tryNow } from '@krillmanager/node/acme/order-certificate';
+import { volumeFault } from '../reconcile/explain-error.ts';
+import { publishedSettings, type View } from '../reconcile/view.ts';
 import type { Findings, Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type AuditRecord, auditFindings, dayMs, minuteMs, noAudit } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { auditTasks } from './audit.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -10,8 +10,8 @@ import {
   onVolume,
   readRecord,
 } from '@krillmanager/core';
-import { auditState } from '../node/read-reports.ts';
-import { isRunning } from '../node/view.ts';
+import { auditState } from '@krillmanager/node/read-reports';
+import { isRunning } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -4,8 +4,8 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { hourMs, parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { problemIn } from '../testing/problem-in.ts';
 import { backupTasks } from './backups.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));

@@ -10,10 +10,10 @@ import {
   paths,
   until,
 } from '@krillmanager/core';
-import type { MadeBackup } from '../backup/list-backups.ts';
-import { backupsIn, isOlder } from '../backup/list-backups.ts';
-import type { View } from '../node/view.ts';
-import { settingsOf } from '../node/view.ts';
+import type { MadeBackup } from '@krillmanager/node/backup/list-backups';
+import { backupsIn, isOlder } from '@krillmanager/node/backup/list-backups';
+import type { View } from '../reconcile/view.ts';
+import { settingsOf } from '../reconcile/view.ts';
 import { copyOffSite } from './off-site.ts';
 import type { Findings, Task } from './task.ts';
 import { backOff } from './task.ts';

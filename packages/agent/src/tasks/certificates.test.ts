@@ -12,10 +12,10 @@ import {
 } from '@krillmanager/core';
 import { isPair, isSignedBy, opensslCertificates } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import type { View } from '../node/view.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import type { View } from '../reconcile/view.ts';
 import { renewCertificates } from './certificates.ts';
 import { followOwnCertificate } from './own-certificate.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];

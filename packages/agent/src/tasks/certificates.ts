@@ -7,10 +7,10 @@ import {
   issueKrillCertificate,
   minuteMs,
   onVolume,
+  readSettings,
   renewAuthority,
 } from '@krillmanager/core';
-import { publishedSettings } from '../node/view.ts';
-import { readSettings } from '@krillmanager/core';
+import { publishedSettings } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { agentPort, type ClusterSettings, krillPort, parseIp } from '@krillmanager/core';
-import { settled } from '../node/testing/settled-node.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkClosedPorts } from './closed-ports.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);

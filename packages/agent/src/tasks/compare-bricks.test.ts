@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { dayMs, fault, hourMs, minuteMs, parseIp } from '@krillmanager/core';
-import { recordComparison } from '../storage/comparison-record.ts';
+import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { comparisonTasks } from './compare-bricks.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -9,10 +9,10 @@ import {
   membersOnly,
   minuteMs,
 } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
-import { hasSettings } from '../node/view.ts';
-import type { Comparison } from '../storage/comparison-record.ts';
-import { readComparison, recordComparison } from '../storage/comparison-record.ts';
+import type { Comparison } from '@krillmanager/node/storage/comparison-record';
+import { readComparison, recordComparison } from '@krillmanager/node/storage/comparison-record';
+import type { View } from '../reconcile/view.ts';
+import { hasSettings } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { backOff, failsAfter } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
-import type { Machine } from '../machine.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import type { Machine } from '@krillmanager/node/machine';
 import { checkDisks } from './disks.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const disk = (path: string, change: Partial<DiskRoom> = {}): DiskRoom => ({

@@ -1,6 +1,6 @@
 import { allRoles, dockerFaults, membersOnly, minuteMs } from '@krillmanager/core';
-import { dockerSetup } from '../node/node-facts.ts';
-import { hasSettings, isRunning } from '../node/view.ts';
+import { dockerSetup } from '@krillmanager/node/node-facts';
+import { hasSettings, isRunning } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, parseIp, usualSettings } from '@krillmanager/core';
 import { type FirewallScope, writeFirewallRecord } from '@krillmanager/host';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { keepFirewall } from './firewall.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -15,7 +15,7 @@ import {
   readLetIn,
   writeLetIn,
 } from '@krillmanager/host';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type NodeFacts, parseIp } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { restartGlusterd } from './glusterd.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -7,7 +7,7 @@ import {
   type PoolRecord,
   volumeName,
 } from '@krillmanager/core';
-import { isDrained, settingsOf, type View } from '../node/view.ts';
+import { isDrained, settingsOf, type View } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { backOff, failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { VolumeCopies } from '../storage/poll-storage.ts';
 import { keepHealing } from './healing.ts';
+import type { VolumeCopies } from './poll-storage.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const pending = (healPending: number | null, online = 3) => ({ count: 3, online, healPending });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { first, nowMs, statusOf } from '../status-page/testing/example-cluster.ts';
+import { first, nowMs, statusOf } from '../api/status-page/testing/example-cluster.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

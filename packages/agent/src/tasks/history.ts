@@ -6,7 +6,7 @@ import {
   recallRecord,
   rootOnly,
 } from '@krillmanager/core';
-import { type History, type HistoryEvent, historySchema, record } from '../status-page/history.ts';
+import { type History, type HistoryEvent, historySchema, record } from '../status/history.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

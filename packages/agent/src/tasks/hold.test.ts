@@ -9,7 +9,7 @@ import {
   parseIp,
   usualSettings,
 } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { reviewHold } from './hold.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

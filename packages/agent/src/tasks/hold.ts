@@ -21,7 +21,7 @@ import {
   recordOf,
   statusOfAll,
 } from '@krillmanager/core';
-import { backupsIn } from '../backup/list-backups.ts';
+import { backupsIn } from '@krillmanager/node/backup/list-backups';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs, usualSettings } from '@krillmanager/core';
-import { problemIn } from '../testing/problem-in.ts';
 import { copyLogs } from './logs.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 test('logs are copied every 9 minutes, and an hour without a copy is a problem', async () => {

@@ -1,5 +1,5 @@
 import { allRoles, dayMs, hourMs, minuteMs, paths } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,8 +1,8 @@
 import { dayMs, fault, hourMs, membersOnly, messageOf } from '@krillmanager/core';
-import type { MadeBackup } from '../backup/list-backups.ts';
-import { isOlder } from '../backup/list-backups.ts';
-import type { View } from '../node/view.ts';
-import { settingsOf } from '../node/view.ts';
+import type { MadeBackup } from '@krillmanager/node/backup/list-backups';
+import { isOlder } from '@krillmanager/node/backup/list-backups';
+import type { View } from '../reconcile/view.ts';
+import { settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { settings, settled } from '../node/testing/settled-node.ts';
+import { settings, settled } from '../reconcile/testing/settled-node.ts';
 import { resolveOrigins } from './origins.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

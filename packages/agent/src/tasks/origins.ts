@@ -9,8 +9,8 @@ import {
   parseIp,
   readableToAll,
 } from '@krillmanager/core';
-import type { View } from '../node/view.ts';
-import { hasSettings, settingsOf } from '../node/view.ts';
+import type { View } from '../reconcile/view.ts';
+import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { failsAs, seeLog } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

@@ -6,8 +6,8 @@ import {
   minuteMs,
   ownAddress,
 } from '@krillmanager/core';
-import type { Lag } from '../cluster/lag.ts';
-import { lagAfterMs, lagTracker } from '../cluster/lag.ts';
+import type { Lag } from '../reconcile/lag.ts';
+import { lagAfterMs, lagTracker } from '../reconcile/lag.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

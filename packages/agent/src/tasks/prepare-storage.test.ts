@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { HostFiles, Units } from '@krillmanager/core';
-import type { Machine } from '../machine.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import type { Machine } from '@krillmanager/node/machine';
 import { prepareStorage } from './prepare-storage.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const volfile = 'volume management\nend-volume\n';

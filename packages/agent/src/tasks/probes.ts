@@ -1,6 +1,5 @@
-import type { FirewallScope } from '@krillmanager/host';
 import { paths } from '@krillmanager/core';
-import type { FirewallWish } from '@krillmanager/host';
+import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   applyClusterPorts,
   countConnections,
@@ -13,15 +12,15 @@ import {
   runCommand,
   syncGlusterdWrites,
 } from '@krillmanager/host';
-import { uploadBackups } from '../backup/off-site.ts';
-import { askPeer, httpAgents } from '../http/agents-client.ts';
-import { logRotation } from '../logs/log-rotation.ts';
-import type { Machine } from '../machine.ts';
-import { requestCounts } from '../metrics/request-counts.ts';
-import { servedBelow } from '../node/read-reports.ts';
-import { tcpReaches } from '../node/tcp-answers.ts';
-import { installationOf } from '../release/installation.ts';
-import { missingFiles } from '../trial/missing-files.ts';
+import { askPeer, httpAgents } from '@krillmanager/node/agents-client';
+import { uploadBackups } from '@krillmanager/node/backup/off-site';
+import { logRotation } from '@krillmanager/node/logs/log-rotation';
+import { requestCounts } from '@krillmanager/node/logs/request-counts';
+import type { Machine } from '@krillmanager/node/machine';
+import { servedBelow } from '@krillmanager/node/read-reports';
+import { installationOf } from '@krillmanager/node/release/installation';
+import { tcpReaches } from '@krillmanager/node/tcp-answers';
+import { missingFiles } from '@krillmanager/node/trial/missing-files';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
 export const openProbes = (machine: Machine) => ({

@@ -2,11 +2,11 @@ import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
+import { changeFile, changeUnit, changeUnitFile } from '@krillmanager/node/release/change-unit';
+import { installationOf } from '@krillmanager/node/release/installation';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { changeFile, changeUnit, changeUnitFile } from '../release/change-unit.ts';
-import { installationOf } from '../release/installation.ts';
-import { problemIn } from '../testing/problem-in.ts';
 import { followRelease, readInstallation } from './release.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const self = parseIp('10.0.0.1');

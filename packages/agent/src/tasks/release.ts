@@ -12,7 +12,12 @@ import {
   releaseOrderSchema,
   rootOnly,
 } from '@krillmanager/core';
-import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '../release/change-unit.ts';
+import {
+  changeFile,
+  changeUnit,
+  changeUnitFile,
+  changeUnitText,
+} from '@krillmanager/node/release/change-unit';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';

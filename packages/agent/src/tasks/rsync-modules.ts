@@ -1,5 +1,5 @@
 import { minuteMs, mirrorsOnly, missingModules } from '@krillmanager/core';
-import { hasSettings, settingsOf } from '../node/view.ts';
+import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -2,11 +2,11 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
+import { servedBelow } from '@krillmanager/node/read-reports';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { servedBelow } from '../node/read-reports.ts';
-import { settled } from '../node/testing/settled-node.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const session = '1f6c2a9e-0f1b-4c57-9a52-000000000001';

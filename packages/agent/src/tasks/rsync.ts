@@ -1,7 +1,7 @@
 import { allRoles, type Fault, fault, minuteMs, notificationName, paths } from '@krillmanager/core';
-import type { Lag } from '../cluster/lag.ts';
-import { lagTracker } from '../cluster/lag.ts';
-import { hasSettings, settingsOf } from '../node/view.ts';
+import type { Lag } from '../reconcile/lag.ts';
+import { lagTracker } from '../reconcile/lag.ts';
+import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Findings, Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

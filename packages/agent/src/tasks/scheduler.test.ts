@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { allRoles, dayMs, hourMs, membersOnly, minuteMs } from '@krillmanager/core';
-import { problemIn } from '../testing/problem-in.ts';
 import type { Task } from './task.ts';
 import { backOff } from './task.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 /** A task that runs every minute. @returns also the seconds at which it has run */

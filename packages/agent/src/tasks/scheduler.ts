@@ -1,8 +1,8 @@
 import type { Clock } from '@krillmanager/core';
 import { durationText, fault, isFresh, messageOf, minuteMs } from '@krillmanager/core';
-import type { Metric } from '../metrics/metrics-text.ts';
-import type { View } from '../node/view.ts';
-import { leads } from '../node/view.ts';
+import type { Metric } from '@krillmanager/node/metrics-text';
+import type { View } from '../reconcile/view.ts';
+import { leads } from '../reconcile/view.ts';
 import type { Findings, Interval, Task } from './task.ts';
 import { failsAfter, seeLog } from './task.ts';
 

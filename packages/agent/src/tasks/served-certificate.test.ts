@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
 import type { judgeServer } from '@krillmanager/host';
-import { settled } from '../node/testing/settled-node.ts';
-import type { View } from '../node/view.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import { settled } from '../reconcile/testing/settled-node.ts';
+import type { View } from '../reconcile/view.ts';
 import { checkServedCertificate } from './served-certificate.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 /** A node that serves. */

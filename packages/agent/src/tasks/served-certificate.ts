@@ -7,7 +7,7 @@ import {
   paths,
 } from '@krillmanager/core';
 import { isSignedBy, type judgeServer } from '@krillmanager/host';
-import { hasSettings, isRunning, settingsOf } from '../node/view.ts';
+import { hasSettings, isRunning, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { settingsWith } from '../supervisor/testing/local-krill.ts';
+import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
 import { checkSettings } from './settings.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

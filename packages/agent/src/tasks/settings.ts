@@ -1,6 +1,6 @@
 import { allRoles, describeRisk, minuteMs } from '@krillmanager/core';
-import { hasSettings, settingsOf } from '../node/view.ts';
-import { appliedSecrets, settingsRisks } from '../trial/settings-risks.ts';
+import { appliedSecrets, settingsRisks } from '@krillmanager/node/trial/settings-risks';
+import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

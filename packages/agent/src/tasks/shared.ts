@@ -1,8 +1,8 @@
 import type { Fault, HeldUpdate, Installation, StorageHealth } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
-import type { Lag } from '../cluster/lag.ts';
-import type { History } from '../status-page/history.ts';
-import type { VolumeCopies } from '../storage/poll-storage.ts';
+import type { Lag } from '../reconcile/lag.ts';
+import type { History } from '../status/history.ts';
+import type { VolumeCopies } from './poll-storage.ts';
 
 /** What tasks tell each other, the loop and the routes. Each field has one writer. */
 export const newShared = () => ({

@@ -1,10 +1,10 @@
 import { expect, jest, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
-import type { NodePorts } from '../node/node-ports.ts';
-import type { View } from '../node/view.ts';
-import { storagePollMs } from '../storage/poll-storage.ts';
-import { problemIn } from '../testing/problem-in.ts';
+import type { NodePorts } from '../reconcile/node-ports.ts';
+import type { View } from '../reconcile/view.ts';
+import { storagePollMs } from './poll-storage.ts';
 import { storageTasks } from './storage.ts';
+import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;

@@ -1,8 +1,8 @@
 import { count, type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager/core';
-import { volumeFault } from '../node/explain-error.ts';
-import type { View } from '../node/view.ts';
-import type { StoragePorts } from '../storage/poll-storage.ts';
-import { pollStorage, storagePollMs } from '../storage/poll-storage.ts';
+import { volumeFault } from '../reconcile/explain-error.ts';
+import type { View } from '../reconcile/view.ts';
+import type { StoragePorts } from './poll-storage.ts';
+import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/node/machine';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
-import type { Machine } from '../machine.ts';
 import type { Probes } from './probes.ts';
 import type { SchedulerPorts } from './scheduler.ts';
 import type { Shared } from './shared.ts';

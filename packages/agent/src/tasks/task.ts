@@ -1,7 +1,7 @@
 import type { Fault, FaultCode, NodeStatus, Role } from '@krillmanager/core';
 import { fault, messageOf } from '@krillmanager/core';
-import { volumeFault } from '../node/explain-error.ts';
-import type { View } from '../node/view.ts';
+import { volumeFault } from '../reconcile/explain-error.ts';
+import type { View } from '../reconcile/view.ts';
 
 /** What a task has found. It holds until the task's next success. */
 export interface Findings {

@@ -1,8 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
 import { hourMs } from '@krillmanager/core';
+import {
+  settingsWith,
+  startLocalKrill,
+  useRealKrill,
+} from '@krillmanager/supervisor/testing/local-krill';
 import { type Audited, auditCas } from '../audit-cas.ts';
 
 export const repository = 'rsync://rsync.lab/repo/';

@@ -1,6 +1,5 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { installedRelease } from '@krillmanager/agent';
 import { type Audited, auditCas, type RsyncShell } from '@krillmanager/audit';
 import {
   type ClusterSettings,
@@ -17,6 +16,7 @@ import {
   writable,
 } from '@krillmanager/core';
 import { orWhenMissing, runContainer, withWorkDirectory } from '@krillmanager/host';
+import { installedRelease } from '@krillmanager/node/release/installed-release';
 
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { auditState, localStore } from '@krillmanager/agent';
 import {
   type AuditRecord,
   auditFindings,
@@ -16,6 +15,8 @@ import {
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import { auditState } from '@krillmanager/node/read-reports';
 import { rarely } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 

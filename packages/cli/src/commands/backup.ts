@@ -1,4 +1,3 @@
-import { localStore, uploadBackup } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   hardwareSigners,
@@ -8,6 +7,8 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { backupName, makeBackup } from '@krillmanager/krill-data';
+import { uploadBackup } from '@krillmanager/node/backup/off-site';
+import { localStore } from '@krillmanager/node/local-store';
 import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { findKrill } from '../backup/find-krill.ts';
 import { describeSource, readKrill } from '../backup/read-krill.ts';

@@ -1,4 +1,3 @@
-import { localStore, recordComparison } from '@krillmanager/agent';
 import type { ClusterSettings, Step } from '@krillmanager/core';
 import {
   count,
@@ -10,6 +9,8 @@ import {
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';

@@ -1,5 +1,5 @@
-import { localStore } from '@krillmanager/agent';
 import { type Agents, type Ip, statusOfAll, UserError } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
 import {
   copyLeft,
   leaveSteps,

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { LogEntry, NodeLog } from '@krillmanager/agent';
 import { parseIp } from '@krillmanager/core';
+import type { NodeLog } from '@krillmanager/node/logs/cluster-logs';
+import type { LogEntry } from '@krillmanager/node/logs/log-entry';
 import { contextHere } from '../testing/this-machine.ts';
 import { showLogs } from './logs.ts';
 

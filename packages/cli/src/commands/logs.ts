@@ -1,15 +1,13 @@
+import { type Ip, membersOnly, messageOf, UserError, usageError } from '@krillmanager/core';
+import { clusterLogs, type NodeLog } from '@krillmanager/node/logs/cluster-logs';
 import {
-  clusterLogs,
   isLogSource,
-  keepLast,
   type LogEntry,
   type LogQuery,
   logSources,
-  mergeByTime,
-  type NodeLog,
-  withinTime,
-} from '@krillmanager/agent';
-import { type Ip, membersOnly, messageOf, UserError, usageError } from '@krillmanager/core';
+} from '@krillmanager/node/logs/log-entry';
+import { keepLast, withinTime } from '@krillmanager/node/logs/log-streams';
+import { mergeByTime } from '@krillmanager/node/logs/merge-by-time';
 import type { Options } from '../given-options.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';

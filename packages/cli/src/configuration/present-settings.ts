@@ -1,4 +1,3 @@
-import { localStore, type Machine } from '@krillmanager/agent';
 import {
   addressFault,
   type ClusterSettings,
@@ -10,6 +9,8 @@ import {
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import type { Machine } from '@krillmanager/node/machine';
 
 export type SettingsPlaces = Pick<Machine, 'mount' | 'files' | 'local'>;
 

@@ -1,4 +1,3 @@
-import { appliedSecrets, settingsRisks } from '@krillmanager/agent';
 import {
   describeRisk,
   NodeErrors,
@@ -8,6 +7,7 @@ import {
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
+import { appliedSecrets, settingsRisks } from '@krillmanager/node/trial/settings-risks';
 
 interface Wanted {
   readonly settings: ServiceSettings;

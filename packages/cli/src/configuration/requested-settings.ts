@@ -1,4 +1,3 @@
-import type { Machine } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   type Configuration,
@@ -11,6 +10,7 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/node/machine';
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
 import { readGivenFiles } from './given-files.ts';

@@ -1,4 +1,3 @@
-import { localStore, type Machine, writeTerms } from '@krillmanager/agent';
 import {
   type Agents,
   agentUnit,
@@ -23,6 +22,9 @@ import {
   readJoinSecret,
   writeFirewallRecord,
 } from '@krillmanager/host';
+import { localStore } from '@krillmanager/node/local-store';
+import type { Machine } from '@krillmanager/node/machine';
+import { writeTerms } from '@krillmanager/node/recruitment';
 import type { Options } from '../given-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

@@ -1,5 +1,7 @@
-import { type Machine, NotReady, type Obtained } from '@krillmanager/agent';
 import { until } from '@krillmanager/core';
+import { NotReady } from '@krillmanager/node/acme/order-certificate';
+import type { Obtained } from '@krillmanager/node/acme/public-certificate';
+import type { Machine } from '@krillmanager/node/machine';
 
 const takesMs = 300_000;
 /** NGINX loads its new configuration a moment after a change. */

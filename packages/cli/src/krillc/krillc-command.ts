@@ -1,7 +1,6 @@
 import { createReadStream, statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { localStore, readHeldUpdate } from '@krillmanager/agent';
 import {
   type ContainerSpec,
   describeFault,
@@ -19,6 +18,8 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import { readHeldUpdate } from '@krillmanager/node/read-reports';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

@@ -1,4 +1,3 @@
-import { forgetTerms, type Machine } from '@krillmanager/agent';
 import {
   agentUnit,
   type Brick,
@@ -9,6 +8,8 @@ import {
   paths,
   volumeName,
 } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/node/machine';
+import { forgetTerms } from '@krillmanager/node/recruitment';
 import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<

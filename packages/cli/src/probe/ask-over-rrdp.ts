@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
-import { certificateTimeProblem } from '@krillmanager/agent';
 import { mebibyte, messageOf } from '@krillmanager/core';
 import { describeCertificate, errorCode, judgeAsClient, verifyServerAt } from '@krillmanager/host';
+import { certificateTimeProblem } from '@krillmanager/node/ask-nginx';
 import { type AddressResult, shown, unknownResult } from './address-result.ts';
 import { type Answer, type Client, fetchFrom } from './fetch-from-address.ts';
 

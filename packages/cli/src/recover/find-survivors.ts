@@ -1,4 +1,3 @@
-import { localStore, type Machine } from '@krillmanager/agent';
 import {
   type Agents,
   agentPort,
@@ -11,6 +10,8 @@ import {
   rootOnly,
   UserError,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import type { Machine } from '@krillmanager/node/machine';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 

@@ -1,5 +1,5 @@
-import { logSources } from '@krillmanager/agent';
 import { agentUnit, paths, volumeName } from '@krillmanager/core';
+import { logSources } from '@krillmanager/node/logs/log-entry';
 
 export type Argv = readonly [program: string, ...rest: string[]];
 

@@ -1,6 +1,5 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { appliedSecrets } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   onVolume,
@@ -12,6 +11,7 @@ import {
 } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { type KrillConf, type OpenedBackup, readKrillConf } from '@krillmanager/krill-data';
+import { appliedSecrets } from '@krillmanager/node/trial/settings-risks';
 import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import type { CommandMachine } from '../run/machine.ts';
 

@@ -3,11 +3,15 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { rehearseKrill } from '@krillmanager/agent';
-import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
 import { minuteMs } from '@krillmanager/core';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { checkData, copyForTrial, findOtherParties, readKrillConf } from '@krillmanager/krill-data';
+import {
+  settingsWith,
+  startLocalKrill,
+  useRealKrill,
+} from '@krillmanager/supervisor/testing/local-krill';
+import { rehearseKrill } from '@krillmanager/supervisor/trial/rehearse-krill';
 import { eventually } from '../../../testkit/src/proof/until.ts';
 import { rejoinParents } from './rejoin-parents.ts';
 

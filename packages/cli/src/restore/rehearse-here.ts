@@ -1,15 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
-  imagesToLoad,
-  installedRelease,
-  loadImages,
-  type Machine,
-  type Rehearsal,
-  rehearsalPlaces,
-  tryKrillOffline,
-} from '@krillmanager/agent';
-import {
   type ClusterSettings,
   type Containers,
   executable,
@@ -37,6 +28,11 @@ import {
   type OpenedBackup,
   type OtherParties,
 } from '@krillmanager/krill-data';
+import type { Machine } from '@krillmanager/node/machine';
+import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { imagesToLoad, loadImages } from '@krillmanager/node/release/load-images';
+import { tryKrillOffline } from '@krillmanager/node/trial/try-krill-offline';
+import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
 
 type Ports = Pick<Machine, 'containers' | 'local' | 'clock'>;
 

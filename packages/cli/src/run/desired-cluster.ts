@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import type { InstalledRelease } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   type Desired,
@@ -8,6 +7,7 @@ import {
   volumeFor,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
+import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
 
 type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
 

@@ -1,20 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
-import type { Machine } from '@krillmanager/agent';
-import {
-  askForTrial,
-  clusterCopies,
-  collectFacts,
-  fetchExport,
-  holdKrill,
-  httpAgents,
-  installedRelease,
-  isForeign,
-  openMachine,
-  tcpReaches,
-  tryServing,
-} from '@krillmanager/agent';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,
@@ -48,6 +34,16 @@ import {
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
+import { httpAgents, isForeign } from '@krillmanager/node/agents-client';
+import { fetchExport } from '@krillmanager/node/backup/fetch-export';
+import type { Machine } from '@krillmanager/node/machine';
+import { collectFacts, openMachine } from '@krillmanager/node/machine';
+import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { clusterCopies } from '@krillmanager/node/storage/copy-routes';
+import { tcpReaches } from '@krillmanager/node/tcp-answers';
+import { askForTrial } from '@krillmanager/node/trial/trial-route';
+import { tryServing } from '@krillmanager/node/trial/try-serving';
+import { holdKrill } from '@krillmanager/supervisor/hold-krill';
 import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';

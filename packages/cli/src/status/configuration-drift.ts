@@ -1,4 +1,3 @@
-import { localStore } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   canonicalJson,
@@ -8,6 +7,7 @@ import {
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
 import type { CommandMachine } from '../run/machine.ts';
 
 export interface ConfigurationDrift {

@@ -1,12 +1,11 @@
 import { stat } from 'node:fs/promises';
+import { messageOf, UserError, usageError } from '@krillmanager/core';
+import { hashFile, orWhenMissing } from '@krillmanager/host';
+import { runInstall, unpackRelease } from '@krillmanager/node/release/change-release';
 import {
   type InstalledRelease,
   installedRelease,
-  runInstall,
-  unpackRelease,
-} from '@krillmanager/agent';
-import { messageOf, UserError, usageError } from '@krillmanager/core';
-import { hashFile, orWhenMissing } from '@krillmanager/host';
+} from '@krillmanager/node/release/installed-release';
 
 /** A release archive whose format, processor and hashes fit. */
 export interface ReleaseArchive {

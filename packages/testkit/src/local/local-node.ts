@@ -3,9 +3,13 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { settingsWith, startLocalKrill, useRealKrill } from '@krillmanager/agent/local-krill';
 import { type ClusterSettings, parseIp, servingView } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
+import {
+  settingsWith,
+  startLocalKrill,
+  useRealKrill,
+} from '@krillmanager/supervisor/testing/local-krill';
 import type { Repository } from '../proof/relying-party.ts';
 import { LocalNginx } from '../web/local-nginx.ts';
 import { servingCertificates } from '../web/serving-certificates.ts';

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { makeBackup, writeExport } from '@krillmanager/krill-data';
-import { standStillOf } from '../../../agent/src/backup/stand-still.ts';
+import { standStillOf } from '@krillmanager/supervisor/export/stand-still';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { eventually } from './until.ts';
 

@@ -1,4 +1,4 @@
-import { openBrowser } from '../../../agent/src/status-page/testing/browser.ts';
+import { openBrowser } from '../../../agent/src/api/status-page/testing/browser.ts';
 import { eventually } from './until.ts';
 
 export type KrillBrowser = Awaited<ReturnType<typeof openKrill>>;

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { type AcmePorts, obtainCertificate, readAcmeState } from '@krillmanager/agent';
 import {
   type ClusterSettings,
   hourMs,
@@ -13,6 +12,8 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { isSignedBy, opensslCertificates } from '@krillmanager/host';
+import { type AcmePorts, readAcmeState } from '@krillmanager/node/acme/acme-state';
+import { obtainCertificate } from '@krillmanager/node/acme/public-certificate';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';

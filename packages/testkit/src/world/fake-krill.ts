@@ -1,4 +1,3 @@
-import { judge } from '@krillmanager/agent/logic';
 import {
   type ClusterSettings,
   krillUid,
@@ -7,6 +6,7 @@ import {
   repositoryUris,
 } from '@krillmanager/core';
 import { caObjects, repository } from '@krillmanager/krill-data/testing/sample-data';
+import { judge } from '@krillmanager/supervisor/guard';
 import type { FakeService } from '../fakes/swarm-world.ts';
 import type { VolumeTree } from './volume-tree.ts';
 

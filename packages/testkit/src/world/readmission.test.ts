@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { type Readmission, readmission, requestPath } from '@krillmanager/agent/logic';
+import { type Readmission, readmission } from '@krillmanager/agent/logic';
 import {
   type Ip,
   type JoinMaterial,
@@ -9,6 +9,7 @@ import {
   Secret,
   type Swarm,
 } from '@krillmanager/core';
+import { requestPath } from '@krillmanager/node/cluster-port/requests';
 import { FakeCluster } from '../fakes/fake-cluster.ts';
 import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
 

@@ -1,22 +1,17 @@
-import type { Store, TaskPorts, Tasks } from '@krillmanager/agent/logic';
+import type { TaskPorts, Tasks } from '@krillmanager/agent/logic';
 import {
   type Attempts,
   describeTick,
-  localStore,
-  mirrorMount,
   type NodePorts,
   newAttempts,
   newShared,
-  nodeFacts,
   nodeStatus,
   nodesRead,
   pauseAfter,
   type RemovalWatch,
-  rejoinPool,
   removalWatch,
   type ServedContent,
   startTasks,
-  storageTls,
   type Tick,
   takeTrust,
   tick,
@@ -43,6 +38,12 @@ import {
   type TrustOffer,
   volumeName,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import { nodeFacts } from '@krillmanager/node/node-facts';
+import { rejoinPool } from '@krillmanager/node/recruitment';
+import { storageTls } from '@krillmanager/node/storage/storage-tls';
+import type { Store } from '@krillmanager/node/store';
+import { mirrorMount } from '@krillmanager/node/store';
 import type { FakeCluster, FakeMachine } from '../fakes/fake-cluster.ts';
 import { type PoolWorld, uuidOf } from '../fakes/pool-world.ts';
 import { FakeHostFiles } from './fake-host-files.ts';

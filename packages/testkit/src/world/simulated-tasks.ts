@@ -1,8 +1,8 @@
 import type { Probes, TaskPorts } from '@krillmanager/agent/logic';
-import { recordComparison } from '@krillmanager/agent/logic';
 import type { RepositoryVersion } from '@krillmanager/core';
 import { auditFindings, noAudit, onVolume, readableToAll, rootOnly } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
+import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { isFakePair } from './fake-certificates.ts';
 
 /** The part of a simulated server that its tasks see. */

@@ -1,5 +1,5 @@
 import { dayMs } from '@krillmanager/core';
-import { settled } from '../../node/testing/settled-node.ts';
+import { settled } from '../../reconcile/testing/settled-node.ts';
 import { scheduler } from '../scheduler.ts';
 import { newShared } from '../shared.ts';
 import type { Findings, Task } from '../task.ts';

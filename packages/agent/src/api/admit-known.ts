@@ -1,0 +1,74 @@
+import { BlockList } from 'node:net';
+import {
+  type Clock,
+  familyOf,
+  type HostFiles,
+  type Ip,
+  knownNetworks,
+  parseIp,
+} from '@krillmanager/core';
+import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import { localStore } from '@krillmanager/node/local-store';
+import type { Caller } from './caller.ts';
+import { addressOf } from './caller.ts';
+import type { Admits } from './serve.ts';
+
+const openPaths = ['/live', '/ready'];
+const rememberedForMs = 1000;
+
+interface KnownSources {
+  readonly local: HostFiles;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly addresses: () => readonly Ip[];
+  readonly admitted: () => readonly Ip[];
+}
+
+/** Any caller may ask whether this node is ready. Only known addresses may read its status. */
+export function admitKnown({ local, clock, addresses, admitted }: KnownSources): Admits {
+  const recall = sharedAnswer(() => localStore(local).recall(), clock, rememberedForMs);
+  const acquaintances = async (): Promise<Acquaintances> => {
+    const { cluster, settings } = await recall();
+    // Without a list of nodes it cannot tell them from others.
+    if (settings === null) return { cluster: null, servers: [], networks: [] };
+    const servers = [...settings.nodes, ...admitted(), ...addresses()];
+    return { cluster: cluster?.id ?? null, servers, networks: knownNetworks(settings.access) };
+  };
+  return async (path, caller) => {
+    if (openPaths.includes(path)) return true;
+    // If the agent's memory is damaged, other nodes must still be able to show that.
+    const known = await acquaintances().catch(() => null);
+    return known === null || mayAsk(caller, known);
+  };
+}
+
+/** Callers that may read more than whether the agent is alive and ready. */
+export interface Acquaintances {
+  /** The server's own cluster; null if it is in none. Any master may ask such a server. */
+  readonly cluster: string | null;
+  readonly servers: readonly Ip[];
+  /** Addresses and networks outside the cluster. */
+  readonly networks: readonly string[];
+}
+
+/**
+ * If the cluster removed a server while it was off, no list contains it. It must still be able to
+ * ask whether it is a member. It knows the cluster's full id, which no other machine gets.
+ */
+export function mayAsk(caller: Caller, { cluster, servers, networks }: Acquaintances): boolean {
+  if (cluster === null || caller.cluster === cluster) return true;
+  const ip = addressOf(caller);
+  if (ip === null) return false;
+  if (isLoopback(ip)) return true;
+  const family = familyOf(ip);
+  const known = new BlockList();
+  // Only networks of the same family: for Node, "::/0" contains all IPv4 addresses too.
+  for (const network of [...servers, ...networks]) {
+    const [of = '', length] = network.split('/');
+    if (familyOf(parseIp(of)) !== family) continue;
+    if (length === undefined) known.addAddress(of, family);
+    else known.addSubnet(of, Number(length), family);
+  }
+  return known.check(ip, family);
+}
+
+const isLoopback = (ip: Ip): boolean => ip === '::1' || ip.startsWith('127.');

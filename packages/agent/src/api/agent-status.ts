@@ -1,0 +1,68 @@
+import type { NodeStatus } from '@krillmanager/core';
+import {
+  checkSpare,
+  describeDistance,
+  type Fault,
+  type IpFamily,
+  managersFor,
+  observeSpare,
+  ownAddress,
+  type Spare,
+} from '@krillmanager/core';
+import type { ContextOf } from '@krillmanager/host';
+import { httpAgents } from '@krillmanager/node/agents-client';
+import type { Machine } from '@krillmanager/node/machine';
+import type { ClusterLink } from '../cluster/cluster-link.ts';
+import type { Tick } from '../reconcile/loop.ts';
+import { statusNow } from '../status/status-now.ts';
+import type { Tasks } from '../tasks/all-tasks.ts';
+
+/** What the agent knows between two looks. */
+export interface Known {
+  /** The last successful look. */
+  tick: Tick | null;
+  /** Why the last look failed; null if it succeeded. */
+  blind: Fault | null;
+  doing: string;
+  recruitedOver: IpFamily | null;
+}
+
+/** Whether this server can be spared; null if it is in no cluster. */
+export async function spareNow({ pool }: Machine, tick: Tick | null): Promise<Spare | null> {
+  const { settings = null } = tick?.view.memory ?? {};
+  const self = ownAddress(settings?.nodes ?? [], tick?.view.addresses ?? []);
+  if (settings === null || self === null) return null;
+  const { nodes } = settings;
+  const cluster = { nodes, settings, managers: managersFor(settings, nodes.length) };
+  return checkSpare(self, await observeSpare({ pool, agents: httpAgents() }, cluster));
+}
+
+/** The status of this node; null before the agent's first look. */
+export async function agentStatus(
+  { tick, blind, doing }: Known,
+  { machine, release, tasks, link, contextOf }: Reporters,
+): Promise<NodeStatus | null> {
+  if (tick === null) return null;
+  const found = tasks.sources();
+  const distance = describeDistance(link.roundTrips());
+  const status = await statusNow(machine, {
+    ...found,
+    release,
+    tick,
+    doing,
+    contextOf,
+    swarmDrained: link.swarmDrained(),
+    faults: blind === null ? found.faults : [blind, ...found.faults],
+    notes: distance === null ? found.notes : [...found.notes, distance],
+  });
+  tasks.learn(status);
+  return status;
+}
+
+interface Reporters {
+  readonly machine: Machine;
+  readonly release: string;
+  readonly tasks: Tasks;
+  readonly link: ClusterLink;
+  readonly contextOf: ContextOf;
+}

@@ -1,0 +1,36 @@
+import {
+  type Agents,
+  type Clock,
+  describeFault,
+  type NodeStatus,
+  statusOfAll,
+  summarise,
+} from '@krillmanager/core';
+import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import type { Answer, Routes } from './serve.ts';
+
+/** An uptime service asks from several places, and each answer asks all nodes. */
+const answerForMs = 1000;
+
+interface HealthPorts {
+  /** Null before the agent's first look at its node. */
+  readonly status: () => Promise<NodeStatus | null>;
+  readonly agents: Pick<Agents, 'status'>;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/** 200 only if `krillmanager status` on this node would end with 0. */
+export function healthRoute({ status, agents, clock }: HealthPorts): Pick<Routes, '/health'> {
+  const judge = async (): Promise<Answer> => {
+    const own = await status();
+    if (own === null) {
+      return { status: 503, body: { ok: false, problems: ['the agent has just started'] } };
+    }
+    const { ok, faults } = summarise(own, await statusOfAll(own.nodes, agents));
+    const problems = faults.map((each) =>
+      [each.nodes.join(', '), describeFault(each)].filter(Boolean).join(': '),
+    );
+    return { status: ok ? 200 : 503, body: { ok, problems } };
+  };
+  return { '/health': sharedAnswer(judge, clock, answerForMs) };
+}

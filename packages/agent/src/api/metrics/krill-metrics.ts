@@ -1,0 +1,50 @@
+import { request } from 'node:https';
+import {
+  type HostFiles,
+  krillTlsName,
+  messageOf,
+  nginxHealthPort,
+  paths,
+} from '@krillmanager/core';
+import type { ContextOf } from '@krillmanager/host';
+import { metricsType } from '@krillmanager/node/metrics-text';
+import type { Answer } from '../serve.ts';
+
+/** Prometheus itself waits for 10 s. */
+const deadlineMs = 9000;
+
+/** On this address, this node's NGINX leads to Krill, wherever it runs (templates/nginx.conf). */
+const krillProxy = { host: '127.0.0.2', port: nginxHealthPort };
+
+/** Krill's own metrics. A large registry has many, so they are passed on as they come. */
+export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = krillProxy) {
+  return async (): Promise<Answer> => {
+    const ca = (await local.read(`${paths.serving}/tls/authority.pem`)) ?? '';
+    const options = {
+      ...proxy,
+      servername: krillTlsName,
+      secureContext: contextOf({ ca }),
+      agent: false,
+      path: '/metrics',
+      headers: { host: krillTlsName },
+      timeout: deadlineMs,
+    };
+    return new Promise((resolve) => {
+      const fail = (why: string) =>
+        resolve({
+          status: 503,
+          body: { error: `Krill gives no metrics: ${why}; see "krillmanager status"` },
+        });
+      const asked = request(options, (answer) => {
+        if (answer.statusCode === 200) {
+          return resolve({ status: 200, body: answer, type: metricsType });
+        }
+        answer.resume();
+        return fail(`status ${answer.statusCode}`);
+      });
+      asked.on('timeout', () => asked.destroy(new Error(`no answer within ${deadlineMs} ms`)));
+      asked.on('error', (error) => fail(messageOf(error)));
+      asked.end();
+    });
+  };
+}

@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, test } from '@jest/globals';
+import { describeFault, fault, type NodeStatus } from '@krillmanager/core';
+import { requestCounts } from '@krillmanager/node/logs/request-counts';
+import { metricsText } from '@krillmanager/node/metrics-text';
+import { nodeMetrics } from './node-metrics.ts';
+
+const status = {
+  release: 'r',
+  parts: [],
+  problems: [],
+  session: null,
+  serial: null,
+  storage: 'ok',
+  serving: { ready: true },
+} as unknown as NodeStatus;
+
+const found = {
+  status,
+  health: {},
+  publishedAt: undefined,
+  disks: [],
+  connections: null,
+  others: {},
+  copies: null,
+  usage: [],
+  backupEverySeconds: undefined,
+};
+
+test('the faults of a node are counted by their code', async () => {
+  const faults = [
+    fault('disk-full', '/a', 'act'),
+    fault('disk-full', '/b', 'act'),
+    fault('copy-down', 'down', 'act'),
+  ];
+  const faulty = { ...status, faults, problems: faults.map(describeFault) };
+  const lines = (await metricsText(nodeMetrics({ ...found, status: faulty }))).split('\n');
+  expect(lines.filter((line) => /^krillmanager_(faults|problems)/.test(line))).toEqual([
+    'krillmanager_problems 3',
+    'krillmanager_faults{code="disk-full"} 2',
+    'krillmanager_faults{code="copy-down"} 1',
+  ]);
+});
+
+test.each(['alerts.yml', 'dashboard.json'])('%s uses only metrics that nodes have', (file) => {
+  const clock = { now: () => 0, sleep: async () => undefined };
+  const all = [...nodeMetrics(found), ...requestCounts(clock, tmpdir()).metrics()];
+  const names = new Set(all.map(({ name }) => name));
+  const text = readFileSync(
+    `${import.meta.dirname}/../../../../../docs/monitoring/${file}`,
+    'utf8',
+  );
+  const used = [...text.matchAll(/krillmanager_(?!probe_)(\w+)/g)].map(([, name = '']) => name);
+  expect(used.length).toBeGreaterThan(20);
+  expect(used.filter((name) => !names.has(name))).toEqual([]);
+});

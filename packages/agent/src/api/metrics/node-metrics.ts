@@ -1,0 +1,226 @@
+import { faultsOf, type NodeStatus } from '@krillmanager/core';
+import type { DiskRoom } from '@krillmanager/host';
+import { type Metric, secondsOf, single } from '@krillmanager/node/metrics-text';
+import type { SeenByHeartbeats } from '../../cluster/cluster-link.ts';
+import type { VolumeCopies } from '../../tasks/poll-storage.ts';
+import type { ServiceUsage } from './service-usage.ts';
+
+/** What the agent knows of its node. */
+export interface NodeFindings {
+  readonly status: NodeStatus;
+  /** krillsync's last report, which stays if krillsync ends. */
+  readonly health: Readonly<Record<string, unknown>>;
+  /** The time of the served notification, in seconds since 1970. */
+  readonly publishedAt: number | undefined;
+  readonly disks: readonly DiskRoom[];
+  readonly connections: { readonly open: number | undefined; readonly most: number } | null;
+  readonly others: SeenByHeartbeats['nodes'];
+  /** Null except on the agent that asks glusterd for all. */
+  readonly copies: VolumeCopies | null;
+  readonly usage: readonly ServiceUsage[];
+  readonly manifestWarningSeconds?: number | undefined;
+  readonly backupEverySeconds: number | undefined;
+}
+
+/** Times are in seconds since 1970. */
+export function nodeMetrics(found: NodeFindings): readonly Metric[] {
+  const { status } = found;
+  return [
+    {
+      name: 'release_info',
+      help: 'The installed release.',
+      samples: [[{ release: status.release }, 1]],
+    },
+    single('problems', 'Problems of this node in krillmanager status.', status.problems.length),
+    {
+      name: 'faults',
+      help: 'Problems of this node by their code. A code without a problem is left out.',
+      samples: faultsOf(status).map(({ code }) => [{ code }, 1]),
+    },
+    ...contentMetrics(found),
+    ...auditMetrics(found),
+    ...partMetrics(found),
+    ...clusterMetrics(found),
+  ];
+}
+
+/** krillsync's container could write anything there. */
+const count = (value: unknown): number | undefined =>
+  typeof value === 'number' ? value : undefined;
+
+/** Absent before the first audit. */
+const auditMetrics = ({ status: { audit } }: NodeFindings): readonly Metric[] => [
+  single('audit_timestamp_seconds', 'When the last audit began.', secondsOf(audit?.at)),
+  {
+    name: 'audit_roas',
+    help: 'ROAs of all CAs at the last audit.',
+    samples: (audit ? (['configured', 'valid', 'missing', 'extra', 'pending'] as const) : []).map(
+      (state) => [{ state }, audit?.[state] ?? 0],
+    ),
+  },
+];
+
+function contentMetrics({
+  status,
+  health,
+  publishedAt,
+  manifestWarningSeconds,
+}: NodeFindings): readonly Metric[] {
+  const { session, serial, serving, held, certificate, stopped, drained } = status;
+  // krillsync leaves the field out if none has expired, and also before it has read the manifests.
+  const expired = Object(health['expiredManifests']).count ?? (health['expiresAt'] ? 0 : undefined);
+  return [
+    single('ready', '1 if clients get valid content over RRDP and rsync.', Number(serving.ready)),
+    single('stopped', '1 after krillmanager stop.', Number(stopped === true)),
+    single('drained', '1 after krillmanager drain.', Number(drained === true)),
+    {
+      name: 'session_info',
+      help: 'The session that RRDP clients get.',
+      samples: session === null ? [] : [[{ session }, 1]],
+    },
+    single('serial', 'The serial that RRDP clients get.', serial),
+    single('objects', 'Objects that rsync clients get.', count(health['objects'])),
+    single('published_timestamp_seconds', 'Last-Modified of the notification.', publishedAt),
+    single(
+      'source_seen_timestamp_seconds',
+      "When krillsync last read Krill's files. 0 if it has not read them since its start.",
+      health['sourceSeenAt'] === null ? 0 : secondsOf(health['sourceSeenAt']),
+    ),
+    single(
+      'valid_until_timestamp_seconds',
+      'When the first of the valid manifests expires. Looked up every 10 minutes.',
+      secondsOf(health['validUntil']),
+    ),
+    single(
+      'content_end_timestamp_seconds',
+      'When the last manifest ends. After that, relying parties lose all that is served.',
+      secondsOf(health['expiresAt']),
+    ),
+    single(
+      'manifest_warning_seconds',
+      'Half of the time before its end at which Krill renews a manifest.',
+      manifestWarningSeconds,
+    ),
+    single('expired_manifests', 'Manifests that are served and have expired.', count(expired)),
+    single('update_held', '1 while an update waits for krillmanager accept.', Number(!!held)),
+    single(
+      'update_held_end_timestamp_seconds',
+      'When a held update is published by itself.',
+      secondsOf(held?.endsAt),
+    ),
+    single(
+      'certificate_end_timestamp_seconds',
+      "When NGINX's certificate expires.",
+      secondsOf(certificate?.notAfter),
+    ),
+    single(
+      'certificate_renewal_timestamp_seconds',
+      'When the agents renew the certificate.',
+      secondsOf(certificate?.renewAt),
+    ),
+  ];
+}
+
+function partMetrics({
+  status,
+  disks,
+  connections,
+  usage,
+  backupEverySeconds,
+}: NodeFindings): readonly Metric[] {
+  const { parts, lastBackup, lastCopiedBackup } = status;
+  return [
+    {
+      name: 'service_up',
+      help: '1 if the service runs on this node and is healthy.',
+      samples: parts.map(({ name, healthy }) => [{ service: name }, Number(healthy)]),
+    },
+    {
+      name: 'service_start_timestamp_seconds',
+      help: 'When the container of the service was started.',
+      samples: parts.map(({ name, startedAt }) => [{ service: name }, secondsOf(startedAt)]),
+    },
+    ...usageMetrics(usage),
+    single('rsync_connections', 'Open connections to rsyncd.', connections?.open),
+    single('rsync_connections_limit', 'rsync.maxConnections.', connections?.most),
+    {
+      name: 'disk_free_bytes',
+      help: 'Free space of a disk, by a directory on it.',
+      samples: disks.map(({ path, freeBytes }) => [{ path }, freeBytes]),
+    },
+    {
+      name: 'disk_size_bytes',
+      help: 'Size of a disk, by a directory on it.',
+      samples: disks.map(({ path, totalBytes }) => [{ path }, totalBytes]),
+    },
+    // Only some nodes keep backups. There, 0 means that there is none yet.
+    single(
+      'last_backup_timestamp_seconds',
+      'When the newest backup on this node was made.',
+      lastBackup === null ? 0 : secondsOf(lastBackup),
+    ),
+    single(
+      'last_copied_backup_timestamp_seconds',
+      'When the newest backup that this node copied to backup.remote was made.',
+      lastCopiedBackup === null ? 0 : secondsOf(lastCopiedBackup),
+    ),
+    single('backup_interval_seconds', 'backup.everyHours.', backupEverySeconds),
+  ];
+}
+
+const usageMetrics = (usage: readonly ServiceUsage[]): readonly Metric[] =>
+  (
+    [
+      ['memory_bytes', 'Memory of the service, without what the kernel can free.'],
+      ['memory_limit_bytes', 'The service is killed if it needs more memory.'],
+      ['open_files', 'Open files of the process that has most of them.'],
+      ['open_files_limit', 'Files that a process of the service can open.'],
+    ] as const
+  ).map(([name, help]) => ({
+    name: `service_${name}`,
+    help,
+    samples: usage.map((each) => [{ service: each.service }, each[name]]),
+  }));
+
+const storageStates = ['ok', 'healing', 'down', 'rejected', 'absent', 'client'] as const;
+/** A shorter silence may be a busy server. */
+const lostAfterMs = 30_000;
+
+/** Whether the agent of another node answers this one. */
+export const isSeen = (node: SeenByHeartbeats['nodes'][string]): boolean =>
+  node !== null && node.seenMs < lostAfterMs;
+
+function clusterMetrics({ status, others, copies }: NodeFindings): readonly Metric[] {
+  const nodes = Object.entries(others);
+  return [
+    {
+      name: 'storage_state',
+      help: "1 for the state of this node's copy of the volume.",
+      samples: storageStates.map((state) => [{ state }, Number(status.storage === state)]),
+    },
+    single('volume_copies', 'Copies of the volume. One node knows them.', copies?.count),
+    single('volume_copies_online', 'Copies that are up.', copies?.online),
+    single(
+      'volume_heal_pending',
+      'Files that a copy still lacks.',
+      copies?.healPending ?? undefined,
+    ),
+    {
+      name: 'node_seen',
+      help: '1 if the agent of the other node answers this one.',
+      samples: nodes.map(([node, seen]) => [{ node }, Number(isSeen(seen))]),
+    },
+    {
+      name: 'drained_away',
+      help: '1 for a drained node whose agent does not answer this one: it may be off.',
+      samples: nodes.flatMap(([node, seen]) =>
+        status.drainedNodes?.some((ip) => ip === node) && !isSeen(seen) ? [[{ node }, 1]] : [],
+      ),
+    },
+    {
+      name: 'clock_ahead_seconds',
+      help: "How far the other node's clock is ahead of this one.",
+      samples: nodes.map(([node, seen]) => [{ node }, seen && seen.skewMs / 1000]),
+    },
+  ];
+}

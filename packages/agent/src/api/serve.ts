@@ -1,0 +1,117 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { pipeline, Readable } from 'node:stream';
+import type { Ip, IpFamily } from '@krillmanager/core';
+import { clusterHeader } from '@krillmanager/node/agents-client';
+import type { Caller } from './caller.ts';
+import { addressOf } from './caller.ts';
+
+export interface Answer {
+  readonly status: number;
+  /** A text or a stream if there is a `type`, else a value that is sent as JSON. */
+  readonly body: unknown;
+  /** The media type of a text or a stream. */
+  readonly type?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** By path. Answers are never cached or secret. `over` is null for a request over loopback. */
+export type Routes = Readonly<Record<string, Route>>;
+type Route = (
+  over: IpFamily | null,
+  query: URLSearchParams,
+  caller?: Ip | null,
+) => Answer | Promise<Answer>;
+
+const allowed = ['GET', 'HEAD', 'OPTIONS'];
+/** Nodes, load balancers and operators need some dozens. */
+const connectionsMaxCount = 500;
+
+/** A master sends the certificates of up to 100 nodes in a query. */
+const maxHeaderSize = 96 * 1024;
+
+export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean>;
+
+/**
+ * The agent's plain-HTTP port for load balancers and other nodes. It needs no Host header, does not
+ * redirect or cache, and accepts no body. Its routes do not change the cluster.
+ */
+export function serveHttp(
+  routes: Routes,
+  port: number,
+  admits: Admits = () => true,
+): Promise<Server> {
+  const server = createServer(
+    { requestTimeout: 10_000, headersTimeout: 5000, requireHostHeader: false, maxHeaderSize },
+    (request, response) => {
+      request.resume();
+      void answer(request, routes, admits)
+        .catch((error: unknown): Answer => ({ status: 500, body: { error: String(error) } }))
+        .then((given) => send(response, given, request.method === 'HEAD'));
+    },
+  );
+  server.maxHeadersCount = 50;
+  limitConnections(server);
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    // Without a host, it listens on both families, or on IPv4 alone if the kernel has no IPv6.
+    server.listen({ port }, () => resolve(server));
+  });
+}
+
+/**
+ * Above the limit, the address with most connections loses its newest. Otherwise one client could keep
+ * the load balancer from /ready, and so take a healthy node out.
+ */
+function limitConnections(server: Server): void {
+  const open = new Set<Socket>();
+  server.on('connection', (socket: Socket) => {
+    open.add(socket.once('close', () => open.delete(socket)));
+    if (open.size <= connectionsMaxCount) return;
+    const groups = [...Map.groupBy(open, ({ remoteAddress }) => remoteAddress).values()];
+    const most = groups.reduce((one, other) => (other.length > one.length ? other : one));
+    open.delete((most.at(-1) ?? socket).destroy());
+  });
+}
+
+async function answer(request: IncomingMessage, routes: Routes, admits: Admits): Promise<Answer> {
+  const { method = 'GET', url = '/', headers, socket } = request;
+  const over = familyOfLocal(socket.localAddress);
+  const caller = { address: socket.remoteAddress, cluster: headers[clusterHeader]?.toString() };
+  if (!allowed.includes(method))
+    return { status: 405, body: { error: `use ${allowed.join(', ')}` } };
+  const [path = '/', query] = url.split('?');
+  const route = routes[path];
+  if (route === undefined)
+    return { status: 404, body: { error: 'no such path', paths: Object.keys(routes) } };
+  if (!(await admits(path, caller))) return { status: 403, body: { error: notKnown } };
+  return route(over, new URLSearchParams(query), addressOf(caller));
+}
+
+const notKnown =
+  'only the servers of the cluster, access.balancers and access.monitoring may read this; every client may read /live and /ready';
+
+function send(response: ServerResponse, answered: Answer, headOnly: boolean): void {
+  const { status, body, type, headers } = answered;
+  if (body instanceof Readable) {
+    response.writeHead(status, { 'content-type': type, 'cache-control': 'no-store' });
+    // Neither side waits for the other if one of them is lost.
+    pipeline(headOnly ? [] : body, response, () => void body.destroy());
+    return;
+  }
+  const text = type === undefined ? `${JSON.stringify(body)}\n` : String(body);
+  response.writeHead(status, {
+    ...headers,
+    'content-type': type ?? 'application/json',
+    'content-length': Buffer.byteLength(text),
+    'cache-control': 'no-store',
+    ...(status === 405 ? { allow: allowed.join(', ') } : {}),
+  });
+  response.end(headOnly ? undefined : text);
+}
+
+/** The family of the called address. A socket for both families reports IPv4 as ::ffff:a.b.c.d. */
+export function familyOfLocal(address: string | undefined): IpFamily | null {
+  if (address === undefined || address === '::1' || address.includes('127.0.0.1')) return null;
+  return address.includes('.') ? 'ipv4' : 'ipv6';
+}

@@ -1,0 +1,248 @@
+import {
+  type Answers,
+  type ClusterFault,
+  type ClusterSummary,
+  count,
+  dayMs,
+  describeAudit,
+  durationText,
+  hasPart,
+  type Ip,
+  isInHeadline,
+  type NodeStatus,
+  nextSteps,
+  paths,
+  servingNames,
+  summarise,
+  timeText,
+} from '@krillmanager/core';
+import type { History, HistoryEvent } from '../../status/history.ts';
+import { mergeEvents, sinceWhen } from './merge-events.ts';
+import { serialPlots } from './serial-plot.ts';
+
+export interface PageSources {
+  /** The node that makes the page. */
+  readonly self: Ip | null;
+  /** What its agent does. */
+  readonly doing: string;
+  readonly answers: Answers;
+  readonly histories: ReadonlyMap<Ip, History>;
+  readonly nowMs: number;
+}
+
+/** `note`: worth knowing, no fault. */
+type Tone = 'ok' | 'note' | 'bad' | 'quiet';
+
+const eventsShown = 15;
+
+/** All that the page shows, as text. */
+export function pageView({ self, doing, answers, histories, nowMs }: PageSources) {
+  // If this node's status hangs, the status of another node has the same list of nodes.
+  const own = (self && answers.get(self)) ?? [...answers.values()][0];
+  const made = { at: new Date(nowMs).toISOString().slice(11, 19), self };
+  if (own === undefined || own.cluster === null)
+    return { ...made, ...unknown(doing, self !== null) };
+  const status = summarise(own, answers, self);
+  const events = mergeEvents(histories.values());
+  const problems = status.faults.filter((fault) => !isInHeadline(fault)).map(problemView);
+  const since = sinceWhen(status.ok, events, histories.values());
+  const plots = serialPlots(histories, nowMs);
+  return {
+    ...made,
+    ...headlineOf(status, problems.length),
+    name: own.domains?.krill ?? '',
+    since: since === null ? '' : `since ${timeText(since)}, for ${durationText(nowMs - since)}`,
+    serving: servingText(status, answers),
+    problems,
+    notes: notesOf(status),
+    nodes: status.nodes.map((node) =>
+      nodeView(node, answers.get(node.ip), { status, plots, nowMs }),
+    ),
+    facts: factsOf(status, own, { events, nowMs }),
+    next: status.ca === null ? [] : nextSteps(status.ca).map(([what, how]) => ({ what, how })),
+    events: events.slice(0, eventsShown).map((event) => eventView(event, nowMs)),
+  };
+}
+
+/** On a server that is in no cluster, and while all nodes are too slow. */
+const unknown = (doing: string, isMember: boolean) => ({
+  tone: (isMember ? 'bad' : 'note') as Tone,
+  headline: isMember ? 'No node answers in time' : 'This server is in no cluster',
+  name: '',
+  since: '',
+  serving: `Its agent: ${doing}`,
+  problems: [],
+  notes: [],
+  nodes: [],
+  facts: [],
+  next: [],
+  events: [],
+});
+
+function headlineOf({ ok, stopped, copiesWhole, nodes }: ClusterSummary, problems: number) {
+  const say = (tone: Tone, headline: string) => ({ tone, headline });
+  if (stopped) return say('note', 'Stopped');
+  if (!ok) return say('bad', problems === 1 ? 'One problem' : `${problems} problems`);
+  if (copiesWhole) return say('ok', 'All is well');
+  const isOff = nodes.some(({ online }) => !online);
+  return say('note', isOff ? 'A drained server is off' : 'Copies are healing');
+}
+
+function servingText({ nodes, stopped }: ClusterSummary, answers: Answers): string {
+  if (stopped) return '"krillmanager start" starts the cluster';
+  const ready = nodes.filter(({ ip }) => answers.get(ip)?.serving.ready === true).length;
+  return `${ready} of ${count(nodes.length, 'node')} ${ready === 1 ? 'answers' : 'answer'} relying parties`;
+}
+
+const problemView = ({ code, nodes, what, todo, manual }: ClusterFault) => ({
+  /** Empty for a problem that only shows in the whole cluster. */
+  where: nodes.join(', '),
+  what: nodes.length === 0 ? sentence(what) : what,
+  todo: sentence(todo),
+  code,
+  manual: `${paths.release}/${manual}`,
+});
+
+const sentence = (text: string): string =>
+  `${text.slice(0, 1).toUpperCase()}${text.slice(1)}${/[.!?…]$/.test(text) ? '' : '.'}`;
+
+const healing = 'Stop no other server until all copies of the volume are complete.';
+
+/** Several nodes often have the same note. */
+function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
+  const all = new Set(nodes.flatMap((node) => node.notes));
+  const where = (note: string) =>
+    nodes.flatMap((node) => (node.notes.includes(note) ? [node.ip] : [])).join(', ');
+  return [
+    ...(copiesWhole || stopped || !ok ? [] : [{ where: '', text: healing }]),
+    ...notes.map((text) => ({ where: '', text })),
+    ...[...all].map((text) => ({ where: where(text), text })),
+  ];
+}
+
+interface Beside {
+  readonly status: ClusterSummary;
+  readonly plots: ReadonlyMap<Ip, string>;
+  readonly nowMs: number;
+}
+
+function nodeView(
+  { ip, online, storage, swarm, serial, problems }: ClusterSummary['nodes'][number],
+  answer: NodeStatus | undefined,
+  { status, plots, nowMs }: Beside,
+) {
+  const cell = (text: string, tone: Tone = 'ok') => ({ text, tone });
+  const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
+  const silent = cell('unknown', 'quiet');
+  return {
+    ip,
+    tone,
+    online,
+    plot: plots.get(ip) ?? '',
+    runsKrill: status.krill.node === ip,
+    serial: serial === null ? (online ? 'none' : 'unknown') : String(serial),
+    cells: [
+      { name: 'Volume', ...(online ? cell(copyTexts[storage], copyTones[storage]) : silent) },
+      { name: 'Swarm', ...(online ? cell(swarm, swarm === 'down' ? 'bad' : 'ok') : silent) },
+      { name: 'Services', ...(answer ? servicesOf(answer) : silent) },
+      { name: 'Certificate', ...(answer ? certificateOf(answer, nowMs) : silent) },
+    ],
+  };
+}
+
+type Storage = NodeStatus['storage'];
+const copyTexts: Readonly<Record<Storage, string>> = {
+  ok: 'complete copy',
+  healing: 'copy is healing',
+  down: 'copy is down',
+  rejected: 'rejected',
+  absent: 'none yet',
+  client: 'mounted, no copy',
+};
+const copyTones: Readonly<Record<Storage, Tone>> = {
+  ok: 'ok',
+  client: 'ok',
+  healing: 'note',
+  absent: 'note',
+  down: 'bad',
+  rejected: 'bad',
+};
+
+function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone: Tone } {
+  if (answer.stopped === true) return { text: 'stopped', tone: 'note' };
+  const names = servingNames(answer.mode !== 'third-party');
+  const missing = names.filter((name) => !hasPart(answer, name));
+  return missing.length === 0
+    ? { text: 'all run', tone: 'ok' }
+    : { text: `not well: ${missing.join(', ')}`, tone: 'bad' };
+}
+
+function certificateOf({ certificate }: NodeStatus, nowMs: number) {
+  if (certificate === undefined) return { text: 'none', tone: 'note' as Tone };
+  const leftMs = Date.parse(certificate.notAfter) - nowMs;
+  const tone: Tone = leftMs < 0 ? 'bad' : leftMs < 7 * dayMs ? 'note' : 'ok';
+  return { text: `until ${certificate.notAfter.slice(0, 10)}`, tone };
+}
+
+/** Each as a name and a text. */
+function factsOf(
+  { krill, audit, backup, ca, uris, cluster }: ClusterSummary,
+  { release }: NodeStatus,
+  { events, nowMs }: { readonly events: readonly HistoryEvent[]; readonly nowMs: number },
+) {
+  const start = events.find(({ kind, toMs }) => kind === 'krill' && toMs === null);
+  const since = start === undefined ? '' : ` since ${timeText(start.fromMs)}`;
+  const facts: readonly (readonly [name: string, text: string | null])[] = [
+    ['Krill', krill.node === null ? 'runs on no node' : `on ${krill.node}${since}`],
+    ['CA', ca?.handle ?? null],
+    ['Audit', describeAudit(audit, nowMs)],
+    ['Last backup', backup === null ? 'none' : backupText(backup, nowMs)],
+    ['RRDP', uris?.rrdp ?? null],
+    ['rsync', uris?.rsync ?? null],
+    ['Release', release],
+    ['Cluster', cluster.id?.slice(0, 8) ?? null],
+  ];
+  return facts.flatMap(([name, text]) => (text === null ? [] : [{ name, text }]));
+}
+
+function backupText(
+  { at, nodes, copiedAt }: NonNullable<ClusterSummary['backup']>,
+  nowMs: number,
+): string {
+  const atMs = Date.parse(at);
+  const copied = copiedAt ? `; off site: ${timeText(Date.parse(copiedAt))}` : '';
+  return `${timeText(atMs)} (${durationText(nowMs - atMs)} ago), on ${nodes.join(', ')}${copied}`;
+}
+
+function eventView({ node, kind, text, fromMs, toMs }: HistoryEvent, nowMs: number) {
+  const lasts = toMs === null;
+  const length = durationText((toMs ?? nowMs) - fromMs);
+  const isFault = kind === 'problem' || kind === 'away';
+  return {
+    node,
+    at: timeText(fromMs),
+    text: eventText(kind, text, lasts),
+    length: toMs === fromMs ? '' : `${length}${lasts ? ' so far' : ''}`,
+    tone: (lasts && isFault ? 'bad' : 'ok') as Tone,
+  };
+}
+
+function eventText(kind: HistoryEvent['kind'], text: string, lasts: boolean): string {
+  switch (kind) {
+    case 'problem':
+      // An event is one short line. Earlier releases have also stored what to do.
+      return text.replace(/; .*/s, '');
+    case 'away':
+      return lasts ? 'does not answer' : 'did not answer';
+    case 'stopped':
+      return lasts ? 'is stopped' : 'was stopped';
+    case 'healing':
+      return lasts ? 'completes its copy of the volume' : 'completed its copy of the volume';
+    case 'krill':
+      return lasts ? 'runs Krill' : 'ran Krill';
+    case 'certificate':
+      return `has a new certificate, valid until ${text.slice(0, 10)}`;
+    case 'release':
+      return `has a new release, ${text}`;
+  }
+}

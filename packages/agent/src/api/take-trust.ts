@@ -1,0 +1,95 @@
+import { timingSafeEqual } from 'node:crypto';
+import {
+  type HostFiles,
+  type Ip,
+  isIp,
+  type SealText,
+  type StorageTrust,
+  trustText,
+} from '@krillmanager/core';
+import { localStore } from '@krillmanager/node/local-store';
+import { readTerms } from '@krillmanager/node/recruitment';
+import type { OwnStorageTls } from '@krillmanager/node/storage/storage-tls';
+
+interface TrustPorts {
+  readonly local: HostFiles;
+  readonly storageTls: OwnStorageTls;
+  readonly seal: SealText;
+}
+
+/** A longer list is not accepted, because any machine can send it. */
+const mostNodes = 100;
+const certificateForm =
+  /^-----BEGIN CERTIFICATE-----\n[\w+/=\n]{1,2000}-----END CERTIFICATE-----\n$/;
+
+/** Null for anything else, because the text becomes a file that GlusterFS reads. */
+function parseTrust(text: string): StorageTrust | null {
+  try {
+    const { serial, tls, certificates } = JSON.parse(text) as StorageTrust;
+    const nodes = Object.entries(certificates);
+    const isSound =
+      Number.isSafeInteger(serial) &&
+      typeof tls === 'boolean' &&
+      nodes.length <= mostNodes &&
+      nodes.every(([ip, all]) => isIp(ip) && all.every((each) => certificateForm.test(each)));
+    return isSound ? { serial, tls, certificates } : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Whether the caller is a server of the cluster that takes this one in, or may be the first one. */
+export async function mayRecruit(
+  caller: Ip | null,
+  { local, storageTls }: Omit<TrustPorts, 'seal'>,
+): Promise<boolean> {
+  const held = await storageTls.trust();
+  if (held !== null) return caller !== null && caller in held.certificates;
+  const terms = await readTerms(local);
+  const isClosed = (await storageTls.facts())?.isOn === true;
+  if (isClosed && terms?.secret != null) return false;
+  return terms?.master == null || terms.master === caller;
+}
+
+/** One at a time, because glusterd may restart. */
+let taking: Promise<unknown> = Promise.resolve();
+
+/**
+ * A server that is in no cluster learns whom its GlusterFS shall trust. With a join secret it takes a
+ * sealed list only. Without one it takes the first list, and later ones from the servers on it.
+ */
+export function takeTrust(query: URLSearchParams, caller: Ip | null, ports: TrustPorts) {
+  const trust = parseTrust(query.get('trust') ?? '');
+  if (trust === null) return Promise.resolve();
+  const taken = taking.then(() => take(trust, query.get('seal'), caller, ports));
+  taking = taken.catch(() => undefined);
+  return taken;
+}
+
+async function take(
+  trust: StorageTrust,
+  given: string | null,
+  caller: Ip | null,
+  ports: TrustPorts,
+) {
+  const { local, storageTls, seal } = ports;
+  const { settings, left } = await localStore(local).recall();
+  const own = (await storageTls.facts())?.certificate;
+  const listsOwn = own != null && Object.values(trust.certificates).flat().includes(own);
+  if (settings !== null || left !== null || !listsOwn) return;
+  const secret = (await readTerms(local))?.secret ?? null;
+  const isAllowed =
+    secret === null
+      ? await mayRecruit(caller, ports)
+      : isSame(seal(secret, trustText(trust)), given);
+  if (!isAllowed) return;
+  // In this order, because a master takes the list for a sign that all is done.
+  if (trust.tls) await storageTls.turn(true);
+  await storageTls.adopt(trust);
+  await storageTls.turn(trust.tls);
+}
+
+/** Its time does not tell how much of a guess was right. */
+const isSame = (expected: string, given: string | null): boolean =>
+  given?.length === expected.length &&
+  timingSafeEqual(Buffer.from(expected, 'latin1'), Buffer.from(given, 'latin1'));

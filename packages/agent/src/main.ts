@@ -1,0 +1,13 @@
+import { openMachine } from '@krillmanager/node/machine';
+import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { pino } from 'pino';
+import { runAgent } from './run-agent.ts';
+
+/** The main function of krillmanager-agent.service. Its log goes to the journal. */
+export async function agentMain(): Promise<number> {
+  const stop = new AbortController();
+  for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
+  const log = pino({ base: null, timestamp: false }, pino.destination(1));
+  await runAgent(openMachine(), await installedRelease(), log, stop.signal);
+  return 0;
+}

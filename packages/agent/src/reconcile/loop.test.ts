@@ -1,0 +1,161 @@
+import { expect, test } from '@jest/globals';
+import type { Clock } from '@krillmanager/core';
+import type { LocalStore } from '@krillmanager/node/local-store';
+import {
+  describeTick,
+  loopWatch,
+  pauseAfter,
+  runLoop,
+  type Tick,
+  WakeUp,
+  wentWrong,
+} from './loop.ts';
+import type { NodePorts } from './node-ports.ts';
+import type { View } from './view.ts';
+
+const failed = [{ what: 'starting nginx', error: 'port 80 is taken' }];
+const view = (tried: View['tried']): View => ({ tried }) as View;
+const tried = (failures: View['tried']['failed']): View['tried'] => ({
+  failed: failures,
+  startedAgoMs: {},
+  restartedAgoMs: {},
+  renewedAgoMs: {},
+});
+const tick = (change: Partial<Tick>): Tick => ({
+  view: view(tried([])),
+  action: { do: 'rest' },
+  error: null,
+  ...change,
+});
+
+test.each<[string, Tick, string, number]>([
+  ['at rest', tick({}), 'nothing to do', 10_000],
+  ['waiting', tick({ action: { do: 'wait', for: 'a token' } }), 'waiting for a token', 1000],
+  ['done', tick({ action: { do: 'mount' } }), 'mounting the volume', 0],
+  [
+    'failed',
+    tick({ action: { do: 'mount' }, error: 'no' }),
+    'mounting the volume failed: no',
+    4000,
+  ],
+  [
+    'at rest but for what failed: it is said, and waits for its turn',
+    tick({ view: view(tried(failed)) }),
+    'starting nginx failed: port 80 is taken',
+    4000,
+  ],
+  [
+    'done, while something else has failed',
+    tick({ view: view(tried(failed)), action: { do: 'mount' } }),
+    'mounting the volume',
+    0,
+  ],
+])('a tick: %s', (_what, done, doing, pauseMs) => {
+  expect(describeTick(done)).toBe(doing);
+  expect(pauseAfter(done, wentWrong(done) ? 3 : 0)).toBe(pauseMs);
+});
+
+test('a failed look is logged, and the next one comes later', async () => {
+  const doings: string[] = [];
+  const slept: number[] = [];
+  let moves = 0;
+  const recall = async () => JSON.parse('{"id":');
+  await runLoop({
+    ports: {} as NodePorts,
+    store: { recall } as unknown as LocalStore,
+    clock: { now: () => 0, sleep: async (ms) => void slept.push(ms) },
+    wakeUp: new WakeUp(),
+    moved: () => {
+      moves += 1;
+    },
+    seen: ({ view }, doing) => void doings.push(`${view} ${doing}`),
+    stopped: () => doings.length === 3,
+  });
+  expect(moves).toBe(2 * doings.length);
+  const said =
+    'null looking at this node failed: reading what is stored on this node: Unexpected end';
+  for (const doing of doings) expect(doing).toContain(said);
+  expect(slept.reduce((sum, ms) => sum + ms)).toBeGreaterThan(0.9 * (1000 + 2000 + 4000));
+});
+
+test('a loop that has not moved for eleven minutes hangs', () => {
+  let now = 5_000_000;
+  const watch = loopWatch(() => now);
+  now += 660_000;
+  expect(watch.hangs()).toBe(false);
+  now += 1;
+  expect(watch.hangs()).toBe(true);
+  watch.moved();
+  expect(watch.hangs()).toBe(false);
+});
+
+/** Wakes each sleeper on request, and records how long each wanted to sleep. */
+function clockInHand() {
+  const sleeping: { readonly ms: number; readonly wake: () => void }[] = [];
+  const clock: Clock = {
+    now: () => 0,
+    sleep: (ms) => new Promise((resolve) => sleeping.push({ ms, wake: resolve })),
+  };
+  return { clock, sleeping };
+}
+
+const settled = async (promise: Promise<void>): Promise<boolean> => {
+  let done = false;
+  void promise.then(() => {
+    done = true;
+  });
+  await new Promise((resolve) => setImmediate(resolve));
+  return done;
+};
+
+test('without a request it sleeps for the given time', async () => {
+  const { clock, sleeping } = clockInHand();
+  const pause = new WakeUp().pause(5000, clock);
+  sleeping[0]?.wake();
+  expect(await settled(pause)).toBe(false);
+  expect(sleeping.map(({ ms }) => ms)).toEqual([250, 4750]);
+  sleeping[1]?.wake();
+  expect(await settled(pause)).toBe(true);
+});
+
+test('a request during the sleep ends it', async () => {
+  const { clock, sleeping } = clockInHand();
+  const wakeUp = new WakeUp();
+  const pause = wakeUp.pause(5000, clock);
+  sleeping[0]?.wake();
+  await settled(pause);
+  wakeUp.request();
+  expect(await settled(pause)).toBe(true);
+});
+
+test('with constant requests it sleeps a quarter of a second', async () => {
+  const { clock, sleeping } = clockInHand();
+  const wakeUp = new WakeUp();
+  wakeUp.request();
+  const pause = wakeUp.pause(5000, clock);
+  wakeUp.request();
+  expect(await settled(pause)).toBe(false);
+  sleeping[0]?.wake();
+  expect(await settled(pause)).toBe(true);
+  expect(sleeping).toHaveLength(1);
+});
+
+test('a request before one sleep does not shorten the next one', async () => {
+  const { clock, sleeping } = clockInHand();
+  const wakeUp = new WakeUp();
+  wakeUp.request();
+  const first = wakeUp.pause(5000, clock);
+  sleeping[0]?.wake();
+  await first;
+  const second = wakeUp.pause(5000, clock);
+  sleeping[1]?.wake();
+  expect(await settled(second)).toBe(false);
+});
+
+test('a short sleep stays short', async () => {
+  const { clock, sleeping } = clockInHand();
+  const pause = new WakeUp().pause(0, clock);
+  expect(sleeping[0]?.ms).toBe(0);
+  sleeping[0]?.wake();
+  expect(await settled(pause)).toBe(true);
+});

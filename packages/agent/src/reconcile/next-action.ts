@@ -1,0 +1,74 @@
+import { describeFault, fault, hourMs } from '@krillmanager/core';
+import type { Action } from './action.ts';
+import { hasFailed } from './attempts.ts';
+import { lagAfterMs } from './lag.ts';
+import { nextMembership } from './next-membership.ts';
+import { nextServing } from './next-serving.ts';
+import type { View } from './view.ts';
+
+/**
+ * The next action of this node. Serving comes first, and needs only the local disk and the local
+ * dockerd. Then follows the table of joining, from the volume's creation to the member's record.
+ */
+export function nextAction(view: View): Action {
+  return nextDeparture(view) ?? nextStay(view);
+}
+
+function nextStay(view: View): Action {
+  const member = nextMembership(view);
+  // A new specification may correct one that cannot be served.
+  // And all nodes change to TLS together.
+  const isUrgent = member.do === 'adopt' || member.do === 'changeToTls';
+  if (isUrgent && !hasFailed(member, view.tried)) return member;
+  const serving = nextServing(view);
+  if (serving !== null || member.do !== 'rest') return serving ?? member;
+  return nextRenewal(view) ?? member;
+}
+
+/** A removed node deletes its cluster data. It does not rejoin while the old pool lists it. */
+function nextDeparture({ memory, volume, pool, removed }: View): Action | null {
+  if (memory.left !== null) {
+    if (memory.outlived) return { do: 'refuse', because: describeFault(outlived) };
+    if (pool === null || pool.peers.length > 0) {
+      return { do: 'wait', for: 'the storage pool to remove this node' };
+    }
+    return { do: 'forget' };
+  }
+  const cluster = memory.cluster?.id;
+  const evicted = volume?.evicted === true && volume.cluster?.id === cluster;
+  if (cluster === undefined || !(evicted || removed)) return null;
+  return { do: 'leave', cluster, ...(!evicted && { outlived: true }) };
+}
+
+/** Its glusterd still lists the old peers, and none of them removes it. */
+export const outlived = fault(
+  'node-removed',
+  'the cluster went on without this server while it was away, so it does not serve any more',
+  'run "krillmanager leave" here, then it can be added again',
+);
+
+/** A krillsync that reads a large or slow repository catches up by itself. */
+const workingMs = 120_000;
+/** The time for a new krillsync to catch up, before the mount is renewed. */
+const catchUpMs = 60_000;
+const againMs = 600_000;
+/** The pause before an action that did not help is tried again. */
+const inVainMs = hourMs;
+
+/**
+ * For a node that stays behind the others although all its services run. Its volume client may
+ * still return replaced files, or an error. First krillsync is restarted, then the volume is
+ * mounted again.
+ */
+function nextRenewal({ lag, tried, memory }: View): Action | null {
+  if (lag === null || memory.settings?.stopped === true) return null;
+  const { forMs, working, runsKrill } = lag;
+  if (forMs < (working ? workingMs : lagAfterMs)) return null;
+  const ago = (what: string): number => tried.renewedAgoMs[what] ?? Number.POSITIVE_INFINITY;
+  const started = tried.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
+  if (started < catchUpMs) return null;
+  const mayRenew = (what: string): boolean => ago(what) >= (ago(what) < forMs ? inVainMs : againMs);
+  if (mayRenew('krillsync')) return { do: 'renew', what: 'krillsync' };
+  // Krill works on the volume that is mounted here, and would end with the mount.
+  return !runsKrill && mayRenew('mount') ? { do: 'renew', what: 'mount' } : null;
+}

@@ -1,0 +1,26 @@
+import type { Agents, IpFamily, VolumeFiles } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/node/machine';
+import type { RemovalWatch } from './is-removed.ts';
+import type { Lag } from './lag.ts';
+
+/** Everything that the agent's actions use. */
+export interface NodePorts
+  extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
+    Pick<Machine, 'role' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
+  readonly volume: VolumeFiles;
+  readonly agents: Pick<Agents, 'status'>;
+  /** What NGINX answers on its status port. */
+  readonly nginxStatus: () => Promise<string>;
+  /** Rejects unless rsyncd on this port sends its greeting. */
+  readonly greetRsyncd: (port: number) => Promise<void>;
+  /** Detects that the cluster removed this node while it was away. */
+  readonly removal: Pick<RemovalWatch, 'look'>;
+  /** How far this node is behind the others; null if it is not. */
+  readonly lag: () => Lag | null;
+  /** The address family over which a master called to add this server; null if none did. */
+  readonly recruitedOver: () => IpFamily | null;
+  /** The image references of the installed package. */
+  readonly images: readonly string[];
+  /** The image archive of the installed package, checked against its digest. */
+  readonly imageArchive: () => Promise<string>;
+}

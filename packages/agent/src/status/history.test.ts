@@ -1,0 +1,124 @@
+import { expect, test } from '@jest/globals';
+import type { NodeStatus } from '@krillmanager/core';
+import { minuteMs } from '@krillmanager/core';
+import {
+  first,
+  nowMs,
+  second,
+  statusOf,
+  third,
+} from '../api/status-page/testing/example-cluster.ts';
+import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
+import { daySlots, type History, record, slotMs } from './history.ts';
+
+const seen = (seenMs: number) => ({
+  seenMs,
+  skewMs: 0,
+  volume: true,
+  manager: true,
+  majority: true,
+});
+const together: SeenByHeartbeats = {
+  majority: true,
+  nodes: { [second]: seen(100), [third]: seen(100) },
+};
+
+/** What is known after these looks, a minute apart. */
+function after(
+  ...looks: readonly { status?: Partial<NodeStatus>; heartbeats?: SeenByHeartbeats }[]
+): History {
+  const last = looks.reduce<History | null>(
+    (before, { status, heartbeats = together }, at) =>
+      record(before, {
+        status: statusOf(first, status),
+        heartbeats,
+        nowMs: nowMs + at * minuteMs,
+      }),
+    null,
+  );
+  if (last === null) throw new Error('no history');
+  return last;
+}
+
+const events = (history: History) =>
+  history.events.map(({ node, kind, text, fromMs, toMs }) => [
+    ...[node, kind, text, Math.round((fromMs - nowMs) / minuteMs)],
+    toMs === null ? null : (toMs - nowMs) / minuteMs,
+  ]);
+
+const problem = (text: string) => ({ status: { problems: [text] } });
+
+test('a problem lasts while its numbers change, and also if it comes back soon', () => {
+  expect(events(after(problem('behind for 20 s'), problem('behind for 80 s')))).toEqual([
+    [first, 'problem', 'behind for 80 s', 0, null],
+  ]);
+  expect(events(after(problem('it flaps'), {}, problem('it flaps'), {}))).toEqual([
+    [first, 'problem', 'it flaps', 0, 3],
+  ]);
+});
+
+test('a node that goes away is an event since its last heartbeat', () => {
+  const without = { ...together, nodes: { ...together.nodes, [third]: seen(minuteMs) } };
+  expect(events(after({}, { heartbeats: without }, {}))).toEqual([[third, 'away', '', 0, 2]]);
+  const again = after({}, { heartbeats: without }, {}, { heartbeats: without });
+  expect(events(again)).toEqual([
+    [third, 'away', '', 0, 2],
+    [third, 'away', '', 2, null],
+  ]);
+});
+
+test('a restart of the agent does not end the absence of a node, nor begin one', () => {
+  const absent = { ...together, nodes: { ...together.nodes, [third]: seen(minuteMs) } };
+  const unknown = { majority: true, nodes: { [second]: null, [third]: null } };
+  expect(events(after({}, { heartbeats: absent }, { heartbeats: unknown }))).toEqual([
+    [third, 'away', '', 0, null],
+  ]);
+});
+
+test('a node that is cut off from most others does not blame them', () => {
+  const alone = { majority: false, nodes: { [second]: seen(minuteMs), [third]: seen(minuteMs) } };
+  expect(events(after({}, { heartbeats: alone }))).toEqual([]);
+});
+
+test('a new certificate and a new release are events, but not the first ones', () => {
+  const certificate = { names: [], issuer: 'x', notAfter: '2028-01-01', renewAt: null };
+  expect(events(after({}, { status: { certificate, release: '1.1.0' } }))).toEqual([
+    [first, 'certificate', '2028-01-01', 1, 1],
+    [first, 'release', '1.1.0', 1, 1],
+  ]);
+});
+
+test('each start of Krill is an event', () => {
+  const krill = (startedAt: string) => ({
+    status: { parts: [{ name: 'krill', id: 'k', running: true, healthy: true, startedAt }] },
+  });
+  const history = after(krill('2026-12-23T07:00:00Z'), krill('2026-12-23T07:31:50Z'));
+  expect(history.events.map(({ kind, toMs }) => [kind, toMs === null])).toEqual([
+    ['krill', false],
+    ['krill', true],
+  ]);
+});
+
+test('it stays small: a day of serials, and the last events', () => {
+  let history: History | null = null;
+  for (let at = 0; at < 1000; at += 1) {
+    const status = statusOf(first, {
+      serial: at,
+      problems: ['x'.repeat((at % 100) + 1).repeat(10)],
+    });
+    const times = { nowMs: nowMs + at * slotMs };
+    history = record(history, { status, heartbeats: together, ...times });
+  }
+  expect(history?.serials).toHaveLength(daySlots);
+  expect(history?.serials.at(-1)?.[1]).toBe(999);
+  expect(history?.events).toHaveLength(50);
+  expect(JSON.stringify(history).length).toBeLessThan(30_000);
+});
+
+test('another cluster begins a new history, and a server in none has none', () => {
+  const other = { id: 'c2', epoch: 1 };
+  const history = after(problem('old'), { status: { cluster: other } });
+  expect([history.cluster, history.events]).toEqual(['c2', []]);
+  const free = { status: statusOf(first, { cluster: null }), heartbeats: together };
+  expect(record(history, { ...free, nowMs })).toBeNull();
+});

@@ -1,0 +1,121 @@
+import {
+  type ContainerState,
+  type Fault,
+  type FaultCode,
+  fault,
+  heldFault,
+  ownAddress,
+  refusalFault,
+} from '@krillmanager/core';
+import { describeAction } from '../reconcile/action.ts';
+import { describeFailure } from '../reconcile/attempts.ts';
+import { swarmFault, volumeFault } from '../reconcile/explain-error.ts';
+import { outlived } from '../reconcile/next-action.ts';
+import type { StatusSources } from './status-sources.ts';
+
+/** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
+export function nodeFaults(sources: StatusSources): readonly Fault[] {
+  const { view, storage, krillRefusal, doing, stuck = false } = sources;
+  const { memory, containers, swarm } = view;
+  if (memory.outlived) return [outlived];
+  const refused = krillRefusal === null ? [] : [refusalFault(krillRefusal)];
+  if (memory.serving === null) return refused;
+  const found = [
+    ...refused,
+    ...(memory.settings?.stopped === true ? [] : contentFaults(sources)),
+    containers === null ? dockerDown : null,
+    imagesFault(sources),
+    mountFault(sources),
+    storage === 'down' ? copyDown : null,
+    memory.settings?.publication ? null : swarmFault(swarm),
+    swarmDrainedFault(sources),
+    ...(containers ?? []).map(healthFault),
+  ].filter((each) => each !== null);
+  // Most failures are already reported above, with their effect on the node.
+  const isUntold = stuck && !found.some(({ what }) => what.includes(doing));
+  return isUntold ? [...found, actionFault(doing)] : found;
+}
+
+const dockerDown = fault(
+  'docker-down',
+  'Docker does not answer',
+  'run "systemctl status docker" and "journalctl -u docker" on this server',
+);
+
+const copyDown = fault(
+  'copy-down',
+  "this node's copy of the volume is down",
+  'the agent starts it within a minute, unless glusterd was stopped. If its disk is new, run "krillmanager init"',
+);
+
+function swarmDrainedFault({ swarmDrained = [] }: StatusSources): Fault | null {
+  if (swarmDrained.length === 0) return null;
+  return fault(
+    'swarm-drained',
+    `Docker Swarm starts no Krill on ${swarmDrained.join(', ')}, because "docker node update" has set their availability`,
+    'run "krillmanager init". For maintenance, use "krillmanager drain" instead',
+  );
+}
+
+const seeLogs = (service: string): string => `see "krillmanager logs ${service}"`;
+
+function contentFaults({ view, content, held, ageing }: StatusSources): readonly (Fault | null)[] {
+  const { behind = null, expired = null } = ageing ?? {};
+  const self = ownAddress(view.memory.settings?.nodes ?? [], view.addresses);
+  const ifAny = (code: FaultCode, what: string | null, todo: string) =>
+    what === null ? null : fault(code, what, todo);
+  return [
+    ifAny('nginx-fails', content.httpProblem, seeLogs('nginx')),
+    ifAny('certificate-dates', content.certificateProblem, 'see "krillmanager certs"'),
+    ifAny('rsyncd-fails', content.rsyncProblem, seeLogs('rsyncd')),
+    // If an update is held, krillsync is behind for that reason.
+    held === null ? behind : heldFault(held, self ?? 'this node'),
+    expired,
+  ];
+}
+
+function imagesFault({ view: { missingImages, tried }, doing }: StatusSources): Fault | null {
+  if (missingImages.length === 0) return null;
+  const loading = describeAction({ do: 'loadImages', missing: missingImages });
+  // While other actions have their turn, the failure is known from before.
+  const failure = tried.failed.find(({ what }) => what === loading);
+  const why = failure === undefined ? doing : describeFailure(failure);
+  const what = `services that need ${missingImages.join(', ')} cannot run here: ${why}`;
+  return fault('images-missing', what, `if it stays so, ${seeLogs('agent')}`);
+}
+
+function mountFault({ view: { mount, volumeProblem }, doing }: StatusSources): Fault | null {
+  if (!mount.mounted) {
+    const todo = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
+    return fault('volume-not-mounted', `the volume is not mounted, ${doing}`, todo);
+  }
+  if (!mount.answering) {
+    const todo =
+      'if it stays so, see whether most of the servers with a copy are up and reach each other';
+    return fault('volume-silent', 'the volume does not answer', todo);
+  }
+  if (mount.holds !== undefined) {
+    const what = `${mount.holds} was killed, but does not end because the volume blocks it, ${doing}`;
+    return fault('volume-holds-process', what, 'if it stays so, restart this server');
+  }
+  if (volumeProblem === null) return null;
+  const todo = 'if it stays so, see "gluster volume heal krillmanager info"';
+  return (
+    volumeFault(volumeProblem) ?? fault('volume-unreadable', `the volume: ${volumeProblem}`, todo)
+  );
+}
+
+function healthFault({ name, running, health, illness }: ContainerState): Fault | null {
+  if (!running || health !== 'unhealthy') return null;
+  const what = illness === null ? `${name} is unhealthy` : `${name} is unhealthy: ${illness}`;
+  // While one container takes over from another, their names have a suffix.
+  const [service = name] = name.split('.');
+  return fault('service-unhealthy', what, seeLogs(service));
+}
+
+function actionFault(doing: string): Fault {
+  if (doing.startsWith(describeAction({ do: 'reload', hash: '' }))) {
+    return fault('nginx-reload-fails', doing, 'do not restart NGINX or this server meanwhile');
+  }
+  return volumeFault(doing) ?? fault('action-fails', doing, seeLogs('agent'));
+}

@@ -1,0 +1,176 @@
+import {
+  type ClusterSettings,
+  type ContainerSpec,
+  certificateDays,
+  dayMs,
+  describeFault,
+  type Ip,
+  isBgpOffByOldDefault,
+  managersFor,
+  type NodeStatus,
+  ownAddress,
+  type PartStatus,
+  type SwarmMembership,
+  type SwarmStanding,
+  specHash,
+} from '@krillmanager/core';
+import { isStack } from '../reconcile/next-serving.ts';
+import { isDrained, type View } from '../reconcile/view.ts';
+import { nodeFaults } from './node-faults.ts';
+import type { StatusSources } from './status-sources.ts';
+
+export function nodeStatus(sources: StatusSources): NodeStatus {
+  const { release, view, storage, copies, content, brick, copyCount, swarmDrained = [] } = sources;
+  const { krillAnswers, krillRefusal, krillStart, held, doing } = sources;
+  const { memory } = view;
+  const parts = partsOf(view, krillAnswers);
+  // Several parts may meet the same fault of the volume.
+  const found = [...nodeFaults(sources), ...(sources.faults ?? [])];
+  const faults = new Map(found.map((each) => [describeFault(each), each]));
+  const { validUntil } = sources.ageing ?? {};
+  const wanted = memory.serving?.spec.containers ?? [];
+  const { stopped = false, drained = [] } = memory.settings ?? {};
+  const healthy = stopped
+    ? view.containers !== null && parts.every(({ name }) => !isStack(name))
+    : wanted.length > 0 &&
+      wanted.every((spec) => runsAs(spec, view)) &&
+      hasLoaded(view) &&
+      isReached(sources);
+  return {
+    ip: selfOf(view),
+    release,
+    cluster: memory.cluster,
+    nodes: memory.settings?.nodes ?? [],
+    domains: memory.settings?.domains ?? null,
+    ...(memory.settings && settingsShown(memory.settings)),
+    ...tlsShown(view),
+    mode: memory.settings?.krill.mode ?? null,
+    ...(stopped && { stopped }),
+    ...(isDrained(view) && { drained: true }),
+    ...(drained.length > 0 && { drainedNodes: drained }),
+    storage,
+    ...(copies !== undefined && { copies }),
+    ...(brick !== undefined && { brick }),
+    ...(copyCount !== undefined && { copyCount }),
+    swarm: swarmStanding(view.swarm),
+    ...(memory.settings && {
+      managersWanted: managersFor(memory.settings, memory.settings.nodes.length),
+    }),
+    ...(swarmDrained.length > 0 && { swarmDrained }),
+    session: content.session,
+    serial: content.serial,
+    ...(validUntil !== undefined && { validUntil }),
+    serving: { hash: memory.serving?.hash ?? null, healthy, ready: isReady(sources) },
+    parts,
+    ...(krillRefusal !== null && { krillRefusal }),
+    ...(krillStart !== undefined && { krillStart }),
+    ...(held !== null && { held }),
+    ...(memory.settings?.tls?.mode === 'private' && { privateTls: true }),
+    ...certificateOf(sources),
+    problems: [...faults.keys()],
+    faults: [...faults.values()],
+    ...notesOf(sources),
+    doing,
+    ...sources.fields,
+  };
+}
+
+/** Nothing is said of certificates that the operator has given to GlusterFS. */
+const tlsShown = ({ storageTls, memory: { settings } }: View): Partial<NodeStatus> =>
+  storageTls === null || settings?.publication
+    ? {}
+    : {
+        storageTls: storageTls.isOn,
+        ...(!storageTls.isOn &&
+          settings &&
+          settings.storage.tls !== false && { plainByDefault: true }),
+      };
+
+const settingsShown = (settings: ClusterSettings): Partial<NodeStatus> => ({
+  uris: settings.uris,
+  ...(settings.publication && { origins: [settings.publication.origin].flat() }),
+  ...(isBgpOffByOldDefault(settings) && { bgpOffByDefault: true }),
+});
+
+function certificateOf({
+  content: { certificate },
+  view,
+  renewAtMs = null,
+}: StatusSources): Pick<NodeStatus, 'certificate'> {
+  if (!certificate) return {};
+  const mode = view.memory.settings?.tls.mode;
+  const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
+  const atMs = mode === 'private' ? dueMs : mode === 'acme' ? renewAtMs : null;
+  const renewAt = atMs === null ? null : new Date(atMs).toISOString();
+  return { certificate: { ...certificate, renewAt } };
+}
+
+export const drainedNote =
+  'drained: load balancers send no clients here, until "krillmanager undrain"';
+
+/** Notes for the operator that are not problems. */
+function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 'notes'> {
+  if (view.memory.settings?.stopped === true) return {};
+  const all = [
+    isDrained(view) ? drainedNote : null,
+    ...[...notes, ageing?.endsSoon, ageing?.partlyExpired, ageing?.skipped],
+  ].filter((note) => note != null);
+  return all.length === 0 ? {} : { notes: all };
+}
+
+/** An old container that still runs does not count. */
+const runsAs = (spec: ContainerSpec, { containers }: View): boolean =>
+  (containers ?? []).some(
+    (found) => found.name === spec.name && found.running && found.specHash === specHash(spec),
+  );
+
+/** Whether NGINX uses the present files, and not those before them. */
+const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.hash;
+
+const isReached = ({ content }: StatusSources): boolean =>
+  content.httpProblem === null && content.rsyncProblem === null;
+
+/** Old content is better than none, as long as some of it is valid. */
+const isReady = (sources: StatusSources): boolean =>
+  isReached(sources) &&
+  sources.foreign !== true &&
+  (!sources.ageing?.expired || isWayToKrill(sources));
+
+/** If content has expired everywhere, publishers still need a node through which they can renew it. */
+const isWayToKrill = ({ krillAnswers, faults = [] }: StatusSources): boolean =>
+  krillAnswers && !faults.some(({ code }) => code === 'node-behind');
+
+const selfOf = ({ memory, addresses }: View): Ip | null =>
+  ownAddress(memory.settings?.nodes ?? [], addresses);
+
+function partsOf({ containers }: View, krillAnswers: boolean): readonly PartStatus[] {
+  return (containers ?? []).map(({ name, id, running, health, startedAtMs }) => ({
+    name,
+    id,
+    running,
+    healthy: name === 'krill' ? running && krillAnswers : running && health !== 'unhealthy',
+    ...(startedAtMs > 0 && { startedAt: new Date(startedAtMs).toISOString() }),
+  }));
+}
+
+function swarmStanding(swarm: SwarmMembership | null): SwarmStanding {
+  if (swarm === null) return 'down';
+  if (swarm.state === 'inactive') return 'absent';
+  if (swarm.state !== 'active') return 'down';
+  return swarm.manager ? 'manager' : 'worker';
+}
+
+/**
+ * The age of this node's list of nodes. Another node that cannot see the volume needs it to decide
+ * whether it is still a member. Absent if the volume did not confirm the list at the last look.
+ */
+export function nodesRead(
+  { memory, volume }: Pick<View, 'memory' | 'volume'>,
+  nowMs: number,
+): Pick<NodeStatus, 'nodesReadAgoMs'> {
+  const [read, told] = [volume?.settings?.nodes, memory.settings?.nodes];
+  if (volume === null || read === undefined || read.join() !== told?.join()) return {};
+  const nodesReadAgoMs = nowMs - volume.readAtMs;
+  // If the clock was set back meanwhile, an old answer looks recent.
+  return nodesReadAgoMs < 0 ? {} : { nodesReadAgoMs };
+}

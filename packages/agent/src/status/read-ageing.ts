@@ -1,0 +1,114 @@
+import { join } from 'node:path';
+import { count, type Fault, fault, hourMs, paths, printable } from '@krillmanager/core';
+import { readReport } from '@krillmanager/node/read-reports';
+import { volumeFault } from '../reconcile/explain-error.ts';
+
+/** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
+const freshMs = 30_000;
+/** A moving Krill or a stalling volume is not a problem yet. */
+const lastingMs = 120_000;
+const errorMaxLength = 500;
+/** Other publishers may have Krill's defaults, by which it renews a manifest 8 hours before its end. */
+const usualWarningMs = 4 * hourMs;
+
+/** How the served content becomes outdated; null if it does not. */
+export interface Ageing {
+  /** krillsync has not accepted Krill's files for a while, or they are missing. */
+  readonly behind: Fault | null;
+  /** Nothing that is served is valid any more. */
+  readonly expired: Fault | null;
+  /** When the first valid manifest expires, ISO 8601; absent if it is unknown. */
+  readonly validUntil?: string;
+  /** A manifest expires soon; absent if none does. */
+  readonly endsSoon?: string;
+  /** Some manifests have expired, but not all; absent if none has. */
+  readonly partlyExpired?: string;
+  /** The rsync tree lacks objects that cannot be files; absent if it lacks none. */
+  readonly skipped?: string;
+}
+
+/** Reads krillsync's last report, even if it has ended, because its content is still served. */
+export async function readAgeing(
+  nowMs: number,
+  directory: string = join(paths.publish, 'state'),
+  warningMs = usualWarningMs,
+  isMirror = false,
+): Promise<Ageing> {
+  const health = await readReport(join(directory, 'health.json'));
+  const { validUntil } = health;
+  return {
+    behind: behind(health, nowMs, isMirror),
+    expired: expired(health, nowMs),
+    ...(timeOf(validUntil) > nowMs && { validUntil: isoTime(validUntil) }),
+    ...endsSoon(health, nowMs, warningMs),
+    ...partlyExpired(health, nowMs),
+    ...skipped(health),
+  };
+}
+
+type Health = Readonly<Record<string, unknown>>;
+
+function behind(
+  { at, fault: where, error, errorSince, serial }: Health,
+  nowMs: number,
+  isMirror: boolean,
+): Fault | null {
+  // If the fault is local, krillsync is unhealthy, which is reported with its reason.
+  if (where !== 'source' || typeof error !== 'string') return null;
+  // A new mirror has nothing to serve until it reaches its origin.
+  const isFirstFetch = isMirror && serial === null;
+  const lasts = isFirstFetch || nowMs - timeOf(errorSince) >= lastingMs;
+  if (!lasts || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
+  const said = printable(error).slice(0, errorMaxLength);
+  const cause =
+    volumeFault(said) ?? fault('nothing-new', said, 'see "krillmanager logs krillsync"');
+  const what = `nothing new has been published here since ${isoTime(errorSince)}, because ${cause.what}`;
+  return { ...cause, what };
+}
+
+const expired = ({ expiresAt }: Health, nowMs: number): Fault | null =>
+  nowMs >= timeOf(expiresAt)
+    ? fault(
+        'content-expired',
+        `all that is served here expired at ${isoTime(expiresAt)}`,
+        'see whether Krill runs, and then "krillmanager logs krillsync"',
+      )
+    : null;
+
+function endsSoon(
+  { validUntil, expiresAt }: Health,
+  nowMs: number,
+  warningMs: number,
+): Pick<Ageing, 'endsSoon'> {
+  const leftMs = timeOf(validUntil) - nowMs;
+  const isFirstLate = leftMs < Math.min(warningMs, usualWarningMs);
+  const isLastLate = timeOf(expiresAt) - nowMs < warningMs;
+  if (!(leftMs > 0 && (isFirstLate || isLastLate))) return {};
+  const text = `a manifest that is served expires at ${isoTime(validUntil)}, and its CA has not renewed it yet`;
+  return { endsSoon: `${text}: see "krillc issues", or ask its publisher` };
+}
+
+function partlyExpired(health: Health, nowMs: number): Pick<Ageing, 'partlyExpired'> {
+  const { count, last } = Object(health['expiredManifests']);
+  if (!(count > 0) || typeof last !== 'string' || expired(health, nowMs) !== null) return {};
+  const what =
+    count === 1
+      ? 'a manifest that is served has'
+      : `${Number(count)} manifests that are served have`;
+  return {
+    partlyExpired: `${what} expired, last ${printable(last)}: relying parties ignore what its CA publishes. See "krillc issues", or ask its publisher`,
+  };
+}
+
+function skipped(health: Health): Pick<Ageing, 'skipped'> {
+  const { count: objects, first } = Object(health['skipped']);
+  if (!(objects > 0) || typeof first !== 'string') return {};
+  return {
+    skipped: `rsync clients lack ${count(Number(objects), 'object')}: ${printable(first)}. Ask its publisher to withdraw it`,
+  };
+}
+
+/** NaN if the value is not a time. Every comparison with NaN is false. */
+const timeOf = (value: unknown): number => (typeof value === 'string' ? Date.parse(value) : NaN);
+
+const isoTime = (value: unknown): string => new Date(timeOf(value)).toISOString();

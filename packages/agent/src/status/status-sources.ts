@@ -1,0 +1,40 @@
+import type {
+  BrickReport,
+  Fault,
+  HeldUpdate,
+  Ip,
+  KrillRefusal,
+  NodeStatus,
+  StorageHealth,
+} from '@krillmanager/core';
+import type { View } from '../reconcile/view.ts';
+import type { Ageing } from './read-ageing.ts';
+import type { ServedContent } from './served-content.ts';
+
+export interface StatusSources {
+  readonly release: string;
+  readonly view: View;
+  readonly storage: StorageHealth;
+  readonly copies?: readonly string[] | undefined;
+  readonly brick?: BrickReport | null | undefined;
+  readonly copyCount?: number | undefined;
+  readonly swarmDrained?: readonly Ip[];
+  readonly content: ServedContent;
+  /** When the agents renew a public authority's certificate, milliseconds since the epoch. */
+  readonly renewAtMs?: number | null;
+  readonly krillAnswers: boolean;
+  readonly held: HeldUpdate | null;
+  /** Absent if nothing is served. */
+  readonly ageing?: Ageing | undefined;
+  readonly krillRefusal: KrillRefusal | null;
+  readonly krillStart?: string | undefined;
+  readonly doing: string;
+  /** The current action fails or is refused. */
+  readonly stuck?: boolean;
+  /** Most nodes of its list are in another cluster, so it serves outdated content. */
+  readonly foreign?: boolean;
+  /** What other parts of the agent have found. */
+  readonly faults?: readonly Fault[];
+  readonly notes?: readonly string[];
+  readonly fields?: Partial<NodeStatus>;
+}

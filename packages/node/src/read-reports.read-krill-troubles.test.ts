@@ -1,0 +1,77 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
+import { fault } from '@krillmanager/core';
+import { placesBelow } from '@krillmanager/supervisor/paths';
+import { reportTroubles } from '@krillmanager/supervisor/records';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { readCaReport, readKrillTroubles } from './read-reports.ts';
+
+let directory: string;
+const file = () => join(directory, 'troubles.json');
+const read = (nowMs = Date.now()) => readKrillTroubles(nowMs, directory);
+const nothing = { faults: [], notes: [] };
+
+beforeEach(() => {
+  directory = temporaryDirectory();
+});
+
+const ends = (what: string) => fault('krill-ends', what, 'see its log');
+const report = (...problems: readonly string[]): Promise<void> =>
+  reportTroubles({ ...placesBelow('/'), troubles: file() }, problems.map(ends), []);
+
+test('problems of the supervisor are read while they last', async () => {
+  expect(await read()).toEqual(nothing);
+  await report('a\u001b[2Jb');
+  expect(await read()).toEqual({ faults: [ends('a [2Jb')], notes: [] });
+  expect(await read(Date.now() + 100_000)).toEqual(nothing);
+});
+
+test('of many problems, some are listed', async () => {
+  await report(...'abcdefg');
+  const { faults } = await read();
+  expect(faults.map(({ what }) => what)).toEqual([...'abcde', 'and 2 more problems of Krill']);
+});
+
+test('an agent of an earlier release finds the texts', async () => {
+  await report('it ends');
+  expect(JSON.parse(await readFile(file(), 'utf8')).problems).toEqual(['it ends; see its log']);
+});
+
+test('a supervisor of an earlier release has only texts, and adds notes', async () => {
+  await writeFile(file(), '{"problems":["a problem"],"notes":["a note"],"atMs":0}');
+  expect(await read(0)).toMatchObject({
+    faults: [{ code: 'other', what: 'a problem' }],
+    notes: ['a note'],
+  });
+});
+
+test.each([
+  ['a code of a later release is kept', { code: 'hsm-away', what: 'a', todo: 'b' }, 'hsm-away'],
+  ['the text counts if the code is none', { code: 'a"\n', what: 'a', todo: 'b' }, 'other'],
+  ['the text counts if the fault is none', null, 'other'],
+])('%s', async (_what, written, code) => {
+  await writeFile(file(), JSON.stringify({ faults: [written], problems: ['a; b'], atMs: 0 }));
+  expect((await read(0)).faults).toMatchObject([{ code }]);
+});
+
+test('the report on a CA is read with a need that this release knows', async () => {
+  const ca = (lacks: unknown) =>
+    writeFile(join(directory, 'ca.json'), JSON.stringify({ handle: 'main', lacks, atMs: 0 }));
+  await ca('parent');
+  expect(await readCaReport(0, directory)).toEqual({
+    ...nothing,
+    ca: { handle: 'main', lacks: 'parent' },
+  });
+  await ca('a later need');
+  expect(await readCaReport(0, directory)).toMatchObject({ ca: { lacks: null } });
+  expect(await readCaReport(100_000, directory)).toEqual(nothing);
+});
+
+test.each(['{"problems":["x"', '{"problems":["x"]}', 'null', '{"problems":"x","atMs":0}'])(
+  '%s counts as nothing',
+  async (text) => {
+    await writeFile(file(), text);
+    expect(await read(0)).toEqual(nothing);
+  },
+);

@@ -1,0 +1,36 @@
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import type { Ip, Listing } from '@krillmanager/core';
+import { listBrick, parseListing, replaceFromOthers } from '@krillmanager/host';
+import { type AskingMachine, askNode } from '../cluster-port/ask-agent.ts';
+import type { Route } from '../cluster-port/cluster-port.ts';
+
+/** On the cluster port, for `krillmanager compare-copies` on another node. */
+export const copyRoutes: Readonly<Record<string, Route>> = {
+  '/brick-files': async (_query, to, gone) => {
+    to.writeHead(200).flushHeaders();
+    await pipeline(listBrick(), to, { signal: gone });
+  },
+  '/replace-brick-file': async (query, to) => {
+    await replaceFromOthers(query.get('path') ?? '', query.get('right') ?? '');
+    to.end();
+  },
+};
+
+/** The copies of the volume on all nodes, each read from its own disk. */
+export function clusterCopies(machine: AskingMachine) {
+  const isHere = (node: Ip): boolean => machine.addresses().includes(node);
+  const ask = async (node: Ip, path: string) => {
+    const answer = await askNode(machine, node, path, 60_000);
+    if (answer.statusCode === 200) return answer;
+    throw new Error(`${node}: ${(await text(answer)) || `status ${answer.statusCode}`}`);
+  };
+  return {
+    list: async (node: Ip): Promise<Listing> =>
+      parseListing(isHere(node) ? listBrick() : await ask(node, '/brick-files')),
+    replaceFile: async (node: Ip, path: string, right: string): Promise<void> => {
+      if (isHere(node)) return replaceFromOthers(path, right);
+      (await ask(node, `/replace-brick-file?${new URLSearchParams({ path, right })}`)).resume();
+    },
+  };
+}

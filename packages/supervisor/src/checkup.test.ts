@@ -1,0 +1,139 @@
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { describeFault, type Fault } from '@krillmanager/core';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { checkup } from './checkup.ts';
+import { lastingLooks, lateLooks } from './policy.ts';
+import { answersOfKrill, apiWith } from './testing/answers-of-krill.ts';
+
+const startedMs = Date.parse('2026-12-01T12:00:00Z');
+const before = '2026-12-01T11:59:59.123456789Z';
+const since = '2026-12-01T12:00:01.123456789Z';
+let answers: Map<string, string>;
+let asked: string[];
+let look: ReturnType<typeof checkup>;
+let data: string;
+
+beforeEach(() => {
+  data = temporaryDirectory();
+  for (const directory of ['repo/rrdp', 'tasks/pending']) {
+    mkdirSync(join(data, directory), { recursive: true });
+  }
+  answers = new Map();
+  krill({});
+  asked = [];
+  const answer = async (path: string, method?: string) => {
+    if (method === 'POST') asked.push(path);
+    const text = answers.get(path);
+    return text === undefined ? null : Buffer.from(text);
+  };
+  const options = {
+    api: apiWith(answer),
+    say: () => undefined,
+    publishes: true,
+    places: { data },
+    delayMs: 0,
+  };
+  look = checkup(options, startedMs);
+});
+
+async function looks(times: number): Promise<readonly string[] | null> {
+  let found: readonly Fault[] | null = null;
+  for (let count = 0; count < times; count++) found = await look();
+  return found?.map(describeFault) ?? null;
+}
+
+const notification = '/rrdp/notification.xml';
+const krill = (change: Parameters<typeof answersOfKrill>[0]): void => {
+  for (const [path, text] of answersOfKrill(change)) answers.set(path, text);
+  // The same notification is on the volume, whatever Krill shows.
+  writeFileSync(join(data, 'repo/rrdp/notification.xml'), answers.get(notification) ?? '');
+  answers.delete(notification);
+};
+
+describe('a serial that Krill has not written is published again, repeatedly if necessary', () => {
+  test.each([
+    ['an earlier Krill left it', { recorded: 11, at: before }, [0, 1, 2]],
+    ['this Krill writes it, or has failed', { recorded: 11, at: since }, [0, 0, 1]],
+    ['an earlier Krill began a session', { recorded: 1, session: 'b', at: before }, [0, 1, 2]],
+    ['never: all is written', { recorded: 10, at: before }, [0, 0, 0]],
+    ['never: an older Krill was restored', { recorded: 9, at: before }, [0, 0, 0]],
+  ])('%s', async (_why, change, counts) => {
+    krill({ ...change, written: 10 });
+    const seen: number[] = [];
+    for (const times of [1, 1, lastingLooks - 2]) {
+      await looks(times);
+      seen.push(asked.length);
+    }
+    expect(seen).toEqual(counts);
+  });
+
+  test('with a new session if there are no files, as after a restore', async () => {
+    krill({ recorded: 11, at: before });
+    rmSync(join(data, 'repo/rrdp/notification.xml'));
+    await looks(2);
+    expect(asked).toEqual(['/api/v1/pubd/session_reset']);
+  });
+
+  test('but not while the serial changes', async () => {
+    for (let serial = 11; serial < 11 + 2 * lastingLooks; serial++) {
+      krill({ recorded: serial, written: serial - 1, at: before });
+      expect(await look()).toEqual([]);
+    }
+    expect(asked).toEqual([]);
+  });
+});
+
+describe('lasting problems are reported', () => {
+  test('files that stay at an old serial', async () => {
+    krill({ recorded: 11, written: 10, at: since });
+    expect(await looks(lateLooks - 1)).toEqual([]);
+    krill({ recorded: 12, written: 10, at: since });
+    expect(await looks(1)).toEqual([
+      expect.stringContaining('Krill is at serial 12, but its files'),
+    ]);
+    krill({ recorded: 12, written: 12, at: since });
+    expect(await looks(1)).toEqual([]);
+  });
+
+  test('a Krill that writes its files elsewhere, so that there are none', async () => {
+    rmSync(join(data, 'repo/rrdp/notification.xml'));
+    expect(await looks(lateLooks)).toEqual([expect.stringContaining('its files on the volume')]);
+  });
+
+  const [now, hour] = [Date.now(), 3_600_000];
+  test.each([
+    ['stands still', `${now - hour}-sync_repo_main`, 'changes of its CA main and does not publish'],
+    ['failed', `${now + hour}-update_rrdp_if_needed`, 'accepted changes and does not publish'],
+    ['is for later', `${now + hour}-sync_main_with_parent_ta`, null],
+  ])('a task that %s', async (_what, task, told) => {
+    writeFileSync(join(data, 'tasks/pending', task), '');
+    expect(await looks(lateLooks - 1)).toEqual([]);
+    expect(await looks(1)).toEqual(told === null ? [] : [expect.stringContaining(told)]);
+    rmSync(join(data, 'tasks/pending', task));
+    expect(await looks(1)).toEqual([]);
+  });
+
+  const parent = (msg: string) => ({ parent_issues: [{ parent: 'up', issue: { msg } }] });
+
+  test('a parent or a repository that a CA cannot reach', async () => {
+    krill({ issues: { main: { repo_issue: { msg: 'refused' }, ...parent('late') } } });
+    expect(await looks(lastingLooks - 1)).toEqual([]);
+    // Krill may have stopped trying.
+    expect(asked).toEqual(['/api/v1/bulk/cas/sync/parent', '/api/v1/bulk/cas/sync/repo']);
+    krill({ issues: { main: { repo_issue: null, ...parent('silent') } } });
+    expect(await looks(1)).toEqual([
+      'Krill\'s CA main has a problem with its parent up: silent; see "krillc issues"',
+    ]);
+    krill({ issues: {} });
+    expect(await looks(1)).toEqual([]);
+  });
+
+  test('no problem of a repository that Krill does not have', async () => {
+    answers.delete('/stats/repo');
+    expect(await looks(lastingLooks)).toEqual([]);
+    answers.clear();
+    expect(await looks(1)).toBe(null);
+  });
+});

@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { waitUntil } from '../../testkit/src/proof/until.ts';
+import { contend } from './contend.ts';
+import { KrillStage } from './testing/krill-stage.ts';
+
+let stage: KrillStage;
+
+beforeEach(async () => {
+  stage = await KrillStage.prepare();
+});
+afterEach(() => stage.end());
+
+test('a supervisor that waits long for the locks reports that to the agent', async () => {
+  const over = new AbortController();
+  const contender = { places: stage.places, say: () => undefined, signal: over.signal };
+  const first = await contend(contender);
+  const second = contend(contender, 0);
+  const told = () => stage.refusal().then(({ because }) => because, String);
+  await waitUntil(async () => (await told()).includes('another Krill holds the locks'), 'a word');
+  expect(await stage.refusal()).toMatchObject({ startOver: false, waits: true });
+  await first.release();
+  await (await second).release();
+});
+
+test('if the locks cannot be reached, no other server is blamed', async () => {
+  const { places, root } = stage;
+  const over = new AbortController();
+  const locks = [join(root, 'nowhere/a'), join(root, 'nowhere/b')] as const;
+  const contender = { places: { ...places, locks }, say: () => over.abort(), signal: over.signal };
+  await expect(contend(contender, 0)).rejects.toThrow('aborted');
+  expect(existsSync(places.refusal)).toBe(false);
+});

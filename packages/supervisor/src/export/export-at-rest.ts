@@ -1,0 +1,18 @@
+import { PassThrough, type Readable } from 'node:stream';
+import { onVolume, paths } from '@krillmanager/core';
+import { writeExport } from '@krillmanager/krill-data';
+import { holdKrill } from '../hold-krill.ts';
+
+/** Exports the data of a Krill that does not run, and keeps it from starting meanwhile. */
+export async function exportAtRest(volume: string = paths.volume): Promise<Readable> {
+  const held = await holdKrill(0, volume);
+  const standStill = async () => ({ release: () => !held.lost.aborted });
+  const copy = new PassThrough();
+  void writeExport(`${volume}/${onVolume.krillData}`, standStill, copy)
+    .then(
+      () => copy.end(),
+      (error: Error) => copy.destroy(error),
+    )
+    .finally(() => held.release());
+  return copy;
+}

@@ -1,0 +1,45 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { StandStill } from '@krillmanager/krill-data';
+import type { KrillProcess } from '../krill-process.ts';
+
+/** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
+const atMostMs = 10_000;
+const lookEveryMs = 5;
+
+/** Stops Krill as a power cut would, but for a moment. Krill goes on after `atMostMs` at the latest. */
+export const standStillOf =
+  (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): StandStill =>
+  async () => {
+    let still = true;
+    const release = (): boolean => {
+      clearTimeout(late);
+      krill.thaw();
+      const wasStill = still;
+      still = false;
+      return wasStill;
+    };
+    const late = setTimeout(release, atMostMs);
+    krill.freeze();
+    try {
+      // A thread that writes to the volume stops only after this call.
+      while (still && !(await isStopped(`${proc}/${krill.pid}`))) await pause(lookEveryMs);
+      return { release };
+    } catch (error) {
+      release();
+      throw error;
+    }
+  };
+
+/** @throws Error if the process has ended */
+async function isStopped(process: string): Promise<boolean> {
+  const threads = await readdir(`${process}/task`);
+  const states = await Promise.all(
+    threads.map(async (thread) => {
+      const stat = await readFile(`${process}/task/${thread}/stat`, 'utf8').catch(() => ') X');
+      return stat.charAt(stat.lastIndexOf(')') + 2);
+    }),
+  );
+  // Stopped, or ended.
+  return states.every((state) => ['T', 'X', 'Z'].includes(state));
+}

@@ -1,0 +1,50 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
+import { readKrillStart } from '@krillmanager/node/read-reports';
+import { waitUntil } from '../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { describeStart, describeTestbed, followStart } from './follow-start.ts';
+
+let directory: string;
+
+beforeEach(() => {
+  directory = temporaryDirectory();
+});
+
+const told = () => readKrillStart(Date.now(), directory);
+const places = () => ({ start: join(directory, 'start.json') });
+
+test('the agent gets the progress of Krill until Krill answers', async () => {
+  const over = new AbortController();
+  const stuck = followStart(async () => '3 of 5', places(), over.signal);
+  await waitUntil(async () => (await told()) === '3 of 5', 'the record');
+  over.abort();
+  await waitUntil(() => !existsSync(places().start), 'the end of the record');
+  expect(stuck.aborted).toBe(false);
+});
+
+test('a Krill that does nothing for long is killed, and one that makes progress is not', async () => {
+  const over = new AbortController();
+  const stuck = followStart(async () => 'the same', places(), over.signal, 1);
+  let count = 0;
+  const busy = followStart(
+    async () => String(count++),
+    { start: `${directory}/b` },
+    over.signal,
+    1,
+  );
+  await waitUntil(() => stuck.aborted, 'the end of patience');
+  expect(String(stuck.reason)).toContain('it has done nothing for');
+  await waitUntil(() => count > 2, 'more looks');
+  expect(busy.aborted).toBe(false);
+  over.abort();
+});
+
+test('the progress of a process comes from the kernel', async () => {
+  expect(await describeStart(process.pid)).toMatch(
+    /^Krill is starting: \d+ MB read, \d+ MB written, \d*0 s of processor time$/,
+  );
+  expect(await describeTestbed(process.pid, directory, 7)).toContain('0 of 7 CAs');
+  await expect(describeStart(0)).rejects.toThrow();
+});

@@ -1,0 +1,215 @@
+import { randomUUID } from 'node:crypto';
+import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import {
+  type ClusterSettings,
+  clusterSchema,
+  krillStateSchema,
+  onVolume,
+  openSettings,
+  paths,
+  recordOf,
+  settingsSchema,
+} from '@krillmanager/core';
+import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
+import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';
+import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
+import type { Places } from './paths.ts';
+import { readGuarded } from './records.ts';
+import { Refusal } from './refusal.ts';
+import type { Permission, Supervision } from './supervision.ts';
+
+/** Krill's directory as the operator sees it. */
+const onHost = `${paths.volume}/${onVolume.krill}`;
+
+/** FUSE_SUPER_MAGIC of statfs(2): GlusterFS mounts are FUSE mounts. */
+const fuseMagic = 0x65735546;
+
+/** Whether the path is on a FUSE mount, as the volume is. */
+export const isOnFuse = async (path: string): Promise<boolean> =>
+  (await statfs(path)).type === fuseMagic;
+
+/** @throws Refusal unless this cluster prepared the directory for Krill on its volume. */
+export async function assertPlace({
+  places,
+  clusterId,
+  isVolume,
+}: Pick<Supervision, 'places' | 'clusterId' | 'isVolume'>): Promise<void> {
+  if (!(await isVolume(places.krill))) {
+    throw new Refusal('krill-off-volume', 'its directory is not on the replicated volume', {
+      todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
+    });
+  }
+  const sentinel = await readGuarded(places.sentinel, clusterSchema);
+  if (sentinel === null) {
+    throw new Refusal(
+      'krill-unprepared',
+      'the volume has no sentinel: nothing was prepared for Krill here',
+      {
+        todo: 'run "krillmanager init"',
+      },
+    );
+  }
+  if (sentinel.id !== clusterId) {
+    throw new Refusal(
+      'krill-foreign-volume',
+      `the volume belongs to cluster ${sentinel.id}, not ${clusterId}`,
+      {
+        todo: `if ${onHost}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
+      },
+    );
+  }
+}
+
+/**
+ * Another node may just have moved Krill's data aside, to `data-TIME`. GlusterFS's client knows a
+ * directory by its former name while something on this node keeps using it. Krill would load it.
+ * @throws Error in that case: this container's mounts lead there too, so another one must start
+ */
+export async function assertPresentData({ krill, data }: Places): Promise<void> {
+  const inodeOf = async (path: string) =>
+    (await orWhenMissing(null, stat(path, { bigint: true })))?.ino;
+  const present = await inodeOf(data);
+  if (present === undefined) return;
+  for (const name of await readdir(krill)) {
+    if (/^data-\d/.test(name) && (await inodeOf(`${krill}/${name}`)) === present) {
+      throw new Error(`this node still takes ${name} for Krill's data: starting again`);
+    }
+  }
+}
+
+/**
+ * Tries a write. The volume's free space does not tell: it is that of the fullest copy, and the
+ * others may be enough.
+ */
+export async function hasRoom({ state }: Places): Promise<boolean> {
+  const guard = dirname(state);
+  try {
+    await writeFile(join(guard, `${probe}${randomUUID()}`), 'room', { flush: true });
+    return true;
+  } catch (error) {
+    if (isFull(error)) return false;
+    throw error;
+  } finally {
+    // A file that only one copy has taken cannot be removed before it is healed.
+    const left = (await readdir(guard).catch(() => [])).filter((name) => name.startsWith(probe));
+    for (const name of left) await rm(join(guard, name), { force: true }).catch(() => undefined);
+  }
+}
+
+const probe = '.room.';
+
+export const isFull = (error: unknown): boolean =>
+  ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
+
+const permitSchema = recordOf<object>(() => ({}));
+
+/** @throws Refusal if the state on the volume and the data do not allow a start. */
+export async function permission(places: Places): Promise<Permission> {
+  const record = await readGuarded(places.state, krillStateSchema);
+  const settings = await readGuarded(places.settings, settingsSchema);
+  // In every mode, an initialised Krill has a CA, unless the operator has deleted it.
+  const authorities = await listCas(places.data);
+  const permitted = (await readGuarded(places.permit, permitSchema)) !== null;
+  const state = record === null ? 'absent' : record.state;
+  const hasContent =
+    authorities.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
+  return judge({
+    state,
+    hasContent,
+    permitted,
+    begun: record?.mode,
+    wanted: (settings && openSettings(settings))?.krill.mode,
+  });
+}
+
+interface Evidence {
+  /** The recorded state. A later release may have written an unknown one. */
+  readonly state: unknown;
+  readonly hasContent: boolean;
+  readonly permitted: boolean;
+  /** The recorded mode of an unfinished initialisation, and the configured mode. */
+  readonly begun: unknown;
+  readonly wanted: unknown;
+}
+
+/** Each command of their initialisation can be skipped if it was already done. */
+const resumable: readonly unknown[] = ['own', 'third-party'];
+
+/**
+ * In 2025, a repository was lost because Krill started on an empty directory. This check prevents
+ * that.
+ * @throws Refusal if Krill must not start
+ */
+export function judge(evidence: Evidence): Permission {
+  const { state, hasContent, permitted, begun, wanted } = evidence;
+  switch (state) {
+    case 'initialised':
+      if (hasContent) return 'run';
+      throw new Refusal('data-empty', 'it was initialised, but its data directory is empty', {
+        // Krill starts as soon as the directory has content, so a direct copy would be incomplete.
+        todo: `run "krillmanager restore FILE" with a backup; copy nothing into ${onHost}/data yourself, and do not start over`,
+      });
+    case 'initialising':
+      if (begun === wanted && resumable.includes(begun)) return 'resume';
+      throw new Refusal(
+        'krill-init-interrupted',
+        'an initialisation was interrupted and cannot be resumed',
+        {
+          todo: 'run "krillmanager init": it offers to start over',
+          startOver: true,
+        },
+      );
+    case 'absent':
+      if (hasContent) {
+        throw new Refusal(
+          'krill-no-record',
+          'there is a repository, but no record that it was initialised here',
+          {
+            todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
+          },
+        );
+      }
+      if (permitted) return 'initialise';
+      throw new Refusal('krill-no-permit', 'no initialisation was permitted', {
+        todo: 'run "krillmanager init"',
+      });
+    default:
+      throw new Refusal(
+        'krill-state-unknown',
+        `its recorded state, ${JSON.stringify(state)}, is not known`,
+        {
+          todo: 'install the release that wrote it, on all nodes',
+        },
+      );
+  }
+}
+
+export async function readSettings(places: Places): Promise<ClusterSettings> {
+  const settings = await readGuarded(places.settings, settingsSchema);
+  if (settings === null) {
+    throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
+      todo: 'run "krillmanager init"',
+    });
+  }
+  return openSettings(settings);
+}
+
+/** The token of Krill's administrator. */
+export async function readToken(places: Places): Promise<string> {
+  const token = (await orWhenMissing('', readText(places.token))).trim();
+  if (token !== '') return token;
+  throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
+    todo: 'run "krillmanager init": it makes another one',
+  });
+}
+
+/** The keys of `krill.secretsFile`. */
+export async function readSecrets(places: Places, { krill }: ClusterSettings): Promise<KrillKeys> {
+  if (krill.secretsFile === undefined) return {};
+  const text = await orWhenMissing(null, readText(places.secrets));
+  if (text !== null) return parseKrillSecrets(text);
+  throw new Refusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
+    todo: `run "krillmanager init" on the server that has ${krill.secretsFile}`,
+  });
+}

@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, jest, test } from '@jest/globals';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import { isFull } from '../../testkit/src/counts.ts';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { placesBelow } from './paths.ts';
+import {
+  type Killable,
+  killAt,
+  ownAddress,
+  runKrillc,
+  startKillable,
+  type Write,
+} from './testing/killable.ts';
+
+const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
+const root = temporaryDirectory();
+const places = placesBelow(root);
+let supervisor: Killable | undefined;
+
+jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
+
+afterAll(async () => {
+  await supervisor?.kill();
+});
+
+/** Prepares Krill's directories as `init` does for a mode. They need not be on a volume. */
+async function prepare(krill: object = { mode: 'own', ca: 'main' }): Promise<void> {
+  await supervisor?.kill();
+  await rm(places.krill, { recursive: true, force: true });
+  for (const each of [places.data, ...[places.state, places.ends, places.socket].map(dirname)]) {
+    await mkdir(each, { recursive: true });
+  }
+  const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
+  const settings = { nodes: [ownAddress], domains, krill: { ...krill, bgp: false } };
+  await writeFile(places.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
+  await writeFile(places.settings, JSON.stringify(settings));
+  await writeFile(places.permit, '{"id":"1"}');
+  await writeFile(places.token, 'a "quoted" \\ token\n');
+}
+
+/** Krill's data names /var/krill, so the supervisor gets a /var of its own. */
+const withOwnVar = [
+  'unshare',
+  '--mount',
+  'sh',
+  '-c',
+  // The checkout or the cache may be in one of these.
+  `for each in /var/tmp /var/lib; do mkdir -p ${root}$each && mount --rbind $each ${root}$each; done
+   mount --rbind ${root}/var /var && exec "$@"`,
+  'sh',
+];
+
+/** Kills the supervisor, and starts another. @returns whether Krill got ready before the write */
+async function start(write?: Write): Promise<boolean> {
+  await supervisor?.kill();
+  if (write !== undefined) await killAt(root, write);
+  supervisor = startKillable(root, [...withOwnVar, process.execPath, program, root, 'cluster-1']);
+  const { said, reaches } = supervisor;
+  const isReady = await reaches(() => /Krill (is initialised|answers|is not started)/.test(said()));
+  expect(said()).not.toMatch(/is not started|has ended/);
+  return isReady;
+}
+
+async function krillc(line: string): Promise<string> {
+  const finished = await runKrillc(root, line);
+  expect(finished).toMatchObject({ code: 0, stderr: '' });
+  return finished.stdout;
+}
+
+async function expectWorkingCa(): Promise<void> {
+  expect(await start()).toBe(true);
+  expect(await krillc('list')).toMatch(/^main$/m);
+  expect(await krillc('pubserver publishers list')).toContain('Publishers: main');
+  expect(await krillc('repo status --ca main')).toContain('Status: success');
+  expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialised"}');
+  // Krill is healthy even if it cannot sign. A new CA needs a signature.
+  await krillc('add --ca signs');
+  await krillc('delete --ca signs');
+  const notification = join(places.data, 'repo/rrdp/notification.xml');
+  await supervisor?.reaches(() => existsSync(notification));
+  expect((await stat(notification)).size).toBeGreaterThan(0);
+}
+
+test('a real Krill gets a CA that publishes in a repository of its own', async () => {
+  await prepare();
+  await expectWorkingCa();
+  expect(supervisor?.said()).toContain('Krill is initialised');
+});
+
+test('it signs after a kill has left the empty directory of a second signer', async () => {
+  await mkdir(join(places.data, 'signers/00000000-0000-4000-8000-000000000000'));
+  await expectWorkingCa();
+});
+
+test('it starts after the operator has deleted its only CA', async () => {
+  await krillc('delete --ca main');
+  expect(await start()).toBe(true);
+  await krillc('add --ca renamed');
+});
+
+test('an initialisation that is killed again and again goes on where it died', async () => {
+  await prepare();
+  for (const store of ['properties', 'signers', 'pubd', 'pubd_objects', 'cas']) {
+    expect(await start([1, `/${store}/`])).toBe(false);
+    // The entity's directory, and no file in it.
+    expect(await readdir(join(places.data, store), { recursive: true })).toHaveLength(1);
+    expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialising","mode":"own"}');
+  }
+  await expectWorkingCa();
+});
+
+(isFull ? test : test.skip)('a kill at any write of the first start does no harm', async () => {
+  let nth = 0;
+  for (let isReady = false; !isReady; ) {
+    nth += 1;
+    await prepare();
+    isReady = await start([nth, '/var/krill/']);
+    await expectWorkingCa().catch((cause: unknown) => {
+      throw new Error(`after write ${nth}`, { cause });
+    });
+  }
+  expect(nth).toBeGreaterThan(40);
+});
+
+test('Krill gets only a CA where another repository is used', async () => {
+  await prepare({ mode: 'third-party', ca: 'other' });
+  await start();
+  expect(await krillc('list')).toMatch(/^other$/m);
+  expect(await krillc('repo request --ca other')).toContain('<publisher_request');
+});

@@ -1,0 +1,134 @@
+import { randomUUID } from 'node:crypto';
+import {
+  type ClusterSettings,
+  comparesWithBgp,
+  hasNewDefaults,
+  type Ip,
+  type KrillSettings,
+  krillPortOf,
+  messageBytes,
+  proxyEnvironment,
+  repositoryUris,
+  settingsForKrill,
+} from '@krillmanager/core';
+import { snapshotBytes } from '@krillmanager/krill-data';
+import { type KrillKeys, withSecrets } from './krill-secrets.ts';
+import type { Places } from './paths.ts';
+import type { Permission } from './supervision.ts';
+
+/** The IETF's draft for publication servers advises it. Krill drops what exceeds the snapshot. */
+const deltaSeconds = 4 * 3600;
+
+interface Start {
+  readonly places: Pick<Places, 'data' | 'socket' | 'pid'>;
+  readonly adminToken: string;
+  /** The keys of `krill.secretsFile`. */
+  readonly secrets: KrillKeys;
+  readonly secondsBetweenSerials: number;
+}
+
+/** The keys of krill.conf, without the addresses on which Krill listens. */
+export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
+  const { places, adminToken, secrets, secondsBetweenSerials } = start;
+  const { domains, logLevel, messages } = settingsForKrill(settings);
+  const { api, publication, provisioning } = messageBytes(settings);
+  const operators = withSecrets(settings.krill.settings ?? {}, secrets);
+  return {
+    post_limit_api: api,
+    post_limit_rfc8181: publication,
+    post_limit_rfc6492: provisioning,
+    rrdp_delta_interval_min_seconds: secondsBetweenSerials,
+    ...(hasNewDefaults(settings) && {
+      rrdp_delta_files_min_seconds: deltaSeconds,
+      rrdp_delta_files_max_seconds: deltaSeconds,
+    }),
+    ...operators,
+    // `whyClusterOwns` names the keys from here on.
+    data_dir: `${places.data}/`,
+    port: krillPortOf(settings),
+    log_type: 'stderr',
+    log_level: logLevel,
+    pid_file: places.pid,
+    unix_socket: places.socket,
+    service_uri: `https://${domains.krill}/`,
+    admin_token: adminToken,
+    bgp_riswhois_enabled: comparesWithBgp(settings),
+    ...(messages && {
+      rfc8181_log_dir: `${messages}/rfc8181`,
+      rfc6492_log_dir: `${messages}/rfc6492`,
+    }),
+    ...socketRights(operators['auth_roles']),
+    ...testbedKeys(settings),
+  };
+}
+
+/** The operator's roles replace Krill's "admin". No login can claim a role with a random name. */
+function socketRights(roles: unknown): KrillKeys {
+  const role = roles === undefined ? 'admin' : `supervisor-${randomUUID()}`;
+  const unix_users = { root: role, krill: role };
+  if (roles === undefined) return { unix_users };
+  return { unix_users, auth_roles: { ...Object(roles), [role]: { permissions: ['any'] } } };
+}
+
+function testbedKeys(settings: ClusterSettings): KrillKeys {
+  const { krill, domains } = settings;
+  if (krill.mode !== 'testbed') return {};
+  const { rrdp, rsync } = repositoryUris(settings);
+  return {
+    testbed: {
+      rrdp_base_uri: rrdp,
+      rsync_jail: rsync,
+      ta_aia: `rsync://${domains.rsync}/ta/ta.cer`,
+      ta_uri: `https://${domains.rrdp}/ta/ta.cer`,
+    },
+    benchmark: { cas: krill.cas, ca_roas: krill.roas },
+  };
+}
+
+/** Krill listens on this node's cluster address and on loopback, never on a public address. */
+export function krillAddresses({ nodes }: ClusterSettings, addresses: readonly Ip[]): string[] {
+  const own = nodes.filter((ip) => addresses.includes(ip));
+  if (own.length === 0) throw new Error('no address of this server is in the list of nodes');
+  return [...own, '127.0.0.1'];
+}
+
+/** What Krill gets beside the variables of its container. */
+export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
+  ...proxyEnvironment(proxy),
+  ...krill.environment,
+  ...loaderEnvironment(krill),
+});
+
+/** Lets the library of an HSM load, although it was made for an older Debian than the image. */
+function loaderEnvironment({ files = [], environment = {} }: ClusterSettings['krill']) {
+  // From 2.41 on, glibc refuses a library that wants an executable stack.
+  const { LD_LIBRARY_PATH: path, GLIBC_TUNABLES = 'glibc.rtld.execstack=2' } = environment;
+  return {
+    ...(files.length > 0 && { GLIBC_TUNABLES }),
+    // The image's own libraries come first: they do not work with older copies of each other.
+    ...(path && { LD_LIBRARY_PATH: `/usr/lib/x86_64-linux-gnu:${path}` }),
+  };
+}
+
+/**
+ * Each serial means a new snapshot on every node, which keeps it for two hours. A snapshot of this
+ * size is made once a second at most, and one of twice the size every two seconds.
+ */
+const snapshotBytesPerSecond = 2_000_000;
+
+/** The size of an object in a snapshot, and the number of objects of a CA beside its ROAs. */
+const objectBytes = 2500;
+const ownObjects = 3;
+
+/** The minimum of seconds between two serials. A single change is published at once. */
+export async function secondsBetweenSerials(
+  places: Pick<Places, 'data'>,
+  krill: KrillSettings,
+  as: Permission,
+): Promise<number> {
+  const makesTestbed = as !== 'run' && krill.mode === 'testbed';
+  const bytes = makesTestbed
+    ? krill.cas * (krill.roas + ownObjects) * objectBytes
+    : await snapshotBytes(places.data);
+  return Math.floor(bytes / snapshotBytesPerSecond);
+}

@@ -1,0 +1,126 @@
+import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { monotonicMs } from '@krillmanager/host';
+import { parseMajority } from './majority.ts';
+import {
+  aloneHopelessMs,
+  checkEveryMs,
+  majorityOverdueMs,
+  renewalHopelessMs,
+  renewalOverdueMs,
+  renewEveryMs,
+} from './policy.ts';
+import type { TwoLocks } from './two-locks.ts';
+
+/** The majority that the agents' heartbeats show now; unknown without heartbeats. */
+export type MajoritySeen = () => LastSigns['majority'];
+
+export type LockKeeper = ReturnType<typeof keepLocks>;
+
+/** Renews the locks from the moment that they are held, and reports at once if they may be lost. */
+export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
+  const lost = new AbortController();
+  const ended = new AbortController();
+  const end = (): void => {
+    clearInterval(checking);
+    ended.abort();
+  };
+  const lose = (because: string): void => {
+    if (ended.signal.aborted) return;
+    end();
+    lost.abort(new Error(because));
+  };
+
+  /** Checks the time now. A process that was frozen notices here what it missed. */
+  const check = (): AbortSignal => {
+    const { renewedAt, refusedAt } = locks;
+    const renewedMs = performance.now() - renewedAt;
+    const refusedAfterMs = refusedAt - renewedAt;
+    const majority = renewedMs > renewalOverdueMs ? majoritySeen() : 'unknown';
+    const why = whyOverdue({ renewedMs, refusedAfterMs, majority });
+    if (why !== null)
+      lose(`no lock could be renewed for ${(renewedMs / 1000).toFixed(1)} s: ${why}`);
+    return lost.signal;
+  };
+  const checking = setInterval(check, checkEveryMs);
+
+  const renew = async (): Promise<void> => {
+    const { signal } = ended;
+    while (!signal.aborted) {
+      await pause(renewEveryMs, undefined, { signal });
+      await locks.renew(signal);
+    }
+  };
+  void locks.lost.then(() => lose('a process that holds a lock has ended'));
+  renew().catch((error: unknown) => lose(`a lock could not be renewed: ${String(error)}`));
+
+  return {
+    /** Aborted with the reason as soon as the locks may no longer be held. */
+    lost: lost.signal,
+    check,
+    /** Stops renewing and releases the locks. */
+    release: async (): Promise<void> => {
+      end();
+      await locks.release();
+    },
+  };
+}
+
+/**
+ * The agent's last record on this machine. Without an agent, the record is old or missing; then
+ * only the locks count. It is read only if a renewal is overdue.
+ */
+export const majoritySeenIn =
+  (path: string): MajoritySeen =>
+  () => {
+    try {
+      const { seenAt, since, alone } = parseMajority(readFileSync(path, 'utf8'));
+      if (alone) return 'alone';
+      const now = monotonicMs();
+      // The record is from before a reboot, or its clock is wrong.
+      if (seenAt > now || since > seenAt) return 'unknown';
+      return { seenMs: now - seenAt, unbrokenMs: now - since };
+    } catch {
+      return 'unknown';
+    }
+  };
+
+/** All in milliseconds of the monotonic clock. */
+export interface LastSigns {
+  /** Since the start of the last successful renewal. */
+  readonly renewedMs: number;
+  /** From that start to the last attempt that was refused; zero or less if none was. */
+  readonly refusedAfterMs: number;
+  /** The majority as the agent's heartbeats show it; unknown without them. */
+  readonly majority: MajorityAge | 'unknown' | 'alone';
+}
+
+interface MajorityAge {
+  readonly seenMs: number;
+  /** How long a majority has been seen without a gap that counts as its loss. */
+  readonly unbrokenMs: number;
+}
+
+/**
+ * Why Krill must be killed because the locks may be lost; null if it need not be. The loss of
+ * another node silences the volume too. So a silent volume is tolerated if a majority has been seen
+ * without a gap since the last renewal. A refusal is never tolerated: after a node was cut off for
+ * long, the bricks forget its locks and refuse its next attempt.
+ */
+export function whyOverdue({ renewedMs, refusedAfterMs, majority }: LastSigns): string | null {
+  if (renewedMs <= renewalOverdueMs) return null;
+  if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
+  // Slow is not dead. The limit only ends a Krill whose volume hangs for good.
+  if (majority === 'alone')
+    return renewedMs > aloneHopelessMs ? 'the volume does not answer' : null;
+  if (renewedMs > renewalHopelessMs) return 'the volume does not answer';
+  if (majority === 'unknown') return 'the volume does not answer, and no heartbeats are known';
+  if (majority.seenMs > majorityOverdueMs) {
+    return 'the volume does not answer, and neither does a majority of the nodes';
+  }
+  // After a pause, this node sees a majority at once, but may have lost the locks meanwhile.
+  const broken = majority.unbrokenMs < renewedMs;
+  return broken
+    ? 'the volume does not answer, and the majority of the nodes was lost for a time'
+    : null;
+}

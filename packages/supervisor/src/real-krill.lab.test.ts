@@ -1,0 +1,209 @@
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
+import { isFull } from '../../testkit/src/counts.ts';
+import { eventually } from '../../testkit/src/proof/until.ts';
+import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { unpacked } from '../../testkit/src/unpacked.ts';
+import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
+import { tryKrill } from './trial/try-krill.ts';
+import { dumpWatch } from './watch-dump.ts';
+
+jest.setTimeout(3 * minuteMs);
+beforeAll(useRealKrill, 30 * minuteMs);
+
+let dir: string;
+let ends: (() => unknown)[];
+beforeEach(async () => {
+  dir = temporaryDirectory();
+  await mkdir(join(dir, 'kept'));
+  ends = [];
+});
+afterEach(async () => {
+  for (const end of ends) await end();
+});
+
+type Krill = Partial<ClusterSettings['krill']>;
+
+const trial = async (krill: Krill, secrets: string | null = null, isFirst = true) =>
+  tryKrill(
+    { settings: settingsWith(krill), secrets, isFirst },
+    { work: await mkdtemp(join(dir, 'work-')), kept: join(dir, 'kept') },
+  );
+
+async function start(settings: ClusterSettings) {
+  const krill = await startLocalKrill(settings, dir);
+  ends.push(krill.stop);
+  return krill;
+}
+
+describe('a trial', () => {
+  test.each<[Record<string, unknown>, string | null]>([
+    [{ timing_publish_next_hours: 72 }, null],
+    [{ auth_roles: { viewer: { permissions: ['login', 'read'] } } }, null],
+    [{ timing_publish_next_hour: 72 }, 'unknown field `timing_publish_next_hour`'],
+    [{ timing_publish_next_hours: 1 }, 'timing_publish_next_hours must be at least 2'],
+    [{ timing_publish_next_hours: '72' }, 'invalid type: string "72", expected u32'],
+    [{ auth_type: 'config-file' }, 'Missing [auth_users]'],
+    [{ default_signer: 'none' }, 'no signer with that name'],
+  ])('of %j says %s', async (settings, message) => {
+    expect(await trial({ settings })).toEqual(message && expect.stringContaining(message));
+  });
+
+  test('quotes no secret', async () => {
+    const said = await trial(
+      {},
+      '[auth_users.joe]\npassword_hash = 73914\nsalt = "00"\nrole = "admin"',
+    );
+    expect(said).toContain('invalid type: integer `[secret]`');
+  });
+
+  test('logs in to an HSM, makes one key for all trials, and notices another token', async () => {
+    const root = unpacked('softhsm');
+    const library = join(root, 'usr/lib/x86_64-linux-gnu/softhsm/libsofthsm2.so');
+    const hsm = async (name: string, signer: object = {}): Promise<Krill> => {
+      const environment = { SOFTHSM2_CONF: join(dir, `${name}.conf`) };
+      await mkdir(join(dir, name));
+      await writeFile(environment.SOFTHSM2_CONF, `directories.tokendir = ${join(dir, name)}\n`);
+      const token = '--init-token --free --label krill --pin 73914 --so-pin 1234'.split(' ');
+      execFileSync(join(root, 'usr/bin/softhsm2-util'), ['--module', library, ...token], {
+        env: environment,
+      });
+      const signers = [
+        { name: 'HSM', type: 'PKCS#11', lib_path: library, slot: 'krill', ...signer },
+      ];
+      return { environment, settings: { signers } };
+    };
+    const pin = (text: string): string => `[[signers]]\nname = "HSM"\nuser_pin = "${text}"`;
+    const first = await hsm('first');
+    expect(await trial(first, pin('73914'))).toBeNull();
+    const objects = () => readdir(join(dir, 'first'), { recursive: true });
+    const made = await objects();
+    expect(await trial(first, pin('73914'), false)).toBeNull();
+    expect(await objects()).toEqual(made);
+    expect(await trial(await hsm('second'), pin('73914'), false)).toContain(
+      'does not have the keys',
+    );
+    const said = [
+      await trial(first, pin('00000')),
+      await trial(await hsm('third', { lib_path: '/none.so' }), pin('73914')),
+      await trial(await hsm('fourth', { slot: 'none' }), pin('73914')),
+    ];
+    expect(said).toEqual([
+      expect.stringMatching(/"HSM" is not ready: .*PIN/),
+      expect.stringContaining('/none.so'),
+      expect.stringContaining("with label 'none'"),
+    ]);
+  });
+});
+
+describe('the comparison with BGP', () => {
+  const withDump = (base: string, mode: 'own' | 'testbed' = 'testbed') =>
+    settingsWith({
+      mode,
+      bgp: true,
+      settings: { bgp_riswhois_v4_uri: `${base}/4`, bgp_riswhois_v6_uri: `${base}/6` },
+    });
+
+  async function serveDump() {
+    const server = createServer(({ url }, to) =>
+      to.end(gzipSync(url === '/4' ? '64496\t10.0.0.0/24\t300\n' : '64496\t2001:db8::/32\t300\n')),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    ends.push(() => server.close());
+    return { server, base: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  }
+
+  test('keeps "roas update --try" from making a route invalid', async () => {
+    const { krillc } = await start(withDump((await serveDump()).base));
+    const analysis = async () => krillc('roas', 'bgp', 'analyze', '--ca', 'benchmark-0');
+    await eventually(analysis, (text) => text.includes('10.0.0.0/24 => 64496'), minuteMs);
+    const update = ['roas', 'update', '--ca', 'benchmark-0', '--add', '10.0.0.0/24 => 64999'];
+    expect(krillc(...update, '--try')).toContain('Unsafe update');
+    expect(krillc('roas', 'list', '--ca', 'benchmark-0')).not.toContain('64999');
+  });
+
+  test('is a note for 15 minutes if the dump is out of reach', async () => {
+    const { server, base } = await serveDump();
+    server.close();
+    const { log, data } = await start(withDump(base, 'own'));
+    let nowMs = Date.now();
+    const watch = dumpWatch(data, () => nowMs);
+    const notes = async () => {
+      for (const line of log) watch.read(line);
+      return watch.notes();
+    };
+    expect(await eventually(notes, ({ length }) => length > 0, minuteMs)).toEqual([
+      expect.stringContaining(`${base}/4`),
+    ]);
+    nowMs += 16 * minuteMs;
+    await eventually(watch.notes, ({ length }) => length === 0, minuteMs);
+  });
+
+  test('is a note if the server says nothing', async () => {
+    const { server, base } = await serveDump();
+    const asked = once(server.removeAllListeners('request'), 'request');
+    const { data } = await start(withDump(base, 'own'));
+    await asked;
+    expect(await dumpWatch(data).notes()).toEqual([]);
+    const later = dumpWatch(data, () => Date.now() + 2 * minuteMs);
+    expect(await later.notes()).toEqual([expect.stringContaining('publishes nothing meanwhile')]);
+  });
+});
+
+test('deltas stay for four hours, and within the size of the snapshot', async () => {
+  const settings = settingsWith({
+    cas: 1,
+    roas: isFull ? 40 : 20,
+    settings: { rrdp_delta_files_min_nr: 0 },
+  });
+  let krill = await start(settings);
+  const rrdp = join(krill.data, 'repo/rrdp');
+  const notification = () => readFileSync(join(rrdp, 'notification.xml'), 'utf8');
+  const sizes = (kind: string): number[] =>
+    [...notification().matchAll(new RegExp(`/rrdp/([^"]+/${kind}.xml)`, 'g'))].map(
+      ([, path = '']) => statSync(join(rrdp, path)).size,
+    );
+  let origin = 65_000;
+  /** @returns the number of deltas afterwards */
+  const change = async (): Promise<number> => {
+    origin += 1;
+    krill.krillc('roas', 'update', '--ca', 'benchmark-0', '--add', `10.0.0.0/24 => ${origin}`);
+    const name = Buffer.from(`=> ${origin}`).toString('hex');
+    const isOut = async () => {
+      const [, newest = ''] = /<snapshot [^>]*\/rrdp\/([^"]+)/.exec(notification()) ?? [];
+      return readFileSync(join(rrdp, newest), 'utf8').includes(name);
+    };
+    await eventually(isOut, Boolean, minuteMs);
+    return sizes('delta').length;
+  };
+  /** Krill records the time of each delta. */
+  const age = async (ms: number): Promise<void> => {
+    await krill.stop();
+    for (const file of globSync(`${krill.data}/pubd_objects/0/*.json`)) {
+      const earlier = (_: string, time: string) =>
+        `"time": "${new Date(Date.parse(time) - ms).toISOString()}"`;
+      writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/"time":\s*"([^"]+)"/g, earlier));
+    }
+    krill = await start(settings);
+  };
+  // The first delta may bring all ROAs of the test bed, and then it is too large to stay.
+  for (let first = 0; first < 3; first += 1) await change();
+  await age(4 * hourMs - 10 * minuteMs);
+  expect(await change()).toBeGreaterThanOrEqual(3);
+  await age(20 * minuteMs);
+  expect(await change()).toBe(2);
+  // Krill's own rule. It takes many keys to see it.
+  if (!isFull) return;
+  for (let more = 0; more < 20; more += 1) await change();
+  const [snapshot = 0] = sizes('snapshot');
+  expect(sizes('delta').length).toBeLessThan(22);
+  expect(sizes('delta').reduce((sum, size) => sum + size)).toBeLessThanOrEqual(snapshot);
+});

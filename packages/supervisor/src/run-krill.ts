@@ -1,0 +1,161 @@
+import { rm, stat, writeFile } from 'node:fs/promises';
+import { comparesWithBgp, describeEmptyFiles, messageOf } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
+import { ifAnswered } from '@krillmanager/krill-api';
+import { findEmptyFiles } from '@krillmanager/krill-data';
+import { unless } from './abortable.ts';
+import { openExportPort } from './export/export-port.ts';
+import { describeStart, describeTestbed, followStart } from './follow-start.ts';
+import { awaitAnswer, completeInitialisation } from './initialise.ts';
+import { krillEnvironment } from './krill-configuration.ts';
+import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
+import type { LockKeeper } from './lock-keeper.ts';
+import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
+import { type Refusal, RefusalAfterStart } from './refusal.ts';
+import type { Supervision, Task } from './supervision.ts';
+import { watchCa } from './watch-ca.ts';
+import { dumpWatch } from './watch-dump.ts';
+import { watchKrill } from './watch-krill.ts';
+
+/**
+ * Starts Krill and waits for its end. Krill is killed at once if the locks may be lost.
+ * @returns its exit code
+ * @throws the reason why the locks were lost; Refusal if an initialisation failed, or if Krill
+ *   ends again and again on damaged data
+ */
+export async function runKrill(
+  supervision: Supervision,
+  keeper: LockKeeper,
+  task: Task,
+): Promise<number> {
+  const { places, say, signal } = supervision;
+  // A Krill that does not answer yet counts as healthy, because reading large data takes long.
+  await writeFile(places.waiting, 'Krill is starting');
+  say(saying[task.as]);
+  // There must be no await between this check of the time and the listener below.
+  keeper.check().throwIfAborted();
+  signal.throwIfAborted();
+  const dump = dumpWatch(places.data);
+  const onLine = (line: string): void => {
+    process.stderr.write(`${line}\n`);
+    dump.read(line);
+  };
+  const krill = startKrill(places.configuration, {
+    environment: krillEnvironment(task.settings),
+    ...(comparesWithBgp(task.settings) && { onLine }),
+  });
+  const over = endOf(krill);
+  keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
+  signal.addEventListener('abort', () => krill.stop(), { signal: over });
+  const watched = watchKrill(supervision, task, over, dump.notes);
+  const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
+  if (failure === undefined) openExportPort(supervision, krill, over);
+  else krill.stop();
+  const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
+  const { code, how } = await krill.ended;
+  keeper.lost.throwIfAborted();
+  if (failure !== undefined) throw unfinished(failure, task);
+  await Promise.all([watched, caWatched]);
+  if (signal.aborted) {
+    for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
+    return 0;
+  }
+  say(`Krill has ended: ${how}`);
+  if (task.hasNewSettings && (await orWhenMissing(null, stat(places.former))) !== null) {
+    throw new RefusalAfterStart('krill-settings-fail', `it ends with its new settings (${how})`, {
+      todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
+      settings: task.settings,
+    });
+  }
+  await reportEnd(supervision, { code, how }, AbortSignal.any([signal, keeper.lost]));
+  return code ?? 1;
+}
+
+/** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
+async function reportEnd(
+  { places }: Supervision,
+  { code, how }: Awaited<KrillProcess['ended']>,
+  wanted: AbortSignal,
+): Promise<void> {
+  const isRepeated = await countEnd(places, how).catch(() => false);
+  // A full disk or too little memory is no reason to go back to a backup, whatever file is empty.
+  const hasOtherCause = code === failedWriteCode || how === 'SIGKILL';
+  // A single end may happen, and the search would delay the next Krill.
+  const empty = isRepeated && !hasOtherCause ? await findEmptyFiles(places.data, wanted) : [];
+  const ends = empty.length > 0 ? [] : await repeatedEnds(places).catch(() => []);
+  await reportTroubles(places, ends, empty).catch(() => undefined);
+  if (empty.length === 0) return;
+  throw new RefusalAfterStart('data-damaged', `its data is damaged: ${describeEmptyFiles(empty)}`, {
+    todo: 'run "krillmanager restore FILE" with the newest backup, and do not delete empty files',
+  });
+}
+
+function killNow(krill: KrillProcess, { lost }: LockKeeper, { places, say }: Supervision): void {
+  krill.kill();
+  const because = messageOf(lost.reason);
+  say(`Krill is killed: ${because}`);
+  reportKilled(places, because);
+}
+
+function endOf(krill: KrillProcess): AbortSignal {
+  const over = new AbortController();
+  void krill.ended.then(({ how }) => over.abort(new Error(`Krill has ended: ${how}`)));
+  return over.signal;
+}
+
+/** Waits until Krill answers, and completes its initialisation if there is one. */
+async function attend(
+  { places, api, say }: Supervision,
+  { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: Task,
+  pid: number,
+  over: AbortSignal,
+): Promise<void> {
+  const { krill } = settings;
+  const makesTestbed = as !== 'run' && krill.mode === 'testbed';
+  const describe = () =>
+    makesTestbed ? describeTestbed(pid, places.data, krill.cas) : describeStart(pid);
+  const attended = new AbortController();
+  const stuck = followStart(describe, places, AbortSignal.any([over, attended.signal]));
+  const wanted = AbortSignal.any([over, stuck]);
+  try {
+    if (as !== 'run') {
+      const resumed = as === 'resume';
+      const complete = completeInitialisation({ places, settings, api, wanted, resumed });
+      await unless(wanted, complete);
+      say('Krill is initialised');
+    } else {
+      const began = performance.now();
+      const told = () =>
+        say(`Krill answers after ${((performance.now() - began) / 1000).toFixed(1)} s`);
+      // If Krill never answers, the health check decides.
+      const answered = awaitAnswer(api.health, wanted);
+      await unless(wanted, answered).then(told, () => undefined);
+    }
+  } finally {
+    attended.abort();
+  }
+  // It has answered, so the former settings are not needed any more.
+  if (hasNewSettings && !wanted.aborted) void rm(places.former).catch(() => undefined);
+  await rm(places.waiting, { force: true });
+  if (hasLostTasks) void ifAnswered(api.syncAll('repo'));
+  // This may take any time. If files are left, the supervisor of the next Krill removes them.
+  void removeLeftovers().catch(() => undefined);
+}
+
+const saying: Readonly<Record<Task['as'], string>> = {
+  run: 'starting Krill',
+  initialise: 'initialising Krill',
+  resume: "resuming Krill's initialisation, which was interrupted",
+};
+
+/** A test bed is never resumed. If a resumed initialisation fails too, starting over may help. */
+function unfinished(error: unknown, { as, settings }: Task): Refusal {
+  const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
+  if (settings.krill.mode === 'testbed' || as === 'resume') {
+    const todo = 'remove the cause and run "krillmanager init": it offers to start over';
+    return new RefusalAfterStart('krill-init-failed', because, { todo, startOver: true });
+  }
+  const todo =
+    'remove the cause: the initialisation and "krillmanager init" then go on by themselves';
+  return new RefusalAfterStart('krill-init-failed', because, { todo });
+}

@@ -1,0 +1,90 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { quickKeys } from '../../../testkit/src/registry/quick-keys.ts';
+import { runProgram } from '../../../testkit/src/run-program.ts';
+import { compileCache } from './staged-supervisor.ts';
+
+const cargoTool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
+/** Another directory with krill and krillc shows what a Krill without our patches does. */
+const programs =
+  process.env['KRILL_PROGRAMS'] ?? execFileSync(cargoTool, ['krill'], { encoding: 'utf8' }).trim();
+/** The first start of a test bed makes some forty keys, and the machine may be busy. */
+export const patienceMs = 300_000;
+
+/** The one address of the program's network. */
+export const ownAddress = '192.0.2.1';
+const network = `link set lo up
+link add name near up type veth peer name far
+link set far up
+address add ${ownAddress}/32 dev near`;
+
+/** The nth write to a path that contains the text. */
+export type Write = readonly [nth: number, text: string];
+
+const socketOf = (root: string) => ({ KRILL_CLI_SERVER: `unix://${root}/tmp/krill.sock` });
+
+export const runKrillc = (root: string, line: string) =>
+  runProgram(`${programs}/krillc`, line.split(' '), {
+    env: socketOf(root),
+    deadlineMs: patienceMs,
+  });
+
+/** Counts from now on. It holds for the program that runs in `root`, or for the next one. */
+export const killAt = (root: string, write: Write): Promise<void> =>
+  writeFile(join(root, 'kill'), write.join(' '));
+
+export type Killable = ReturnType<typeof startKillable>;
+
+/** Starts Krill or its supervisor in a network of its own. */
+export function startKillable(root: string, argv: readonly string[]) {
+  const [library, order] = [join(root, 'kill.so'), join(root, 'kill')];
+  const source = join(import.meta.dirname, 'kill-at-write.c');
+  if (!existsSync(library)) execFileSync('gcc', ['-shared', '-fPIC', '-o', library, source]);
+  const script = `echo '${network}' | ip -batch -; trap '' XFSZ; LD_PRELOAD=${library}:${quickKeys()} exec "$@"`;
+  const child = spawn(
+    'unshare',
+    ['--net', 'setpriv', '--pdeathsig', 'KILL', 'sh', '-c', script, 'sh', ...argv],
+    {
+      env: {
+        PATH: `${programs}:${process.env['PATH']}`,
+        KILL_AT_WRITE: order,
+        ...socketOf(root),
+        ...compileCache,
+      },
+      cwd: root,
+      stdio: ['ignore', 'ignore', 'pipe'],
+      // In a process group of its own, because the kill takes the whole group.
+      detached: true,
+    },
+  );
+  let said = '';
+  child.stderr.on('data', (chunk) => {
+    said += chunk;
+  });
+  const ended = once(child, 'close');
+  const runs = (): boolean => child.exitCode === null && child.signalCode === null;
+  return {
+    pid: child.pid,
+    runs,
+    said: () => said,
+    /** @returns false if the program has ended first */
+    reaches: async (condition: () => boolean | Promise<boolean>): Promise<boolean> => {
+      let isReached = false;
+      const isOver = async () => {
+        isReached = runs() && (await condition());
+        return isReached || !runs();
+      };
+      await waitUntil(isOver, () => `${condition}\n${said}`, patienceMs);
+      return isReached;
+    },
+    kill: async (): Promise<void> => {
+      child.kill('SIGKILL');
+      await ended;
+      for (const file of [order, `${order}.count`]) rmSync(file, { force: true });
+    },
+  };
+}

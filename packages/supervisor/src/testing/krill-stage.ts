@@ -1,0 +1,175 @@
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { KrillRefusal } from '@krillmanager/core';
+import { ownAddresses } from '@krillmanager/host';
+import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { type Places, placesBelow } from '../paths.ts';
+import { TwoLocks } from '../two-locks.ts';
+import { StagedSupervisor } from './staged-supervisor.ts';
+
+const clusterId = 'cluster-1';
+export const adminToken = 'the-token-that-nobody-may-see';
+
+/** Logs its start and its end, and waits. */
+const krill = (log: string): string => `#!/bin/sh
+trap 'echo term >> ${log}; exit 0' TERM
+echo "start $$ $*" >> ${log}
+# Also when its supervisor was killed in the very moment in which it started this one.
+while [ -e ${log} ]; do sleep 0.5 & wait; done
+`;
+
+/** Fails at the first attempt, as if the socket came late. Refuses to do a command twice. */
+const krillc = (log: string): string => `#!/bin/sh
+once() { test ! -e ${log}.$1 || exit 1; touch ${log}.$1; }
+listed() { test -e ${log}.$2 && echo "{\\"$1\\":[{\\"handle\\":\\"main\\"}]}" || echo "{\\"$1\\":[]}"; exit; }
+case "$*" in
+  health) test -e ${log}.health && exit; touch ${log}.health; exit 1 ;;
+  'pubserver server clear') exit 1 ;;
+  'pubserver publishers list' | 'pubserver server stats') test -e ${log}.server; exit ;;
+  'repo show'*) test -e ${log}.repo; exit ;;
+  '--format json list') listed cas ca ;;
+  '--format json pubserver publishers list') listed publishers publisher ;;
+  'pubserver server init'*) once server ;;
+  'add --ca'*) once ca ;;
+  'pubserver publishers add'*) once publisher ;;
+  'repo configure'*) once repo ;;
+esac
+for last; do :; done
+echo "krillc $* <$(cat "$last" 2>/dev/null)>" >> ${log}
+echo "answer to $1 $2"
+`;
+
+/** A directory with all files of Krill's container, and scripts in place of Krill's programs. */
+export class KrillStage {
+  readonly root: string;
+  readonly places: Places;
+  readonly #log: string;
+  readonly #started: StagedSupervisor[] = [];
+
+  private constructor(root: string) {
+    this.root = root;
+    this.places = placesBelow(root);
+    this.#log = join(root, 'log');
+  }
+
+  /** Prepares the stage for the first start, with a CA of its own. */
+  static async prepare(): Promise<KrillStage> {
+    const stage = new KrillStage(await mkdtemp(join(tmpdir(), 'stage-')));
+    const { places, root } = stage;
+    const nodes = ownAddresses().slice(0, 1);
+    const domains = { krill: 'k.test', rrdp: 'r.test', rsync: 's.test' };
+    for (const directory of [places.data, join(places.state, '..'), places.trustAnchor]) {
+      await mkdir(directory, { recursive: true });
+    }
+    for (const name of ['tmp', 'bin', 'answers', 'run/supervisor']) {
+      await mkdir(join(root, name), { recursive: true });
+    }
+    await stage.write(places.sentinel, { id: clusterId, epoch: 1 });
+    const krills = { mode: 'own', ca: 'main' };
+    await stage.write(places.settings, { nodes, domains, krill: krills });
+    await stage.write(places.permit, { id: '1' });
+    await writeFile(places.token, `${adminToken}\n`);
+    await stage.program('krill', krill(stage.#log));
+    await stage.program('krillc', krillc(stage.#log));
+    return stage;
+  }
+
+  async program(name: string, text: string): Promise<void> {
+    const path = join(this.root, 'bin', name);
+    await writeFile(path, text);
+    await chmod(path, 0o755);
+  }
+
+  write(path: string, record: object): Promise<void> {
+    return writeFile(path, JSON.stringify(record));
+  }
+
+  /** Sets Krill's answer for a path. */
+  async answers(path: string, text: string): Promise<void> {
+    const file = join(this.root, 'answers', path);
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, text);
+  }
+
+  /** Writes a notification to the path that Krill uses on the volume. */
+  async published(notification: string): Promise<void> {
+    const rrdp = join(this.places.data, 'repo', 'rrdp');
+    await mkdir(rrdp, { recursive: true });
+    await writeFile(join(rrdp, 'notification.xml'), notification);
+  }
+
+  /** Sets the state after a successful initialisation. */
+  async initialised(): Promise<void> {
+    await this.write(this.places.state, { state: 'initialised' });
+    await rm(this.places.permit);
+    await mkdir(join(this.places.data, 'cas', 'ca'), { recursive: true });
+  }
+
+  start(): StagedSupervisor {
+    const supervisor = new StagedSupervisor(this.root, clusterId);
+    this.#started.push(supervisor);
+    return supervisor;
+  }
+
+  /** Starts Krill on initialised data, and waits for its answer. */
+  async running(): Promise<{ supervisor: StagedSupervisor; krill: number }> {
+    await this.initialised();
+    await this.answers('health', 'yes');
+    const before = (await this.krills()).length;
+    const supervisor = this.start();
+    await waitUntil(async () => (await this.krills()).length > before, supervisor.said);
+    await waitUntil(() => !existsSync(this.places.waiting), 'the end of waiting');
+    return { supervisor, krill: (await this.krills()).at(-1) ?? 0 };
+  }
+
+  /** Marks commands as already done by Krill: `server`, `ca`, `publisher`, `repo`. */
+  async did(...what: readonly string[]): Promise<void> {
+    for (const name of what) await writeFile(`${this.#log}.${name}`, '');
+  }
+
+  /** The log of the scripts in place of Krill's programs. */
+  async log(): Promise<readonly string[]> {
+    const text = await readFile(this.#log, 'utf8').catch(() => '');
+    return text.split('\n').slice(0, -1);
+  }
+
+  /** The pid of each Krill that was started. */
+  async krills(): Promise<readonly number[]> {
+    const starts = (await this.log()).filter((line) => line.startsWith('start '));
+    return starts.map((line) => Number(line.split(' ')[1]));
+  }
+
+  /** The supervisor's report to the agent. */
+  async refusal(): Promise<KrillRefusal> {
+    await waitUntil(() => existsSync(this.places.refusal), 'the report of a refusal');
+    return JSON.parse(await readFile(this.places.refusal, 'utf8'));
+  }
+
+  async state(): Promise<unknown> {
+    return JSON.parse(await readFile(this.places.state, 'utf8').catch(() => 'null'));
+  }
+
+  async locksAreFree(): Promise<boolean> {
+    const outcome = await TwoLocks.contend(this.places.locks, new AbortController().signal);
+    if (outcome.held) await outcome.release();
+    return outcome.held;
+  }
+
+  /** Ends all supervisors that were started here, and their Krills. */
+  async end(): Promise<void> {
+    for (const supervisor of this.#started) supervisor.kill('SIGKILL');
+    await Promise.all(this.#started.map(({ ended }) => ended));
+    await waitUntil(async () => !(await this.krills()).some(isAlive), 'the end of every Krill');
+    await rm(this.root, { recursive: true });
+  }
+}
+
+export function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,74 @@
+import { execFileSync } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
+import { stringify } from 'smol-toml';
+import { quickKeys } from '../../../testkit/src/registry/quick-keys.ts';
+import { awaitAnswer } from '../initialise.ts';
+import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
+import { startKrill } from '../krill-process.ts';
+
+const tool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
+
+/** Puts the real Krill into this process's PATH. Its keys are good for tests only. */
+export function useRealKrill(): void {
+  const programs = execFileSync(tool, ['krill'], { encoding: 'utf8' }).trim();
+  process.env['PATH'] = `${programs}:${process.env['PATH']}`;
+  process.env['LD_PRELOAD'] = quickKeys();
+}
+
+/** The settings of a new cluster. Its Krill asks for a dump only if the caller says so. */
+export const settingsWith = (krill: Partial<ClusterSettings['krill']>): ClusterSettings => ({
+  ...usualSettings,
+  defaultsVersion,
+  domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
+  krill: { mode: 'testbed', cas: 1, roas: 1, bgp: false, ...krill } as ClusterSettings['krill'],
+  release: 'r1',
+  nodes: [],
+});
+
+/**
+ * Starts a real Krill with the supervisor's configuration. It answers on its socket only.
+ * @param more keys of krill.conf
+ */
+export async function startLocalKrill(settings: ClusterSettings, dir: string, more: object = {}) {
+  const places = { data: join(dir, 'data'), socket: join(dir, 'sock'), pid: join(dir, 'pid') };
+  const keys = krillKeys(settings, {
+    places,
+    adminToken: 't',
+    secrets: {},
+    secondsBetweenSerials: 0,
+  });
+  const users = Object(keys['unix_users']);
+  const unix_users = { ...users, [userInfo().username]: users.root };
+  await mkdir(places.data, { recursive: true });
+  await writeFile(
+    join(dir, 'krill.conf'),
+    stringify({ ...keys, unix_users, ip: '127.0.0.1', port: 0, ...more }),
+  );
+  const log: string[] = [];
+  const environment = krillEnvironment(settings);
+  const krill = startKrill(join(dir, 'krill.conf'), {
+    environment,
+    onLine: (line) => log.push(line),
+  });
+  const api = krillApi(overSocket(places.socket));
+  await awaitAnswer(api.health, AbortSignal.timeout(120_000));
+  const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
+  return {
+    ...places,
+    log,
+    process: krill,
+    krillc: (...argv: string[]) =>
+      execFileSync('krillc', argv, { env, encoding: 'utf8', stdio: 'pipe' }),
+    /** A file of a test bed's trust anchor. */
+    anchorFile: (name: 'ta.tal' | 'ta.cer'): Buffer =>
+      execFileSync('curl', ['-sf', '--unix-socket', places.socket, `http://localhost/ta/${name}`]),
+    stop: () => {
+      krill.kill();
+      return krill.ended;
+    },
+  };
+}

@@ -1,0 +1,120 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type ClusterSettings, hourMs, messageOf, minuteMs } from '@krillmanager/core';
+import type { KrillApi } from '@krillmanager/krill-api';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
+import { adoptRepository, listCas } from '@krillmanager/krill-data';
+import { stringify } from 'smol-toml';
+import { unless } from '../abortable.ts';
+import { awaitAnswer, keepTrustAnchor } from '../initialise.ts';
+import { krillKeys } from '../krill-configuration.ts';
+import { startKrill } from '../krill-process.ts';
+
+export interface Rehearsal {
+  /** Why this data cannot work; null if it does. */
+  readonly refusal: string | null;
+  /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
+  readonly warnings: readonly string[];
+}
+
+/** As the container of a rehearsal sees them. */
+export const rehearsalPlaces = {
+  data: '/var/krill/data',
+  trustAnchor: '/var/krill/ta',
+  work: '/tmp',
+};
+
+/**
+ * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish.
+ * The caller keeps it from the network, because it would talk to the real parents.
+ */
+export async function rehearseKrill(
+  settings: ClusterSettings,
+  { data, trustAnchor, work }: typeof rehearsalPlaces,
+): Promise<Rehearsal> {
+  const places = { data, socket: join(work, 'sock'), pid: join(work, 'pid') };
+  // Signers and providers of logins are out of reach.
+  const plain = { ...settings, krill: { ...settings.krill, settings: {}, bgp: false } };
+  const {
+    benchmark: _b,
+    rfc8181_log_dir: _p,
+    rfc6492_log_dir: _q,
+    ...keys
+  } = krillKeys(plain, {
+    places,
+    adminToken: 'unused',
+    secrets: {},
+    secondsBetweenSerials: 0,
+  });
+  const configuration = join(work, 'krill.conf');
+  const alone = { ip: '127.0.0.1', port: 0, https_mode: 'disable', log_level: 'warn' };
+  await writeFile(configuration, stringify({ ...keys, ...alone }));
+  await adoptRepository(data, AbortSignal.timeout(hourMs), join(data, 'repo'));
+  let lastError: string | undefined;
+  const onLine = (line: string): void => {
+    lastError = /\[ERROR\] (.+)/.exec(line)?.[1] ?? (/panicked/.test(line) ? line : lastError);
+  };
+  const krill = startKrill(configuration, { onLine });
+  const over = new AbortController();
+  // The last lines may still be in the pipe.
+  void krill.ended.then(async ({ how }) => {
+    await pause(200);
+    over.abort(new Error(`it ends: ${lastError ?? how}`));
+  });
+  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(hourMs)]);
+  const tryAll = async (): Promise<Rehearsal> => {
+    const api = krillApi(overSocket(places.socket, 10 * minuteMs));
+    await awaitAnswer(api.health, wanted);
+    const found = await tryCas(await listCas(data), api, String(keys['service_uri']));
+    if (settings.krill.mode === 'testbed')
+      await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
+    return found;
+  };
+  try {
+    return await unless(wanted, tryAll());
+  } catch (error) {
+    await Promise.race([krill.ended.then(() => pause(300)), pause(1000)]);
+    return { refusal: messageOf(over.signal.reason ?? error), warnings: [] };
+  } finally {
+    krill.kill();
+    await krill.ended;
+  }
+}
+
+async function tryCas(cas: readonly string[], api: KrillApi, address: string): Promise<Rehearsal> {
+  const publishing: string[] = [];
+  for (const ca of cas) {
+    const info = await api.ca(ca).catch((cause: unknown) => {
+      throw new Error(`CA ${ca} does not load: ${messageOf(cause)}`, { cause });
+    });
+    if (info.repo_info === null) continue;
+    const { contact } = await api.repository(ca);
+    if (!contact.server_info.service_uri.startsWith(address)) continue;
+    publishing.push(ca);
+    await api.sync(ca, 'repo');
+  }
+  const warnings: string[] = [];
+  for (const ca of publishing) {
+    const why = await whyNotPublished(ca, api);
+    if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
+  }
+  return { refusal: null, warnings };
+}
+
+/** Krill does one task at a time, and may first renew the manifests of all CAs. */
+async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null> {
+  for (;;) {
+    const result = (await api.repositoryStatus(ca)).last_exchange?.result;
+    if (result !== undefined) return result === 'Success' ? null : String(result.Failure?.msg);
+    await pause(200);
+  }
+}
+
+/** The main function of a rehearsal's container. It reads the settings, and prints the result. */
+export async function runKrillRehearsal(): Promise<number> {
+  const settings = (await json(process.stdin)) as ClusterSettings;
+  process.stdout.write(JSON.stringify(await rehearseKrill(settings, rehearsalPlaces)));
+  return 0;
+}
