@@ -159,3 +159,12 @@ test('a short sleep stays short', async () => {
   sleeping[0]?.wake();
   expect(await settled(pause)).toBe(true);
 });
+
+test.each([
+  [200, 800],
+  [9000, 1500],
+])('after a look of %d ms, requests leave it a pause of %d ms', (lookMs, pauseMs) => {
+  const { clock, sleeping } = clockInHand();
+  void new WakeUp().pause(5000, clock, lookMs);
+  expect(sleeping[0]?.ms).toBe(pauseMs);
+});

@@ -81,12 +81,13 @@ export async function runLoop(loop: Loop): Promise<void> {
   const attempts = newAttempts(monotonicMs);
   let failures = 0;
   while (!stopped()) {
+    const beganMs = monotonicMs();
     const done = await tick(ports, store, attempts, moved);
     moved();
     failures = wentWrong(done) ? failures + 1 : 0;
     seen(done, describeTick(done));
     const jitter = 0.9 + Math.random() * 0.2;
-    await wakeUp.pause(pauseAfter(done, failures) * jitter, clock);
+    await wakeUp.pause(pauseAfter(done, failures) * jitter, clock, monotonicMs() - beganMs);
     moved();
   }
 }
@@ -119,6 +120,8 @@ export function loopWatch(nowMs: () => number) {
 
 /** The shortest time between two looks, however many requests come. */
 const watchedMs = 250;
+/** The same on a busy server, whose agent would otherwise look all the time. */
+const busyMs = 1500;
 
 /** Ends the pause of the agent's loop when a request arrives, so that the caller waits less. */
 export class WakeUp {
@@ -131,13 +134,17 @@ export class WakeUp {
     this.#wake?.();
   }
 
-  /** Sleeps for this many milliseconds, or less if a request arrives. */
-  async pause(ms: number, clock: Clock): Promise<void> {
-    await clock.sleep(Math.min(ms, watchedMs));
-    if (ms > watchedMs && !this.#asked) {
+  /**
+   * Sleeps for this many milliseconds, or less if a request arrives.
+   * @param lookMs how long the last look took
+   */
+  async pause(ms: number, clock: Clock, lookMs = 0): Promise<void> {
+    const leastMs = Math.min(ms, Math.max(watchedMs, Math.min(4 * lookMs, busyMs)));
+    await clock.sleep(leastMs);
+    if (ms > leastMs && !this.#asked) {
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#wake = resolve;
-      await Promise.race([clock.sleep(ms - watchedMs), promise]);
+      await Promise.race([clock.sleep(ms - leastMs), promise]);
       this.#wake = null;
     }
     this.#asked = false;

@@ -107,3 +107,14 @@ describe('waiting', () => {
     await expect(until(ask, { clock, withinMs: 1000, what: 'it' })).rejects.toThrow('gone');
   });
 });
+
+test('a long wait asks less often, and ends soon all the same', async () => {
+  let [nowMs, questions] = [0, 0];
+  const sleep = async (ms: number) => {
+    nowMs += ms;
+  };
+  const isDone = async () => ++questions > 0 && nowMs >= 100_000;
+  await until(isDone, { clock: { now: () => nowMs, sleep }, withinMs: 200_000, what: 'a heal' });
+  expect(questions).toBeLessThan(80);
+  expect(nowMs).toBeLessThanOrEqual(102_000);
+});

@@ -21,7 +21,8 @@ export interface Patience {
  */
 export async function until(ask: () => Promise<boolean>, patience: Patience): Promise<void> {
   const { clock, withinMs, everyMs = 250, progress } = patience;
-  let movedAtMs = clock.now();
+  const beganMs = clock.now();
+  let movedAtMs = beganMs;
   let last = progress?.();
   for (;;) {
     const answer = await answerTo(ask, patience);
@@ -30,9 +31,16 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
     if (now !== last) movedAtMs = clock.now();
     last = now;
     if (clock.now() >= movedAtMs + withinMs) throw inVain(patience, answer);
-    await clock.sleep(everyMs);
+    await clock.sleep(pauseMs(everyMs, clock.now() - beganMs));
   }
 }
+
+/**
+ * Questions cost the servers CPU that the awaited work needs, a heal most of all. So they come less
+ * often in a long wait, which then ends a tenth later at most.
+ */
+const pauseMs = (everyMs: number, waitedMs: number): number =>
+  Math.max(everyMs, Math.min(Math.floor(waitedMs / 10), 8 * everyMs, 8000));
 
 /** Waits as `until` does, but the time limit is no error. If the time is too short, the next request reports it. */
 export async function waitAWhile(

@@ -13,6 +13,9 @@ export interface RecordFiles extends Pick<VolumeFiles, 'read'> {
   readonly root?: string;
 }
 
+/** An agent reads the same records at each look, from the volume and from its disk. */
+const lastOf = new WeakMap<object, { readonly text: string; readonly value: unknown }>();
+
 /**
  * The record in a JSON text; null if there is no text.
  * @throws UserError if it is damaged. Treating it as missing could undo what it records.
@@ -24,9 +27,14 @@ export function parseRecord<T>(
   hint: string,
 ): T | null {
   if (text === null) return null;
+  const last = lastOf.get(isRecord);
+  if (last?.text === text) return last.value as T;
   try {
     const value: unknown = JSON.parse(text);
-    if (isRecord(value)) return value;
+    if (isRecord(value)) {
+      lastOf.set(isRecord, { text, value });
+      return value;
+    }
   } catch {
     // The parser's message would quote the text, which may be a secret.
   }

@@ -106,7 +106,14 @@ export function contentHash(value: unknown): string {
 export const specHashLabel = 'net.krillmanager.spec';
 export const ownerLabel = 'net.krillmanager.part';
 
-export const specHash = (spec: ContainerSpec): string => contentHash(spec);
+/** Each look and each status asks for it several times. */
+const hashes = new WeakMap<ContainerSpec, string>();
+
+export function specHash(spec: ContainerSpec): string {
+  const hash = hashes.get(spec) ?? contentHash(spec);
+  hashes.set(spec, hash);
+  return hash;
+}
 
 /** The name suffixes of containers beside the current one (docs/adr/0016). */
 const suffixes = { retired: '.old', successor: '.next' } as const;

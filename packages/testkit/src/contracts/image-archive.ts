@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 const programs = ['sh', 'cat', 'sleep', 'true'].map((name) => `/bin/${name}`);
 
@@ -14,7 +14,7 @@ export interface ImageArchive {
 
 /** Makes a docker-archive with one image: four programs of this machine and their libraries. */
 export async function makeImageArchive(): Promise<ImageArchive> {
-  const directory = await mkdtemp(join(tmpdir(), 'krillmanager-image-'));
+  const directory = temporaryDirectory();
   const image = `127.0.0.1:9/krillmanager/contract:${Date.now()}`;
   const layer = join(directory, 'layer.tar');
   const files = [...programs, ...(await librariesOf(programs))].map((path) => path.slice(1));

@@ -13,7 +13,7 @@ const krillc = ({ cluster, hosts }: Scene, line: string) =>
 
 /** Waits until a validator lacks the CA's ROAs, and records whether `status` names that. */
 async function judgeStatus({ cluster, hosts: [host], history }: Scene): Promise<void> {
-  const find = async () => (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps;
+  const find = () => cluster.vrpsOn(host);
   await eventually(find, (vrps) => !vrps.some((each) => each.startsWith(prefix)), 2 * minuteMs);
   const isNamed = await eventually(
     async () => (await cluster.status(host)).faults?.some(({ code }) => code === 'roas-invalid'),

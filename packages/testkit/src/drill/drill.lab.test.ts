@@ -70,7 +70,7 @@ test('drain moves Krill away, and undrain takes the server back', async () => {
   await lab.exec(krill, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
 });
 
-const payloads = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+const payloads = () => cluster.vrpsOn('h1');
 
 const testIfFull = isFull ? test : test.skip;
 

@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { temporaryDirectory } from '../temporary-directory.ts';
 
 /** Debian's Prometheus, unpacked by scripts/bootstrap and never installed. */
 export const prometheusPrograms = join(
@@ -35,7 +36,7 @@ export class Prometheus {
   #process: ChildProcess | null = null;
 
   constructor(port: number) {
-    this.#at = mkdtempSync(join(tmpdir(), 'prometheus-'));
+    this.#at = temporaryDirectory();
     this.#port = port;
   }
 

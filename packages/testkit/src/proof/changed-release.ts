@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { ownRelease } from './cluster.ts';
 
 /** Shell commands that break a part of a release, in its directory. */
@@ -29,7 +30,7 @@ echo "$3-$hash"`;
  */
 export async function changedRelease(version: string, fault: keyof typeof faults = 'none') {
   const archive = ownRelease();
-  const work = mkdtempSync(join(tmpdir(), 'release-'));
+  const work = temporaryDirectory();
   const file = join(tmpdir(), `krillmanager-${version}.tar.gz`);
   try {
     const argv = ['-euc', script, 'bash', archive, work, version, faults[fault], file];

@@ -90,11 +90,7 @@ describe('what Krill was told', () => {
 });
 
 const seen = (host: LabHost, satisfies: (vrps: readonly string[]) => boolean) =>
-  eventually(
-    async () => (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps,
-    satisfies,
-    minuteMs,
-  );
+  eventually(() => cluster.vrpsOn(host), satisfies, minuteMs);
 
 describe('the status', () => {
   test.each(hosts)('seen from %s names every node, service and address', async (host) => {
@@ -224,7 +220,24 @@ if (!isQuick) {
   describeHarmlessUpdate(cluster, hosts);
 }
 
-describe('another list of nodes', () => {
+// Moving a brick takes minutes, so the quick run removes a node that has none.
+if (isQuick) {
+  test('a node is added and serves, and is removed again', async () => {
+    await lab.up(4);
+    await cluster.prepareSlave('h4');
+    expect(await cluster.initWith(['h2', 'h3', 'h4'])).toContain('4 nodes');
+    expect(await cluster.vrpsOn('h4')).toEqual(await cluster.vrpsOn('h1'));
+    await cluster.init('--yes');
+    expect((await everybodyIsWell()).nodes).toHaveLength(3);
+    await eventually(
+      () => lab.sh('h4', 'docker ps -q'),
+      (running) => running === '',
+      minuteMs,
+    );
+  });
+} else describe('another list of nodes', describeOtherNodes);
+
+function describeOtherNodes(): void {
   const newcomers: readonly LabHost[] = ['h4', 'h5'];
   let published: readonly string[];
 
@@ -240,7 +253,7 @@ describe('another list of nodes', () => {
     expect(await cluster.initWith(['h2', 'h3', 'h4', 'h5'])).toContain('5 nodes');
     for (const host of newcomers) {
       for (const transport of ['rrdp', 'rsync'] as const) {
-        const { vrps } = await cluster.validate(host, isQuick ? 'fort' : 'routinator', transport);
+        const { vrps } = await cluster.validate(host, 'routinator', transport);
         expect(vrps).toEqual(published);
       }
     }
@@ -298,7 +311,7 @@ describe('another list of nodes', () => {
     for (const host of ['h1', 'h3', ...newcomers] as const)
       await seen(host, (vrps) => vrps.includes('10.0.2.0/24 => AS64997'));
   });
-});
+}
 
 /** "ID NODE" of the task that should run. */
 const krillTask = async (): Promise<string> => {

@@ -239,6 +239,10 @@ export class Cluster {
     return validate(name, transport, this.repositoryAt(this.ip(host)));
   }
 
+  /** What rpki-client without a cache gets from this host over RRDP. */
+  readonly vrpsOn = async (host: LabHost): Promise<readonly string[]> =>
+    (await this.validate(host, 'rpki-client', 'rrdp')).vrps;
+
   /**
    * Resolves once the rsync tree has the serial of RRDP. The tree switches at most twice a minute.
    */

@@ -26,7 +26,7 @@ describe('a cluster of Debian 13 hosts', () => {
   test('serves each validator over both transports, from every node', async () => {
     expect(await lab.exec('h1', ['cat', '/etc/debian_version'])).toMatch(/^13\./);
     // Krill is initialised before its CAs have published all their objects.
-    const inH1 = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+    const inH1 = () => cluster.vrpsOn('h1');
     await eventually(inH1, (vrps) => vrps.length === roas, 3 * minuteMs);
     for (const host of hosts) await cluster.rsyncFollows(host);
     for (const { host, name, transport } of everyValidation(hosts)) {

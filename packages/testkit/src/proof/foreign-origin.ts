@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LabHost } from '../lab.ts';
 import { RrdpRepository } from '../rrdp-repository.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import type { Cluster } from './cluster.ts';
 
 const uri = 'https://rrdp.lab/notify';
@@ -21,7 +21,7 @@ export async function foreignOrigin({ lab, outside }: Cluster, mirror: LabHost) 
     `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=rrdp.lab \
       -addext subjectAltName=DNS:rrdp.lab -keyout - -out ${originAuthority}; cat ${originAuthority}`,
   );
-  const dir = mkdtempSync(join(tmpdir(), 'origin-'));
+  const dir = temporaryDirectory();
   const notificationUri = uri.replace('notify', `${oddDirectory}notify`);
   const repository = new RrdpRepository({ dir, notificationUri });
   const server = createServer({ key: pair, cert: pair }, ({ url = '' }, response) =>

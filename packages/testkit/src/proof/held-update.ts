@@ -25,8 +25,7 @@ export function describeHeldUpdate(cluster: Cluster): void {
   const accept = (host: LabHost, ...options: readonly string[]) =>
     lab.tryExec(host, ['krillmanager', 'accept', ...options]);
   const nodes = async () => (await cluster.status('h1')).nodes;
-  const vrpsOn = async (host: LabHost): Promise<readonly string[]> =>
-    (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps;
+  const { vrpsOn } = cluster;
 
   /** Every node must serve the old version and report the held update. */
   async function isHeld(): Promise<void> {

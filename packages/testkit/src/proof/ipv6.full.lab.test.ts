@@ -66,7 +66,7 @@ describe('over IPv6 alone', () => {
   test('every validator gets the content from every node, over both transports', async () => {
     await cluster.trust('h1');
     // Krill is initialised before its CAs have published all their objects.
-    const inH1 = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+    const inH1 = () => cluster.vrpsOn('h1');
     await eventually(inH1, (vrps) => vrps.length === roas, 180_000);
     for (const host of hosts) await cluster.rsyncFollows(host);
     for (const { host, name, transport } of everyValidation(hosts)) {
@@ -85,7 +85,7 @@ describe('over IPv6 alone', () => {
     const roa = '10.0.0.0/24-24 => 64999';
     await cluster.krillc('h2', 'roas', 'update', '--ca', 'benchmark-0', '--add', roa);
     await eventually(
-      async () => (await cluster.validate('h3', 'rpki-client', 'rrdp')).vrps,
+      () => cluster.vrpsOn('h3'),
       (vrps) => vrps.length === roas + 1,
       60_000,
     );

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { MixedClient, type MixedResult } from './mixed-client.ts';
 import { Publishing } from './publisher.ts';
 import { stateOfTree } from './tree-state.ts';
@@ -110,7 +109,7 @@ async function allKnown({ fetched }: Trees, { states }: MixedClient): Promise<vo
 }
 
 async function rsyncState(ip: string): Promise<string> {
-  const dir = mkdtempSync(join(tmpdir(), 'tree-'));
+  const dir = temporaryDirectory();
   try {
     const argv = ['-rt', '--contimeout=5', '--timeout=20', `rsync://${ip}/repo/`, `${dir}/`];
     const { code, stderr } = await runProgram('rsync', argv, {

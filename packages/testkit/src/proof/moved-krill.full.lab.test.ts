@@ -123,7 +123,7 @@ test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and los
   expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');
   expect(await cluster.adminToken()).toBe(token);
   await cluster.trust('h1');
-  const valid = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+  const valid = () => cluster.vrpsOn('h1');
   expect(await valid()).toEqual(payloads);
 
   const browser = await openKrill(cluster.ip('h1'), cluster.outside);

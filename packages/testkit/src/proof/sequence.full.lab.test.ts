@@ -75,7 +75,7 @@ describe('nodes come and go', () => {
   test('one server', async () => {
     await lab.exec('h1', ['krillmanager', 'init'], { deadlineMs: 10 * minuteMs });
     await cluster.trust('h1');
-    const published = async () => (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
+    const published = () => cluster.vrpsOn('h1');
     await eventually(published, (vrps) => vrps.length === roas, 3 * minuteMs);
     await become('h1', []);
   });

@@ -9,8 +9,7 @@ import { eventually } from './until.ts';
 /** The three cases that a cluster is there for. The drill and the suite `backup` go deeper. */
 export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): void {
   const { lab } = cluster;
-  const vrpsOn = async (host: LabHost) =>
-    (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps;
+  const { vrpsOn } = cluster;
   let saved: readonly string[];
   let session: string | undefined;
 

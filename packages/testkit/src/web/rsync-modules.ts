@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { eventually } from '../proof/until.ts';
 import { type Finished, runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import type { Scene } from './scene.ts';
 
 /** Tests what rsync clients can and cannot fetch. */
@@ -21,7 +21,7 @@ export function rsyncModules(scene: () => Scene): void {
 
   test('the objects that were published, and the trust anchor', async () => {
     const { h1, publication } = scene();
-    const to = mkdtempSync(join(tmpdir(), 'rsync-'));
+    const to = temporaryDirectory();
     const fetch = async (): Promise<Readonly<Record<string, string>>> => {
       expect((await rsync('-rt', '--delete', `rsync://${h1.ip}/repo/`, to)).code).toBe(0);
       return contents(join(to, 'ca'));

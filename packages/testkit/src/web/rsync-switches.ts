@@ -1,10 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync, rmSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { counts } from '../counts.ts';
 import { stateOfTree } from '../proof/tree-state.ts';
 import { runProgram } from '../run-program.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import type { Scene } from './scene.ts';
 import { SwitchedModule } from './switched-module.ts';
 
@@ -47,7 +46,7 @@ export function rsyncSwitches(scene: () => Scene): void {
 
 /** Runs one client. It fetches a whole tree, then the changes, then a whole tree again. */
 async function fetchUntil(module: SwitchedModule, over: AbortSignal): Promise<readonly Transfer[]> {
-  const dir = mkdtempSync(join(tmpdir(), 'rsync-client-'));
+  const dir = temporaryDirectory();
   const transfers: Transfer[] = [];
   try {
     do {

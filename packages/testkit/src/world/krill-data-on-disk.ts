@@ -1,9 +1,9 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type KrillData, krillUid, onVolume, type VolumeFiles } from '@krillmanager/core';
 import { filesBelow } from '@krillmanager/host';
 import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import type { VolumeTree } from './volume-tree.ts';
 
 const owner = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
@@ -25,7 +25,7 @@ async function writeTree(tree: VolumeTree | null, volume: string): Promise<void>
  */
 export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): KrillData {
   const onDisk = async <T>(use: (real: KrillData, volume: string) => Promise<T>): Promise<T> => {
-    const volume = await mkdtemp(join(tmpdir(), 'volume-'));
+    const volume = temporaryDirectory();
     try {
       await writeTree(tree(), volume);
       return await use(openKrillData(volume, files, owner), volume);

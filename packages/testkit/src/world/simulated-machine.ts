@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
 import type { CommandMachine } from '@krillmanager/cli';
@@ -14,6 +13,7 @@ import {
   usageError,
 } from '@krillmanager/core';
 import { checkManifests } from '@krillmanager/krill-data';
+import { temporaryDirectory } from '../temporary-directory.ts';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
@@ -47,7 +47,7 @@ export function simulatedMachine(
   const [stdout, stderr] = [new Recorder(), new Recorder()];
   const ends: (() => unknown)[] = [];
   const newDirectory = async (): Promise<string> => {
-    const directory = await mkdtemp(join(tmpdir(), 'simulated-'));
+    const directory = temporaryDirectory();
     ends.push(() => rm(directory, { recursive: true, force: true }));
     return directory;
   };
