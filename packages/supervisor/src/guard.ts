@@ -3,13 +3,12 @@ import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   type ClusterSettings,
-  clusterSchema,
   krillStateSchema,
   onVolume,
   openSettings,
   paths,
   recordOf,
-  settingsSchema,
+  field,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
 import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';
@@ -40,7 +39,7 @@ export async function assertPlace({
       todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
     });
   }
-  const sentinel = await readGuarded(places.sentinel, clusterSchema);
+  const sentinel = await readGuarded(places.sentinel, sentinelSchema);
   if (sentinel === null) {
     throw new Refusal(
       'krill-unprepared',
@@ -102,6 +101,13 @@ const probe = '.room.';
 export const isFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
 
+// Krill is not refused for a field that its supervisor does not need.
+const sentinelSchema = recordOf<{ readonly id: string }>(() => ({ id: field.text }));
+const settingsSchema = recordOf<object>(() => ({
+  nodes: field.texts,
+  domains: field.object(),
+  krill: field.object({ mode: field.text }),
+}));
 const permitSchema = recordOf<object>(() => ({}));
 
 /** @throws Refusal if the state on the volume and the data do not allow a start. */

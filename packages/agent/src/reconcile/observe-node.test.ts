@@ -9,7 +9,7 @@ import { readServedVersion } from '@krillmanager/node/read-reports';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { NodePorts } from './node-ports.ts';
 import { drainedSpec, observeLag, observeNode, withoutIpv6 } from './observe-node.ts';
-import { cluster, h2, settings, settled } from './testing/settled-node.ts';
+import { cluster, h2, settled } from './testing/settled-node.ts';
 
 const follows = [{ from: 'tls/server.pem', to: 'tls/server.pem', mode: 0o644 }];
 const serving = { hash: 's1', spec: { files: [], follows, containers: [] } };
@@ -28,14 +28,14 @@ const ports = {
   names: { named: async () => settled.named },
   glusterd: { family: async () => 'ipv4' },
   storageTls: { facts: async () => null },
-  isMirror: () => false,
+  role: 'member',
   containers: { list: async () => [], missingImages: async () => [] },
   local: { read: async () => 'the old one' },
   volume: {
     list: async () => [],
     read: async (path: string) => {
       if (path === follows[0]?.from) throw new Error('EIO');
-      return path.endsWith('settings.json') ? JSON.stringify(settings) : JSON.stringify(cluster);
+      return path === 'cluster.json' ? JSON.stringify(cluster) : null;
     },
   },
 } as unknown as NodePorts;
