@@ -27,13 +27,39 @@ groups:
           todo: 'See "krillc issues" for the CA that does not publish, or ask its publisher.'
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
       - alert: KrillManagerRoasInvalid
-        expr: max by (cluster) (krillmanager_faults{code=~"roas-invalid|ca-cannot-sign"}) == 1
+        # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
+        # The last part is for earlier releases, which name no CA.
+        expr: >-
+          (max by (cluster, ca, reason) (krillmanager_audit_problems)
+          unless max by (cluster, ca, reason) (krillmanager_audit_problems)
+          <= max by (cluster, ca, reason) (max_over_time(krillmanager_audit_problems{reason=~"leftover|suspended"}[1h] offset 1h)))
+          or (max by (cluster) (krillmanager_faults{code=~"roas-invalid|ca-cannot-sign"})
+          unless on (cluster) krillmanager_audit_problems)
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Relying parties do not get the ROAs that are configured, or will lose them"
+          summary: "Relying parties do not get what is configured, or will lose it{{ with $labels.ca }}: CA {{ . }}, {{ $labels.reason }}{{ end }}"
           todo: '"krillmanager audit" names each ROA, and why.'
           manual: "docs/audit.md#roas-are-missing-or-left-over"
+      - alert: KrillManagerRoasLeftOver
+        expr: max by (cluster, ca, reason) (krillmanager_audit_problems{reason=~"leftover|suspended"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "CA {{ $labels.ca }} has configured what it may not publish: {{ $labels.reason }}"
+          todo: '"krillmanager audit" names each ROA. Remove it, or get the resources back.'
+          manual: "docs/audit.md#roas-are-missing-or-left-over"
+      - alert: KrillManagerRoasNotChecked
+        # The second metric is for an audit that does not run or finish.
+        expr: >-
+          time() - max by (cluster) (krillmanager_audit_unchecked_timestamp_seconds or krillmanager_audit_timestamp_seconds)
+          > 6 * 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Some ROAs have not been validated for {{ humanizeDuration $value }}"
+          todo: '"krillmanager audit" says why. Mostly a firewall blocks outgoing rsync.'
+          manual: "docs/audit.md#not-checked"
       - alert: KrillManagerNotReady
         expr: krillmanager_ready == 0 and krillmanager_stopped == 0
         for: 2m
@@ -117,6 +143,29 @@ groups:
           summary: "Krill answers on no node: no ROA can change, and manifests are not renewed"
           todo: '"krillmanager status" says why Krill is not started, and what to do.'
           manual: "docs/troubleshooting.md#when-krill-does-not-start"
+
+      # Customers, by Krill's own metrics.
+      - alert: KrillManagerPublisherSilent
+        # Krill's default is a manifest of 24 to 28 hours, renewed 8 hours before it expires. Other CAs
+        # renew daily. A trust anchor signs rarely.
+        expr: >-
+          time() - max by (cluster, publisher) (krill_repo_last_update{publisher!="ta"} and krill_repo_objects > 0)
+          > 25 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The publisher {{ $labels.publisher }} has published no manifest for {{ humanizeDuration $value }}"
+          todo: "Ask its operator. Relying parties lose its ROAs when its manifest expires."
+          manual: "docs/monitoring.md#silent-customers"
+      - alert: KrillManagerChildSilent
+        # A Krill asks its parent every 24 to 36 hours.
+        expr: time() - max by (cluster, ca, child) (krill_ca_child_last_success) > 48 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The child {{ $labels.child }} has not reached CA {{ $labels.ca }} for {{ humanizeDuration $value }}"
+          todo: 'See "krillc children connections --ca {{ $labels.ca }}", and ask its operator.'
+          manual: "docs/monitoring.md#silent-customers"
 
       # What the next fault would need.
       - alert: KrillManagerNodeDown

@@ -1,27 +1,29 @@
-import { type CaAudit, hourMs, interruptedChange, minuteMs } from '@krillmanager/core';
+import { hourMs, minuteMs } from '@krillmanager/core';
 import {
-  type CaConfiguration,
   type CertifiedKey,
   listCas,
   listKeys,
   readCaConfiguration,
   readCertifiedKeys,
 } from '@krillmanager/krill-data';
-import { type Followed, filesOf, keyFollower, Rejected } from './follow-key.ts';
-import {
-  OutOfReach,
-  type OwnRepository,
-  openPublished,
-  type RsyncShell,
-} from './published-files.ts';
-import { readCertificate } from './read-objects.ts';
-import { configuredRoa, isHeld } from './roa-text.ts';
+import { type Ca, compareCa } from './compare-ca.ts';
+import { type FetchCache, withCache } from './fetch-cache.ts';
+import { keyFollower } from './follow-key.ts';
+import { changesOnTheirWay } from './on-its-way.ts';
+import { isOwn, type OwnRepository, openPublished } from './published-files.ts';
+import { openValidator } from './rpki-client.ts';
+import type { Shell } from './shell.ts';
+import { submitKeys } from './submit-keys.ts';
 
 export interface Audited {
   /** Krill's data directory. */
   readonly data: string;
   readonly own: OwnRepository | null;
-  readonly shell: RsyncShell;
+  /** It has rsync. */
+  readonly shell: Shell;
+  /** It has rpki-client. */
+  readonly validator: Shell;
+  readonly cache?: FetchCache;
   /** Keys may be in an HSM, where no audit sees them. */
   readonly hasHsm: boolean;
   /** A manifest with less time left is late. */
@@ -36,14 +38,14 @@ export interface Audited {
 const onItsWayMs = { own: 2 * minuteMs, other: hourMs };
 
 /**
- * Compares the ROAs that each CA has configured with those that relying parties can take.
- * @returns also the ids of all keys
+ * Compares what each CA has configured with what relying parties can take.
+ * @returns also the ids of all keys, and rpki-client's CPU time
  * @throws UnknownData
  */
 export async function auditCas({ data, own, shell, progress, ...given }: Audited) {
   const nowMs = given.now();
   const handles = (await listCas(data)).toSorted();
-  const cas: (CaConfiguration & { handle: string; keys: readonly CertifiedKey[] })[] = [];
+  const cas: Ca[] = [];
   for (const handle of handles) {
     // The commands come last. So they have every change that has led to these keys.
     const keys = await readCertifiedKeys(data, handle);
@@ -53,110 +55,38 @@ export async function auditCas({ data, own, shell, progress, ...given }: Audited
   }
   const stored = await listKeys(data);
   const keys = cas.flatMap((ca) => ca.keys);
-  const published = await openPublished(keys.flatMap(filesOf), own, shell);
-  const follow = keyFollower(keys, published, given.now());
-  const canSign = (id: string): boolean => given.hasHsm || stored.has(id);
-  const patienceFor = (uri: string): number =>
-    published.isOwn(uri) ? onItsWayMs.own + (own?.serialMs ?? 0) : onItsWayMs.other;
-  return {
-    cas: cas.map((ca) => auditCa(ca, { ...given, nowMs, follow, canSign, patienceFor })),
-    keys: cas.flatMap((ca) => [ca.identityKey, ...ca.keys.map(({ id }) => id)]),
-  };
-}
+  const validator = openValidator(given.validator);
+  const submitted = await withCache(given.cache, given.now(), (answers) =>
+    submitKeys(keys, openPublished(own, shell, answers), validator, given.now),
+  );
+  const validatorMs = await validator.run();
 
-interface Judge extends Pick<Audited, 'lateMs' | 'restoredAtMs'> {
-  /** When the audit began. */
-  readonly nowMs: number;
-  readonly follow: (key: CertifiedKey) => Followed;
-  readonly canSign: (keyId: string) => boolean;
-  readonly patienceFor: (uri: string) => number;
-}
-
-type Ca = CaConfiguration & { readonly handle: string; readonly keys: readonly CertifiedKey[] };
-
-function auditCa(ca: Ca, judge: Judge): CaAudit {
-  const { follow, nowMs, patienceFor, restoredAtMs = 0 } = judge;
-  const current = ca.keys
-    .filter(({ isCurrent }) => isCurrent)
-    .map((key) => ({
-      key,
-      followed: follow(key),
-      held: readCertificate(key.certificate)?.resources,
-    }));
-  const configured = new Set([...ca.roas].map(configuredRoa));
-  // During a key roll, the ROAs move from one key to the other.
-  const taken = ca.keys.map(follow).flatMap((each) => (each instanceof Error ? [] : [each]));
-  const valid = new Set(taken.flatMap(({ roas }) => [...roas]));
-  const whyDiffers = (behind: string): string =>
-    taken.every(({ isLatest }) => isLatest) ? interruptedChange : behind;
-  const changedAtMs = new Map([...ca.changedAtMs].map(([roa, atMs]) => [configuredRoa(roa), atMs]));
-  const areKeysNew = ca.keys.some((key) => {
-    const followed = follow(key);
-    const awaitsParent = followed instanceof Error || !followed.hasLatestCertificate;
-    const awaited = [key.manifestUri, ...(awaitsParent ? [key.certificateUri] : [])];
-    return awaited.some((uri) => nowMs - ca.keysChangedAtMs < patienceFor(uri));
+  const inTree = keyFollower(submitted, new Map(cas.flatMap(suspensionsBy)), given.now());
+  const follow = (key: CertifiedKey) =>
+    own?.outdated && isOwn(key.manifestUri, own)
+      ? { ...inTree(key), unchecked: own.outdated }
+      : inTree(key);
+  const changes = new Map(cas.flatMap((ca) => ca.keys.map((key) => [key, ca.keysChangedAtMs])));
+  const isOnItsWay = changesOnTheirWay({
+    submitted,
+    follow,
+    keyChangedAtMs: (key) => Math.max(changes.get(key) ?? 0, given.restoredAtMs ?? 0),
+    isRecent: (atMs, uri) =>
+      nowMs - atMs < (isOwn(uri, own) ? onItsWayMs.own + (own?.serialMs ?? 0) : onItsWayMs.other),
   });
-  const isOnItsWay = (roa: string): boolean =>
-    areKeysNew ||
-    ca.keys.some(
-      ({ manifestUri }) =>
-        nowMs - Math.max(changedAtMs.get(roa) ?? 0, restoredAtMs) < patienceFor(manifestUri),
-    );
-
-  const pending: string[] = [];
-  const [missing, extra] = [new Map<string, string>(), new Map<string, string>()];
-  for (const roa of configured.difference(valid)) {
-    const { followed } = current.find(({ held }) => held && isHeld(roa, held)) ?? {};
-    if (followed instanceof OutOfReach) continue;
-    if (followed === undefined) missing.set(roa, 'no certificate of the CA has this prefix');
-    else if (isOnItsWay(roa) && !isRevoked(followed)) pending.push(roa);
-    else if (followed instanceof Rejected) missing.set(roa, followed.message);
-    else missing.set(roa, followed.rejected.get(roa) ?? whyDiffers('it is not published'));
-  }
-  for (const roa of valid.difference(configured)) {
-    if (isOnItsWay(roa)) pending.push(roa);
-    else extra.set(roa, whyDiffers('it is still published'));
-  }
-  const broken = current
-    .map(({ followed }) => followed)
-    .filter((each) => each instanceof Rejected)
-    .filter((each) => !areKeysNew || isRevoked(each));
-  const reasons = Map.groupBy([...missing, ...extra], ([, why]) => why);
-  for (const { message } of broken) reasons.set(message, reasons.get(message) ?? []);
+  const canSign = (id: string): boolean => given.hasHsm || stored.has(id);
+  const judge = { submitted, follow, isOnItsWay, canSign, lateBeforeMs: nowMs + given.lateMs };
   return {
-    handle: ca.handle,
-    configured: configured.size,
-    valid: configured.intersection(valid).size,
-    missing: [...missing.keys()],
-    extra: [...extra.keys()],
-    pending,
-    reasons: [...reasons].map(([why, each]) => ({ why, roas: each.map(([roa]) => roa) })),
-    lostCertificate: broken.some(({ kind }) => kind !== 'invalid'),
-    cannotSign: whyNoSigning(ca, judge),
-    unchecked:
-      current.map(({ followed }) => followed).find((each) => each instanceof OutOfReach)?.message ??
-      null,
+    cas: cas.map((ca) => compareCa(ca, judge)),
+    keys: cas.flatMap((ca) => [ca.identityKey, ...ca.keys.map(({ id }) => id)]),
+    validatorMs,
   };
 }
 
-/** No publication that is on its way can mend this. */
-const isRevoked = (followed: Followed): boolean =>
-  followed instanceof Rejected && followed.kind === 'revoked';
-
-function whyNoSigning({ keys, identityKey }: Ca, judge: Judge): string | null {
-  const lost = [...keys.map(({ id }) => id), identityKey].find(
-    (id) => id !== '' && !judge.canSign(id),
-  );
-  if (lost !== undefined) return `Krill does not have its key ${lost}`;
-  const endsMs = Math.min(
-    ...keys.flatMap((key) => {
-      const followed = judge.follow(key);
-      return [
-        key.manifestEndsMs,
-        followed instanceof Error ? key.manifestEndsMs : followed.manifestEndsMs,
-      ];
-    }),
-  );
-  if (endsMs - judge.nowMs >= judge.lateMs) return null;
-  return `its next manifest is late: the present one ends at ${new Date(endsMs).toISOString()}`;
-}
+const suspensionsBy = ({ handle, childByKey, suspended }: Ca) =>
+  [...childByKey]
+    .filter(([, child]) => suspended.has(child))
+    .map(([id, child]): [string, string] => [
+      id,
+      `it is suspended, until "krillc children unsuspend --ca ${handle} --child ${child}"`,
+    ]);

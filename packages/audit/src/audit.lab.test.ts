@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
@@ -14,18 +14,33 @@ import {
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import { eventually } from '../../testkit/src/proof/until.ts';
 import type { Audited } from './audit-cas.ts';
+import { hashOf } from './publication-point.ts';
+import { embeddedCertificate, readCertificate } from './read-objects.ts';
 import { configuredRoa } from './roa-text.ts';
+import { parentFaults, redate } from './testing/break-parent.ts';
+import { localShell, routerRequest } from './testing/programs.ts';
 import { repository, startTestBed } from './testing/test-bed.ts';
 
 jest.setTimeout(3 * minuteMs);
 
 let bed: Awaited<ReturnType<typeof startTestBed>>;
 const ca = 'benchmark-0';
-const own = (tree: string) => ({ own: { uri: repository, tree } });
+const own = (tree: string) => ({ own: { uri: repository, tree, anchor: bed.anchor } });
 /** When no change counts as on its way any more. */
 const later = { now: () => Date.now() + 2 * hourMs };
 const ofCa = async (given: Partial<Audited> = {}) =>
   (await bed.audit({ ...later, ...given })).find(({ handle }) => handle === ca) as CaAudit;
+
+/** The CA alone is ours. All above it is in another Krill and another repository. */
+function belowRir(tree: string, from = bed.data) {
+  const data = bed.copyOf(from);
+  rmSync(join(data, 'cas/testbed'), { recursive: true });
+  return {
+    data,
+    own: { uri: `${repository}${ca}/`, tree: join(tree, ca) },
+    shell: bed.shellFor(tree),
+  };
+}
 
 /** Errors do not count, because Krill replaces its files meanwhile. */
 const until = (isDone: () => Promise<boolean>) =>
@@ -64,6 +79,115 @@ test('all that Krill has published is valid', async () => {
     cannotSign: null,
     unchecked: null,
   });
+});
+
+test.each(Object.entries(parentFaults))(
+  "no ROA is valid, or on its way, if the parent's %s",
+  async (_, spoil) => {
+    const tree = bed.copyOf(bed.published);
+    spoil(tree, bed.data);
+    expect(bed.validate(tree)).toEqual([]);
+    expect(await ofCa({ ...belowRir(tree), now: Date.now })).toMatchObject({
+      valid: 0,
+      pending: [],
+      reasons: [{ reason: 'chain', roas: { length: 2 } }],
+    });
+  },
+);
+
+test("an issuer's outdated URI makes ROAs unchecked, not invalid", async () => {
+  const tree = bed.copyOf(bed.published);
+  const [issuer = ''] = globSync(`${tree}/*.cer`);
+  for (const move of [() => cpSync(bed.anchor.file, issuer), () => rmSync(issuer)]) {
+    move();
+    const unchecked = expect.stringContaining('is no longer at');
+    expect(await ofCa(belowRir(tree))).toMatchObject({ valid: 0, reasons: [], unchecked });
+  }
+});
+
+test('with the parent out of reach, the own files are still judged', async () => {
+  const tree = bed.copyOf(bed.published);
+  const alone = () => ofCa({ ...belowRir(tree), shell: bed.shellFor(null) });
+  expect(await alone()).toMatchObject({ valid: 0, reasons: [], unchecked: expect.any(String) });
+  rmSync(globSync(`${tree}/${ca}/0/*.roa`)[0] ?? '');
+  expect(await alone()).toMatchObject({
+    missing: { length: 2 },
+    reasons: [{ reason: 'manifest' }],
+  });
+});
+
+test('an outdated rsync tree has no valid ROA', async () => {
+  const found = await ofCa({ own: { ...own(bed.published).own, outdated: 'behind' } });
+  expect(found).toMatchObject({ valid: 0, missing: [], unchecked: 'behind' });
+});
+
+test('no ROA is valid without a verdict of rpki-client', async () => {
+  const withFilter = (filter: string) => {
+    const shell = localShell(bed.shellFor(null).directory);
+    return ofCa({
+      validator: { ...shell, run: (script) => shell.run(`(${script}) | ${filter}`, '') },
+    });
+  };
+  await expect(withFilter('tail -3')).rejects.toThrow('rpki-client fails');
+  const unchecked = expect.stringContaining('no verdict');
+  expect(await withFilter('grep -v roa')).toMatchObject({ valid: 0, missing: [], unchecked });
+});
+
+test('other repositories are asked again only if the cache is old or damaged', async () => {
+  const file = `${bed.data}-cache`;
+  const validWith = async (tree: string | null, sinceMs = 0) =>
+    (await ofCa({ own: null, shell: bed.shellFor(tree), cache: { file, sinceMs } })).valid;
+  expect(await validWith(bed.published)).toBe(2);
+  expect(await validWith(null)).toBe(2);
+  expect(await validWith(null, later.now())).toBe(0);
+  // A server that does not answer is not asked more often either.
+  expect(await validWith(bed.published)).toBe(0);
+  writeFileSync(file, 'damaged');
+  expect(await validWith(bed.published)).toBe(2);
+});
+
+test('a comment is no change that could be on its way', async () => {
+  const sinceMs = Date.now();
+  bed.krillc(`roas update --ca ${ca} --add`, '10.0.0.0/24 => 64512 # a comment');
+  expect((await readCaConfiguration(bed.data, ca, sinceMs)).changedAtMs.size).toBe(0);
+});
+
+test('a suspended child is called so', async () => {
+  const child = `--ca testbed --child ${ca}`;
+  bed.krillc(`children suspend ${child}`);
+  await until(async () => (await ofCa()).reasons[0]?.reason === 'suspended');
+  expect(await ofCa({ now: Date.now })).toMatchObject({
+    pending: [],
+    lostCertificate: false,
+    reasons: [{ why: expect.stringContaining(`"krillc children unsuspend ${child}"`) }],
+  });
+  bed.krillc(`children unsuspend ${child}`);
+  await settled(2);
+});
+
+test('a ROA that is not valid yet is missing', async () => {
+  const file = join(bed.data, `ca_objects/${ca}.json`);
+  const beginAt = (atMs: number) => {
+    const stored = JSON.parse(readFileSync(file, 'utf8'));
+    const objects = stored.classes[0].keys.current_set.published_objects;
+    const roa = objects[Object.keys(objects).toSorted()[0] ?? ''];
+    const der = Buffer.from(roa.base64, 'base64');
+    const signer = embeddedCertificate(der);
+    redate(signer, [4, 0], atMs, bed.data, readCertificate(signer)?.issuerId ?? '');
+    Object.assign(roa, { base64: der.toString('base64'), hash: hashOf(der) });
+    writeFileSync(file, JSON.stringify(stored));
+    // Krill signs a new manifest with each change.
+    for (const how of ['--add', '--remove'])
+      bed.krillc(`roas update --ca ${ca} ${how}`, '10.0.0.9/32 => 1');
+  };
+  beginAt(Date.now() + hourMs);
+  await until(async () => (await ofCa()).reasons.map(({ reason }) => reason).join() === 'object');
+  expect(await agreed(bed.data, bed.copyOf(bed.published))).toMatchObject({
+    valid: 1,
+    reasons: [{ why: expect.stringMatching(/^rpki-client rejects .*not yet valid/) }],
+  });
+  beginAt(Date.now() - hourMs);
+  await settled(2);
 });
 
 test('a repository that is behind has missing and extra ROAs, after their time', async () => {
@@ -168,14 +292,57 @@ test('data from before a key roll has no valid ROA, because the parent names ano
   expect(await agreed(data, restored)).toMatchObject({ valid: 0, lostCertificate: true });
   // It is no change that is on its way, and other repositories show it, too.
   const fetched = { data, own: null, shell: bed.shellFor(restored), now: Date.now };
-  expect(await ofCa(fetched)).toMatchObject({ valid: 0, pending: [], lostCertificate: true });
+  expect(await ofCa(fetched)).toMatchObject({
+    valid: 0,
+    pending: [],
+    lostCertificate: true,
+    resourcesChanged: false,
+  });
 });
 
 test('a prefix that the parent has taken away is missing', async () => {
+  const [data, tree] = [bed.copyOf(bed.data), bed.copyOf(bed.published)];
   bed.krillc(`children update --ca testbed --child ${ca} --ipv4 10.0.0.0/25`);
   bed.krillc(`parents refresh --ca ${ca}`);
   const why = 'no certificate of the CA has this prefix';
   await until(async () => (await ofCa()).reasons[0]?.why === why);
   await sleep(3000);
   expect((await agreed(bed.data, bed.copyOf(bed.published))).missing).toHaveLength(3);
+
+  // The RIR is behind Krill. That is nothing to ask about.
+  expect((await ofCa(belowRir(tree))).resourcesChanged).toBe(false);
+  // Krill is behind the RIR. That is an outage, and no change of ours is on its way.
+  cpSync(join(bed.published, 'testbed'), join(tree, 'testbed'), { recursive: true });
+  const unaware = await ofCa({ ...belowRir(tree, data), now: Date.now });
+  expect(unaware).toMatchObject({ valid: 0, pending: [], resourcesChanged: true });
+
+  // Krill would ask its second parent, too, which has no certificate for the key.
+  const file = join(data, `ca_objects/${ca}.json`);
+  const stored = JSON.parse(readFileSync(file, 'utf8'));
+  stored.classes[1] = structuredClone(stored.classes[0]);
+  stored.classes[1].keys.current_set.signing_cert.uri = `${repository}testbed/0/gone.cer`;
+  writeFileSync(file, JSON.stringify(stored));
+  expect((await ofCa(belowRir(tree, data))).resourcesChanged).toBe(false);
+});
+
+test("ASPAs, router keys and suspensions are the same in Krill's commands and in its snapshot", async () => {
+  bed.krillc('aspas add --ca testbed --aspa', 'AS64496 => AS10, AS9');
+  bed.krillc(`bgpsec add --ca testbed --asn AS64496 --csr ${routerRequest(`${bed.data}-router`)}`);
+  bed.krillc(`children suspend --ca testbed --child ${ca}`);
+  const read = async () => {
+    const { aspas, routerKeys, suspended, childByKey } = await readCaConfiguration(
+      bed.data,
+      'testbed',
+    );
+    return { aspas, routerKeys, suspended, childByKey };
+  };
+  const before = await read();
+  expect(Object.values(before).map(({ size }) => size)).toEqual([1, 1, 1, 2]);
+  await bed.stop();
+  for (const task of globSync(`${bed.data}/tasks/pending/*snapshots`)) rmSync(task);
+  await bed.start();
+  const snapshot = join(bed.data, 'cas/testbed/snapshot.json');
+  await until(async () => readFileSync(snapshot, 'utf8').includes('ROUTER'));
+  expect(await read()).toEqual(before);
+  await until(async () => (await bed.audit()).some(({ routerKeys }) => routerKeys.valid === 1));
 });

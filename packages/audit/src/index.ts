@@ -1,3 +1,4 @@
 export { type Audited, auditCas } from './audit-cas.ts';
-export type { RsyncShell } from './published-files.ts';
+export { isPlainUri } from './published-files.ts';
 export { reviewHold } from './review-hold.ts';
+export { makeDirectory, type Shell } from './shell.ts';

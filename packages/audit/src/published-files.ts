@@ -1,16 +1,20 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
-import { chown, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mebibyte, printable } from '@krillmanager/core';
+import { makeDirectory, type Shell } from './shell.ts';
 
 /** What relying parties get now. */
 export interface PublishedFiles {
   /** Null if there is no such file. @throws OutOfReach */
   read(uri: string): Buffer | null;
-  readonly isOwn: (uri: string) => boolean;
+  /** Call it before `read`. With a manifest comes its directory. */
+  fetch(uris: readonly string[]): Promise<void>;
 }
 
-/** Another repository does not answer. So nothing is known of its files. */
+/** By URI: the content, null if there is no such file, or why the server does not answer. */
+export type Answers = Map<string, Buffer | null | string>;
+
+/** Nothing is known of a file, mostly because another repository does not answer. */
 export class OutOfReach extends Error {}
 
 /** The cluster's own repository, as this node serves it. */
@@ -18,16 +22,12 @@ export interface OwnRepository {
   readonly uri: string;
   /** Null if this node serves nothing. */
   readonly tree: string | null;
+  /** Why the tree may differ from what RRDP clients get. */
+  readonly outdated?: string | null;
+  /** A test bed's trust anchor, which is outside the tree. */
+  readonly anchor?: { readonly uri: string; readonly file: string };
   /** The least time between two serials. */
   readonly serialMs?: number;
-}
-
-/** Runs a shell script that has rsync, in a directory, and gives its output. */
-export interface RsyncShell {
-  readonly directory: string;
-  /** Who runs the script, if that is not this process's user. */
-  readonly uid?: number;
-  readonly run: (script: string, input: string) => Promise<string>;
 }
 
 const largestBytes = 64 * mebibyte;
@@ -45,52 +45,93 @@ done'`;
 const plainUri =
   /^rsync:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?(?:\/(?!\.\.?(?:\/|$))[\w.~+=@%,-]+)+\/?$/i;
 
+export const isPlainUri = (uri: string): boolean => plainUri.test(uri);
+
+export const isOwn = (uri: string, own: OwnRepository | null): boolean =>
+  own !== null && (uri.startsWith(own.uri) || uri === own.anchor?.uri);
+
 export const directoryOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 
 /**
  * Fetches the files of other repositories. A snapshot of a registry has hundreds of megabytes, so only
  * rsync can do that.
- * @param wanted URIs of files, and of directories if they end in "/"
+ * @param answers what is known already. It gets all that is read
  */
-export async function openPublished(
-  wanted: readonly string[],
+export function openPublished(
   own: OwnRepository | null,
-  shell: RsyncShell,
-): Promise<PublishedFiles> {
-  const isOwn = (uri: string): boolean => own !== null && uri.startsWith(own.uri);
-  const others = [...new Set(wanted)].filter((uri) => !isOwn(uri) && plainUri.test(uri));
-  const fetched = await fetchDirectories(Map.groupBy(others, directoryOf), shell);
-  const read = (uri: string): Buffer | null => {
-    if (!plainUri.test(uri)) throw new OutOfReach(`${printable(uri)} is no usual URI`);
-    if (own !== null && isOwn(uri)) {
-      if (own.tree === null) throw new OutOfReach('this node serves nothing');
-      return readPlainFile(join(own.tree, uri.slice(own.uri.length)));
-    }
+  shell: Shell,
+  answers: Answers = new Map(),
+): PublishedFiles {
+  const fetched = new Map<string, Fetched>();
+  let connections = 0;
+
+  const answerFor = (uri: string) => {
     const directory = directoryOf(uri);
-    const { path, failure } = fetched.get(directory) ?? { path: '', failure: 'it was not asked' };
-    if (failure !== null) throw new OutOfReach(`${new URL(uri).host} does not answer: ${failure}`);
-    return readPlainFile(join(path, uri.slice(directory.length)));
+    const { path = '', failure = null } = fetched.get(directory) ?? {};
+    if (path !== '' && !answers.has(uri)) {
+      answers.set(uri, failure ?? readPlainFile(join(path, uri.slice(directory.length))));
+    }
+    return answers.get(uri);
   };
-  return { read, isOwn };
+
+  const fetch = async (uris: readonly string[]): Promise<void> => {
+    const wanted = [...new Set(uris)].filter(
+      (uri) => !isOwn(uri, own) && isPlainUri(uri) && !answers.has(uri),
+    );
+    const asked = wanted.filter((uri) => !fetched.get(directoryOf(uri))?.isWhole);
+    const found = await fetchDirectories(Map.groupBy(asked, directoryOf), shell, connections);
+    connections += found.size;
+    for (const [directory, result] of found) fetched.set(directory, result);
+    for (const uri of wanted) answerFor(uri);
+  };
+
+  const read = (uri: string): Buffer | null => {
+    if (!isPlainUri(uri)) throw new OutOfReach(`${printable(uri)} is no usual URI`);
+    if (own !== null && isOwn(uri, own)) return readOwn(uri, own);
+    const answer = answerFor(uri);
+    if (answer === undefined) throw new OutOfReach(`${uri} was not fetched`);
+    if (typeof answer !== 'string') return answer;
+    throw new OutOfReach(`${uri.split('/')[2]} does not answer: ${answer}`);
+  };
+  return { fetch, read };
 }
 
-async function fetchDirectories(wanted: ReadonlyMap<string, readonly string[]>, shell: RsyncShell) {
-  const fetched = new Map<string, { readonly path: string; readonly failure: string | null }>();
+function readOwn(uri: string, own: OwnRepository): Buffer | null {
+  if (uri === own.anchor?.uri) return readPlainFile(own.anchor.file);
+  if (own.tree === null) throw new OutOfReach('this node serves nothing');
+  return readPlainFile(join(own.tree, uri.slice(own.uri.length)));
+}
+
+interface Fetched {
+  readonly path: string;
+  readonly isWhole: boolean;
+  readonly failure: string | null;
+}
+
+const hasManifest = (uris: readonly string[]): boolean => uris.some((uri) => uri.endsWith('.mft'));
+
+/** @param first the number of the first local directory */
+async function fetchDirectories(
+  wanted: ReadonlyMap<string, readonly string[]>,
+  shell: Shell,
+  first: number,
+) {
+  const fetched = new Map<string, Fetched>();
   if (wanted.size === 0) return fetched;
-  await mkdir(shell.directory);
-  if (shell.uid !== undefined) await chown(shell.directory, shell.uid, shell.uid);
+  makeDirectory(shell);
   const lines = [...wanted].map(
-    ([directory, uris], at) => `${at} ${uris.includes(directory) ? directory : uris.join(' ')}\n`,
+    ([directory, uris], at) => `${first + at} ${hasManifest(uris) ? directory : uris.join(' ')}\n`,
   );
   const output = await shell.run(script, lines.join(''));
   const results = new Map(
     [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)].map((each) => [Number(each[1]), each]),
   );
-  for (const [at, directory] of [...wanted.keys()].entries()) {
-    const [, , code, said = 'no answer in time'] = results.get(at) ?? [];
+  for (const [at, [directory, uris]] of [...wanted].entries()) {
+    const [, , code, said = 'no answer in time'] = results.get(first + at) ?? [];
     const isAnswered = code === '0' || (code === '23' && said.includes('No such file'));
     const failure = isAnswered ? null : printable(said.replace(/^rsync: (?:\[\w+\] )?/, ''));
-    fetched.set(directory, { path: join(shell.directory, String(at)), failure });
+    const path = join(shell.directory, String(first + at));
+    fetched.set(directory, { path, failure, isWhole: hasManifest(uris) });
   }
   return fetched;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { embeddedCertificate, readCertificate, readFileList, readRevoked } from './read-objects.ts';
+import { embeddedCertificate, readCertificate, readFileList } from './read-objects.ts';
 import { holds, prefixRange, readResources } from './resources.ts';
 import { configuredRoa, isHeld, prefixCover, publishedRoa } from './roa-text.ts';
 
@@ -32,8 +32,7 @@ test('no object of another repository makes a reader throw', () => {
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
   );
   const read = (der: Buffer): void => {
-    for (const reader of [readCertificate, readFileList, readRevoked, embeddedCertificate])
-      reader(der);
+    for (const reader of [readCertificate, readFileList, embeddedCertificate]) reader(der);
     readResources(der, der);
     const family = short(0x30, short(4, Buffer.from([0, 1])), der);
     readResources(short(0x30, family), short(0x30, short(0xa0, der)));

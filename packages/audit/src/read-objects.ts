@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import {
   allChildren,
   childAt,
@@ -7,18 +6,18 @@ import {
   readExtensions,
   readTime,
   signedContent,
-  tags,
 } from '@krillmanager/krillsync/objects';
 import { type Resources, readResources, whole } from './resources.ts';
 
 /** Times are in milliseconds since the epoch. */
 export interface Certificate {
-  readonly serial: string;
   /** The identifiers of its key and of the issuer's, and where the issuer's certificate is. */
   readonly id: string;
   readonly issuerId: string;
   readonly issuerUri: string | undefined;
+  readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** Its SubjectPublicKeyInfo. */
   readonly key: Buffer;
   readonly resources: Resources;
   /** The issuer's list of revoked certificates. */
@@ -44,7 +43,7 @@ const hexOf = (der: Buffer, element: Element | undefined): string =>
 export function readCertificate(der: Buffer): Certificate | undefined {
   const body = childAt(der, whole(der), 0);
   const fields = (body && allChildren(der, body)) ?? [];
-  const [, serial, , , validity, , key] = fields;
+  const [, , , , validity, subject, key] = fields;
   const [notBefore, notAfter] = [0, 1].map((at) => readTime(der, childAt(der, validity, at)));
   if (notBefore === undefined || notAfter === undefined || key === undefined) return undefined;
   const extensions = readExtensions(der, fields.at(-1));
@@ -53,12 +52,12 @@ export function readCertificate(der: Buffer): Certificate | undefined {
   // Both extensions end with a SHA-1.
   const idIn = (oid: string): string => extensions.get(oid)?.subarray(-20).toString('hex') ?? '';
   return {
-    serial: hexOf(der, serial),
     id: idIn(oids.id),
     issuerId: idIn(oids.issuerId),
     issuerUri: uriIn(oids.issuer, '.cer'),
+    notBeforeMs: notBefore * 1000,
     notAfterMs: notAfter * 1000,
-    key: der.subarray(key.start, key.end),
+    key: der.subarray(subject?.end, key.end),
     resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),
     crlUri: uriIn(oids.crl, '.crl'),
     manifestUri: uriIn(oids.access, '.mft'),
@@ -84,22 +83,7 @@ export function embeddedCertificate(der: Buffer): Buffer {
   return der.subarray(list?.start ?? 0, childAt(der, list, 0)?.end ?? 0);
 }
 
-export function isIssuedBy(certificate: Buffer, issuer: Buffer): boolean {
-  try {
-    return new X509Certificate(certificate).verify(new X509Certificate(issuer).publicKey);
-  } catch {
-    return false;
-  }
-}
-
 const mostEntries = 2_000_000;
-
-/** The serial numbers in a CRL (RFC 6487, 5). */
-export function readRevoked(der: Buffer): ReadonlySet<string> {
-  const list = childAt(der, childAt(der, whole(der), 0), 5);
-  const entries = (list?.tag === tags.sequence && allChildren(der, list, mostEntries)) || [];
-  return new Set(entries.map((entry) => hexOf(der, childAt(der, entry, 0))));
-}
 
 /** The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). */
 export function readFileList(object: Buffer): ReadonlyMap<string, string> | undefined {

@@ -1,9 +1,10 @@
 import type { HeldLoss, HoldReview } from '@krillmanager/core';
 import { listCas, readCertifiedKeys } from '@krillmanager/krill-data';
 import { isShare } from '@krillmanager/krillsync/objects';
-import { directoryOf, OutOfReach, openPublished, type RsyncShell } from './published-files.ts';
+import { directoryOf, OutOfReach, openPublished } from './published-files.ts';
 import { type Certificate, readCertificate } from './read-objects.ts';
 import { prefixCover, publishedRoa } from './roa-text.ts';
+import type { Shell } from './shell.ts';
 import {
   type PublishedObject,
   readSnapshot,
@@ -20,7 +21,7 @@ export interface Reviewed extends Omit<Surroundings, 'certificates'> {
   readonly data: string;
   readonly limits: { readonly percent: number; readonly least: number };
   /** Null: no other repository is asked. */
-  readonly shell: RsyncShell | null;
+  readonly shell: Shell | null;
 }
 
 const roas = 'ROA payloads';
@@ -45,7 +46,8 @@ export async function reviewHold(given: Reviewed): Promise<HoldReview> {
     return isKnown ? [] : [[issuerId, issuerUri] as const];
   });
   const asked = new Map([...new Map(unknown)].slice(0, mostAsked));
-  const published = await openPublished([...asked.values()], null, given.shell);
+  const published = openPublished(null, given.shell);
+  await published.fetch([...asked.values()]);
   for (const [id, uri] of asked) {
     try {
       const der = published.read(uri);

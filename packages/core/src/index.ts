@@ -20,6 +20,8 @@ export * from './execute/until.ts';
 export type * from './model/acme-state.ts';
 export { answersOf } from './model/answers-of.ts';
 export * from './model/audit.ts';
+export * from './model/audit-faults.ts';
+export * from './model/ca-audit.ts';
 export type * from './model/cluster.ts';
 export * from './model/cluster-status.ts';
 export * from './model/compare-copies.ts';

@@ -26,9 +26,16 @@ export interface CaConfiguration {
   /** The key that signs its messages to parents and repository. */
   readonly identityKey: string;
   readonly children: ReadonlySet<string>;
+  readonly suspended: ReadonlySet<string>;
+  /** The child for each id of a key that it has certified. */
+  readonly childByKey: ReadonlyMap<string, string>;
+  /** The providers of each customer AS. */
+  readonly aspas: ReadonlyMap<number, ReadonlySet<number>>;
+  /** "ROUTER-", the AS number in hex, and the id of the key. */
+  readonly routerKeys: ReadonlySet<string>;
   /** As Krill stores them: "192.0.2.0/24-24 => 64496". */
   readonly roas: ReadonlySet<string>;
-  /** When each ROA was last added or removed, for those that changed since the given time. */
+  /** When each ROA, router key and ASPA ("AS64496") last changed, if that was since the given time. */
   readonly changedAtMs: ReadonlyMap<string, number>;
   /** The same for its keys, certificates and repository; 0 if they did not change since then. */
   readonly keysChangedAtMs: number;
@@ -55,10 +62,15 @@ const objectsFile = z.object({ classes: z.record(z.string(), z.object({ keys: ke
 const identity = z.object({ cert: z.object({ public_key: z.string() }) });
 const names = z.record(z.string(), z.unknown());
 
+const aspa = z.object({ customer: z.int(), providers: z.array(z.int()) });
+const child = z.object({ state: z.string().optional(), used_keys: names.optional() });
+
 const snapshotFile = z.object({
   version: z.int(),
   id: identity,
-  children: names,
+  children: z.record(z.string(), child),
+  aspas: z.object({ attestations: z.record(z.string(), aspa) }).optional(),
+  bgpsec_defs: names.optional(),
   routes: z.object({ map: names }),
 });
 
@@ -67,7 +79,13 @@ const event = z.object({
   auth: z.string().optional(),
   child: z.string().optional(),
   id: identity.optional(),
+  ki: z.string().optional(),
+  key: z.string().optional(),
+  aspa_config: aspa.optional(),
+  customer: z.int().optional(),
+  update: z.object({ added: z.array(z.int()), removed: z.array(z.int()) }).optional(),
 });
+type Event = z.infer<typeof event>;
 
 const commandFile = z.object({
   time: z.string(),
@@ -122,28 +140,70 @@ export async function readCaConfiguration(
     null,
     readFile(data, join(directory, 'snapshot.json'), snapshotFile),
   );
-  const found = {
-    identityKey: stored === null ? '' : keyId(stored.id.cert.public_key),
-    children: new Set(Object.keys(stored?.children ?? {})),
-    roas: new Set(Object.keys(stored?.routes.map ?? {})),
-    changedAtMs: new Map<string, number>(),
-    keysChangedAtMs: 0,
-  };
+  const found = storedState(stored);
   // A command that the stored state has already changes nothing if it is applied again, in its order.
   const commands = await readCommands(data, directory, stored?.version ?? 0, sinceMs);
   for (const { atMs, events } of commands) {
-    for (const { type, auth = '', child = '', id } of events) {
-      if (type === 'id_updated' && id) found.identityKey = keyId(id.cert.public_key);
-      if (type === 'child_added') found.children.add(child);
-      if (type === 'child_removed') found.children.delete(child);
-      if (type === 'route_authorization_added') found.roas.add(auth);
-      if (type === 'route_authorization_removed') found.roas.delete(auth);
+    for (const each of events) {
+      applyToIdentities(found, each);
+      const changed = applyToPayloads(found, each);
       if (atMs < sinceMs) continue;
-      if (auth !== '') found.changedAtMs.set(auth, atMs);
-      if (changesKeys.test(type)) found.keysChangedAtMs = atMs;
+      if (changed !== null) found.changedAtMs.set(changed, atMs);
+      if (changesKeys.test(each.type)) found.keysChangedAtMs = atMs;
     }
   }
   return found;
+}
+
+type State = ReturnType<typeof storedState>;
+
+function storedState(stored: z.infer<typeof snapshotFile> | null) {
+  const children = Object.entries(stored?.children ?? {});
+  const aspas = Object.values(stored?.aspas?.attestations ?? {});
+  return {
+    identityKey: stored === null ? '' : keyId(stored.id.cert.public_key),
+    children: new Set(children.map(([name]) => name)),
+    suspended: new Set(
+      children.flatMap(([name, { state }]) => (state === 'suspended' ? [name] : [])),
+    ),
+    childByKey: new Map(
+      children.flatMap(([name, { used_keys = {} }]) =>
+        Object.keys(used_keys).map((id) => [id, name]),
+      ),
+    ),
+    roas: new Set(Object.keys(stored?.routes.map ?? {})),
+    aspas: new Map(aspas.map(({ customer, providers }) => [customer, new Set(providers)])),
+    routerKeys: new Set(Object.keys(stored?.bgpsec_defs ?? {})),
+    changedAtMs: new Map<string, number>(),
+    keysChangedAtMs: 0,
+  };
+}
+
+function applyToIdentities(found: State, { type, id, child = '', ki = '' }: Event): void {
+  if (type === 'id_updated' && id) found.identityKey = keyId(id.cert.public_key);
+  if (type === 'child_added') found.children.add(child);
+  if (type === 'child_removed') found.children.delete(child);
+  if (type === 'child_certificate_issued') found.childByKey.set(ki, child);
+  if (type === 'child_suspended') found.suspended.add(child);
+  if (type === 'child_unsuspended' || type === 'child_removed') found.suspended.delete(child);
+}
+
+/** @returns what it has changed. A new comment changes nothing that is published. */
+function applyToPayloads({ roas, aspas, routerKeys }: State, given: Event): string | null {
+  const { type, auth = '', key = '', aspa_config: added, update } = given;
+  const customer = added?.customer ?? given.customer ?? 0;
+  if (type === 'route_authorization_added') roas.add(auth);
+  else if (type === 'route_authorization_removed') roas.delete(auth);
+  else if (type === 'bgp_sec_definition_added') routerKeys.add(key);
+  else if (type === 'bgp_sec_definition_removed') routerKeys.delete(key);
+  else if (type === 'aspa_config_added') aspas.set(customer, new Set(added?.providers));
+  else if (type === 'aspa_config_removed') aspas.delete(customer);
+  else if (type === 'aspa_config_updated') {
+    const kept = new Set(aspas.get(customer)).difference(new Set(update?.removed));
+    aspas.set(customer, kept.union(new Set(update?.added)));
+    if (aspas.get(customer)?.size === 0) aspas.delete(customer);
+  } else return null;
+  return auth || key || `AS${customer}`;
 }
 
 /** The commands from a version or a time on, whichever is earlier. Their objects are not kept. */
@@ -152,17 +212,14 @@ async function readCommands(data: string, directory: string, version: number, si
     .flatMap((name) => /^command-(\d+)\.json$/.exec(name)?.[1] ?? [])
     .map(Number)
     .toSorted((a, b) => b - a);
-  const commands: { atMs: number; events: z.infer<typeof event>[] }[] = [];
+  const commands: { atMs: number; events: Event[] }[] = [];
   for (const number of numbers) {
     const file = join(directory, `command-${number}.json`);
     const { time, effect } = await readFile(data, file, commandFile);
     const atMs = Date.parse(time);
     if (number < version && atMs < sinceMs) break;
     const events = effect.init ? [{ type: 'id_updated', ...effect.init }] : (effect.events ?? []);
-    commands.push({
-      atMs,
-      events: events.map(({ type, auth, child, id }) => ({ type, auth, child, id })),
-    });
+    commands.push({ atMs, events: events.map((each) => event.parse(each)) });
   }
   return commands.reverse();
 }

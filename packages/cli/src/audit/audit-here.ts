@@ -1,6 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Audited, auditCas, type RsyncShell } from '@krillmanager/audit';
+import { type Audited, auditCas, type Shell } from '@krillmanager/audit';
 import {
   type ClusterSettings,
   type Containers,
@@ -21,12 +21,14 @@ import { installedRelease } from '@krillmanager/node/release/installed-release';
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */
   readonly fromOwnCopy: boolean;
+  /** What other repositories have answered since this time is not fetched again. */
+  readonly cachedSinceMs: number;
 }
 
 /** Audits Krill's data against what this server serves, and what other repositories publish. */
 export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
-  (settings: ClusterSettings, { fromOwnCopy, ...asked }: Asked) =>
+  (settings: ClusterSettings, { fromOwnCopy, cachedSinceMs, ...asked }: Asked) =>
     withWorkDirectory(paths.state, async (work) => {
       const data = join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
       if ((await orWhenMissing(null, realpath(data))) === null) {
@@ -34,49 +36,68 @@ export const auditHere =
           hint: 'see "krillmanager status"',
         });
       }
-      // The tree of one serial stays for some minutes, whatever is published meanwhile.
-      const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
-      // The tree begins at rsyncd's module, and the repository may lie below that.
-      const tree = current && join(current, ...settings.uris.rsyncModule.split('/').slice(1));
-      const publishes = settings.krill.mode !== 'third-party';
-      const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
       return auditCas({
         ...asked,
         data,
-        own: publishes ? { uri: repositoryUris(settings).rsync, tree, serialMs } : null,
+        own: await ownRepository(settings),
         shell: rsyncContainer(containers, join(work, 'fetched')),
+        validator: validatorContainer(containers, join(work, 'judged')),
+        cache: { file: join(paths.local, 'audit-cache'), sinceMs: cachedSinceMs },
         hasHsm: hardwareSigners(settings).length > 0,
         lateMs: manifestWarningMs(settings),
         now: Date.now,
       });
     });
 
-const nobody = 65_534;
+async function ownRepository(settings: ClusterSettings): Promise<Audited['own']> {
+  const { krill, domains, uris } = settings;
+  if (krill.mode === 'third-party') return null;
+  // The tree of one serial stays for some minutes, whatever is published meanwhile.
+  const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+  const anchor = {
+    uri: `rsync://${domains.rsync}/ta/ta.cer`,
+    file: join(paths.serving, 'ta/ta.cer'),
+  };
+  return {
+    uri: repositoryUris(settings).rsync,
+    // The tree begins at rsyncd's module, and the repository may lie below that.
+    tree: current && join(current, ...uris.rsyncModule.split('/').slice(1)),
+    serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
+    ...(krill.mode === 'testbed' && { anchor }),
+  };
+}
 
-/** rsync talks to servers of others. So it runs without privileges, and can write to one directory. */
-export const rsyncContainer = (
-  containers: Pick<Containers, 'runOnce'>,
-  directory: string,
-): RsyncShell => ({
-  directory,
-  uid: nobody,
-  run: async (script, input) => {
-    const spec = {
-      name: `audit-${process.pid}`,
-      image: (await installedRelease()).images.rsyncd,
-      argv: ['sh', '-c', `exec 2>&1; ${script}`],
-      directory: '/mnt',
-      env: { LC_ALL: 'C' },
-      user: `${nobody}:${nobody}`,
-      capabilities: [],
-      mounts: [writable(directory, '/mnt')],
-      memoryBytes: 256 * mebibyte,
-      pids: limits.pids,
-      nofile: 1024,
-      stopSignal: 'SIGTERM',
-      stopGraceSeconds: 2,
-      health: null,
-    };
-    return (await runContainer(containers, spec, input)).stdout.toString('latin1');
-  },
-});
+const nobody = 65_534;
+let containersRun = 0;
+
+/** These programs read what others have made. So they run without privileges, in one directory. */
+const shellIn =
+  (image: 'rsyncd' | 'krillsync') =>
+  (containers: Pick<Containers, 'runOnce'>, directory: string): Shell => ({
+    directory,
+    uid: nobody,
+    run: async (script, input) => {
+      const spec = {
+        // Docker may still be removing the one before.
+        name: `audit-${process.pid}-${containersRun++}`,
+        image: (await installedRelease()).images[image],
+        ...(image === 'krillsync' && { isOffline: true as const }),
+        argv: ['sh', '-c', `exec 2>&1; ${script}`],
+        directory: '/mnt',
+        env: { LC_ALL: 'C' },
+        user: `${nobody}:${nobody}`,
+        capabilities: [],
+        mounts: [writable(directory, '/mnt')],
+        memoryBytes: 256 * mebibyte,
+        pids: limits.pids,
+        nofile: 1024,
+        stopSignal: 'SIGTERM',
+        stopGraceSeconds: 2,
+        health: null,
+      };
+      return (await runContainer(containers, spec, input)).stdout.toString('latin1');
+    },
+  });
+
+export const rsyncContainer = shellIn('rsyncd');
+const validatorContainer = shellIn('krillsync');

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
 import {
   type AuditRecord,
+  auditEveryMs,
   auditFindings,
   auditSchema,
+  auditProblems,
+  type CaAudit,
   type ClusterSettings,
   copyState,
-  isSound,
   messageOf,
   noAudit,
   onVolume,
@@ -20,8 +22,14 @@ import { auditState } from '@krillmanager/node/read-reports';
 import { rarely } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
-/** Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too. */
-export async function runAudit({ machine, say }: Context) {
+/**
+ * Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too.
+ * @param isRegular nobody waits for it, so it takes the answers that other repositories have given lately
+ */
+export async function runAudit(
+  { machine, say }: Pick<Context, 'machine' | 'say'>,
+  isRegular = false,
+) {
   const { files, clock } = machine;
   // The cost decides when the next audit runs. `restore` has done much other work in this process.
   const usedBefore = process.cpuUsage();
@@ -34,6 +42,8 @@ export async function runAudit({ machine, say }: Context) {
   const [triedAtMs, state] = [clock.now(), await auditState((await machine.release()).release)];
   const before =
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
+  let validatorMs = 0;
+  let fetchedAtMs = isRegular ? Math.min(before.fetchedAtMs ?? 0, triedAtMs) : triedAtMs;
   const record = (change: Partial<AuditRecord>): Promise<void> => {
     const { user, system } = process.cpuUsage(usedBefore);
     const whole = {
@@ -41,7 +51,8 @@ export async function runAudit({ machine, say }: Context) {
       ...change,
       triedAtMs,
       state,
-      cpuMs: Math.round((user + system) / 1000),
+      fetchedAtMs,
+      cpuMs: Math.round((user + system) / 1000 + validatorMs),
     };
     return files
       .write(onVolume.audit, JSON.stringify(whole), readableToAll)
@@ -55,11 +66,18 @@ export async function runAudit({ machine, say }: Context) {
       fromOwnCopy: await hasGoodCopy(settings, machine),
       progress: (done: number, of: number) => tell(`${done} of ${of} CAs are read`),
     };
+    const audit = async () => {
+      const cachedSinceMs = Math.max(fetchedAtMs, clock.now() - auditEveryMs);
+      const found = await machine.auditCas(settings, { ...asked, cachedSinceMs });
+      validatorMs += found.validatorMs;
+      return found;
+    };
     // Krill and other repositories may replace files while they are read. So news is checked twice.
-    const first = await machine.auditCas(settings, asked).catch(() => null);
-    const isKnown = first !== null && (before.faults.length > 0 || first.cas.every(isSound));
+    const first = await audit().catch(() => null);
+    const isKnown = first !== null && !hasNews(first.cas, before);
     if (!isKnown) await clock.sleep(2000);
-    const { cas, keys } = isKnown ? first : await machine.auditCas(settings, asked);
+    if (!isKnown && first !== null) fetchedAtMs = clock.now();
+    const { cas, keys } = isKnown ? first : await audit();
     const hash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, hash, before, triedAtMs);
     await record(findings);
@@ -71,6 +89,11 @@ export async function runAudit({ machine, say }: Context) {
     throw error;
   }
 }
+
+const hasNews = (cas: readonly CaAudit[], { summary }: AuditRecord): boolean =>
+  auditProblems(cas).some(
+    ({ ca, reason }) => !summary?.problems?.some((old) => old.ca === ca && old.reason === reason),
+  );
 
 async function hasGoodCopy({ nodes, storage }: ClusterSettings, machine: Context['machine']) {
   const self = nodes.find((ip) => machine.addresses().includes(ip));

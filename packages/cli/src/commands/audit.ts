@@ -1,28 +1,42 @@
-import { type CaAudit, describeAudit, isSound } from '@krillmanager/core';
+import {
+  type AuditDifference,
+  type CaAudit,
+  describeAudit,
+  differencesIn,
+  isSound,
+} from '@krillmanager/core';
 import { runAudit } from '../audit/run-audit.ts';
 import type { Context } from '../run/context.ts';
 
-/** Compares the ROAs that Krill has configured with those that relying parties can take. */
+/** Compares what Krill has configured with what relying parties can take. */
 export async function auditCommand(context: Context): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager audit');
   const { cas, summary } = await runAudit(context);
   const ok = cas.every(isSound);
-  const total = describeAudit(summary, null);
-  const mark = ok ? (summary.uncheckedSince === null ? '✓' : '!') : '✗';
-  print({ ok, ...summary, cas }, [...cas.flatMap(linesOf), `${mark} ${total}\n`].join('\n'));
+  const lines = [...differencesIn(cas).flatMap(differenceLines), ...cas.flatMap(caLines)];
+  const mark = ok ? (lines.length === 0 ? '✓' : '!') : '✗';
+  print(
+    { ok, ...summary, cas },
+    [...lines, `${mark} ${describeAudit(summary, null)}\n`].join('\n'),
+  );
   return ok ? 0 : 1;
 }
 
-function linesOf({ handle, reasons, extra, pending, cannotSign, unchecked }: CaAudit): string[] {
-  const isExtra = new Set(extra);
+const differenceLines = ({ ca, why, missing, extra }: AuditDifference): string[] => [
+  `✗ CA ${ca.handle}: ${why}`,
+  ...missing.map((payload) => `    missing  ${payload}`),
+  ...extra.map((payload) => `    extra    ${payload}`),
+];
+
+function caLines(ca: CaAudit): string[] {
+  const { handle, cannotSign, unchecked } = ca;
+  const pending = [ca, ca.aspas, ca.routerKeys].flatMap((each) => each.pending);
   return [
-    ...reasons.flatMap(({ why, roas }) => [
-      `✗ CA ${handle}: ${why}`,
-      ...roas.map((roa) => `    ${isExtra.has(roa) ? 'extra  ' : 'missing'}  ${roa}`),
-    ]),
     ...(cannotSign === null ? [] : [`✗ CA ${handle} publishes no new manifests: ${cannotSign}`]),
     ...(unchecked === null ? [] : [`! CA ${handle} is not checked: ${unchecked}`]),
-    ...pending.slice(0, 10).map((roa) => `! CA ${handle}: the change of ${roa} is on its way`),
+    ...pending
+      .slice(0, 10)
+      .map((each) => `! CA ${handle}: a change that concerns ${each} is on its way`),
   ];
 }

@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
 import {
+  type CaAudit,
   type ClusterSettings,
   clusterSchema,
   describeAudit,
   formerDataOnly,
-  isSound,
+  isDeliberate,
   KrillDoesNotStart,
   listFormerData,
   messageOf,
@@ -168,7 +169,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
   say('Checking the ROAs …');
   let audit = await runAudit(context).catch(() => null);
   const isSettled = async (): Promise<boolean> => {
-    if (audit?.cas.every(isSound) && audit.summary.pending === 0) return true;
+    if (audit?.cas.every(isRestored) && audit.summary.pending === 0) return true;
     audit = await runAudit(context).catch(() => null);
     return false;
   };
@@ -177,7 +178,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
     withinMs: patienceMs.roasValid,
     everyMs: 3000,
   });
-  if (!audit?.cas.every(isSound)) {
+  if (!audit?.cas.every(isRestored)) {
     const found = audit === null ? 'the audit fails' : describeAudit(audit.summary, null);
     throw new UserError(`the data is restored, but not all is well: ${found}`, {
       hint: '"krillmanager audit" says what is wrong',
@@ -191,8 +192,14 @@ async function printRestored(context: Context, change: DataChange, steps: number
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
   const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;
+  if (audit.summary.problems?.length)
+    say('! not all that is configured is valid: see "krillmanager audit"');
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
 }
+
+/** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
+const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
+  cannotSign === null && reasons.every(isDeliberate);
 
 const stillOnTheirWay =
   'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { auditedCa, lackingCa } from '../testing/ca-audit.ts';
 import { auditFindings, describeAudit, noAudit } from './audit.ts';
 
 const at = '2026-12-01T00:00:00Z';
@@ -21,11 +22,45 @@ test.each([
 });
 
 test('the extra ROAs of a held removal do not hide the missing one of another CA', () => {
-  const ca = (handle: string, missing: string[], extra: string[]) => ({
-    ...{ handle, missing, extra, configured: 1, valid: 0, pending: [] },
-    ...{ lostCertificate: false, cannotSign: null, unchecked: null },
-    reasons: [{ why: 'why', roas: [...missing, ...extra] }],
+  const held = auditedCa('a', {
+    extra: ['x'],
+    reasons: [{ reason: 'extra', why: '', roas: ['x'] }],
   });
-  const { faults } = auditFindings([ca('a', [], ['x']), ca('b', ['y'], [])], '', noAudit, 0);
+  const { faults } = auditFindings([held, lackingCa('b', 'unpublished', 'y')], '', noAudit, 0);
   expect(faults[0]?.what).toMatch(/^CA b .*lack one ROA, such as y/);
+});
+
+test('the leftovers of many CAs hide no outage', () => {
+  const many = Array.from({ length: 999 }, (_, at) => lackingCa(`a${at}`, 'leftover', 'x', 'y'));
+  const { faults, summary } = auditFindings(
+    [...many, lackingCa('b', 'revoked', 'z')],
+    '',
+    noAudit,
+    0,
+  );
+  expect(faults[0]?.what).toBe(
+    'CA b (and 999 more CAs): relying parties lack one ROA, such as z: revoked',
+  );
+  expect(summary.problems).toHaveLength(51);
+  expect(summary.problems?.[0]).toEqual({ ca: 'b', reason: 'revoked', payloads: 1 });
+});
+
+test('a missing ASPA and a CA that cannot sign come before a leftover', () => {
+  const reasons = [{ reason: 'object', why: 'expired', payloads: ['AS1 => AS2'] }] as const;
+  const aspas = {
+    configured: 1,
+    valid: 0,
+    missing: ['AS1 => AS2'],
+    extra: [],
+    pending: [],
+    reasons,
+  };
+  const cas = [lackingCa('a', 'leftover', 'x'), auditedCa('b', { aspas, cannotSign: 'late' })];
+  const { faults, summary } = auditFindings(cas, '', noAudit, 0);
+  expect(faults.map(({ code }) => code)).toEqual([
+    'objects-invalid',
+    'ca-cannot-sign',
+    'roas-invalid',
+  ]);
+  expect(describeAudit(summary, null)).toBe('0 of 1 ROAs valid, 0 of 1 ASPAs valid');
 });

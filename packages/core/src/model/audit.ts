@@ -1,43 +1,24 @@
+import { type AuditProblem, auditFaults, auditProblems } from './audit-faults.ts';
+import type { CaAudit, Comparison } from './ca-audit.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
 import { durationText, minuteMs, timeText } from './units.ts';
 
-/** What `krillmanager audit` has found of one CA. A ROA is written as krillc takes it. */
-export interface CaAudit {
-  readonly handle: string;
-  readonly configured: number;
-  readonly valid: number;
-  /** Configured, and not valid for relying parties. */
-  readonly missing: readonly string[];
-  /** Valid for relying parties, and not configured. */
-  readonly extra: readonly string[];
-  /** Changed a moment ago, and still on their way. */
-  readonly pending: readonly string[];
-  /** Why they are missing or extra. A reason without ROAs is one for the CA's children. */
-  readonly reasons: readonly { readonly why: string; readonly roas: readonly string[] }[];
-  /** The parent has no certificate for the key with which the CA signs. */
-  readonly lostCertificate: boolean;
-  readonly cannotSign: string | null;
-  /** Why nothing is known of some of its ROAs. */
-  readonly unchecked: string | null;
-}
+type Totals = Readonly<Record<'configured' | 'valid' | 'missing' | 'extra' | 'pending', number>>;
 
-/** The reason if Krill has signed other ROAs than it lists (ADR 31). No publication mends that. */
-export const interruptedChange = 'Krill was stopped in the middle of this change';
-
-export const isSound = ({ reasons, cannotSign }: CaAudit): boolean =>
-  reasons.length === 0 && cannotSign === null;
-
-/** The last audit, as `status` shows it. Times are in ISO 8601. */
-export interface AuditSummary {
+/**
+ * The last audit, as `status` shows it. Times are in ISO 8601. The numbers at the top are of ROAs.
+ * Earlier releases do not write the optional fields.
+ */
+export interface AuditSummary extends Totals {
   readonly at: string;
-  readonly configured: number;
-  readonly valid: number;
-  readonly missing: number;
-  readonly extra: number;
-  readonly pending: number;
-  /** Since when a parent or a repository is out of reach; null if all answer. */
+  /** Since when some CA could not be checked; null if all were. */
   readonly uncheckedSince: string | null;
+  readonly aspas?: Totals;
+  readonly routerKeys?: Totals;
+  readonly problems?: readonly AuditProblem[];
+  /** The CAs that should ask their parents now. */
+  readonly resourcesChanged?: readonly string[];
 }
 
 /** On the volume. Any node may write it, and all agents report it. */
@@ -52,6 +33,8 @@ export interface AuditRecord {
   readonly triedAtMs: number;
   readonly cpuMs: number;
   readonly state: string;
+  /** When an audit last bypassed its node's cache. What any node has fetched before is outdated. */
+  readonly fetchedAtMs?: number;
   /** A hash of the ids of all keys, and when it was first seen; 0 if it never was another one. */
   readonly keys: string;
   readonly keysSinceMs: number;
@@ -76,67 +59,31 @@ export function auditFindings(
   before: AuditRecord,
   atMs: number,
 ) {
-  const sum = (of: (ca: CaAudit) => number): number => cas.reduce((all, ca) => all + of(ca), 0);
   const at = new Date(atMs).toISOString();
   const unchecked = cas.find((ca) => ca.unchecked !== null)?.unchecked ?? null;
   const summary: AuditSummary = {
     at,
+    ...totalsOf(cas),
+    uncheckedSince: unchecked === null ? null : (before.summary?.uncheckedSince ?? at),
+    aspas: totalsOf(cas.map(({ aspas }) => aspas)),
+    routerKeys: totalsOf(cas.map(({ routerKeys }) => routerKeys)),
+    problems: auditProblems(cas),
+    resourcesChanged: cas.filter((ca) => ca.resourcesChanged).map(({ handle }) => handle),
+  };
+  const keysSinceMs = before.keys === keys || before.keys === '' ? before.keysSinceMs : atMs;
+  return { summary, faults: auditFaults(cas), unchecked, failure: null, keys, keysSinceMs };
+}
+
+function totalsOf(found: readonly Omit<Comparison, 'reasons'>[]): Totals {
+  const sum = (of: (each: (typeof found)[number]) => number) =>
+    found.reduce((all, each) => all + of(each), 0);
+  return {
     configured: sum(({ configured }) => configured),
     valid: sum(({ valid }) => valid),
     missing: sum(({ missing }) => missing.length),
     extra: sum(({ extra }) => extra.length),
     pending: sum(({ pending }) => pending.length),
-    uncheckedSince: unchecked === null ? null : (before.summary?.uncheckedSince ?? at),
   };
-  const keysSinceMs = before.keys === keys || before.keys === '' ? before.keysSinceMs : atMs;
-  return { summary, faults: faultsIn(cas), unchecked, failure: null, keys, keysSinceMs };
-}
-
-function faultsIn(cas: readonly CaAudit[]): readonly Fault[] {
-  const ofFirst = (all: readonly CaAudit[], make: (ca: CaAudit, others: string) => Fault) =>
-    all
-      .slice(0, 1)
-      .map((ca) => make(ca, all.length > 1 ? ` (and ${all.length - 1} more CAs)` : ''));
-  return [
-    ...ofFirst(
-      cas
-        .filter(({ reasons }) => reasons.length > 0)
-        .toSorted((a, b) => b.missing.length - a.missing.length),
-      (ca, others) =>
-        fault('roas-invalid', `CA ${ca.handle}${others}: ${describeReason(ca)}`, cureFor(ca)),
-    ),
-    ...ofFirst(
-      cas.filter(({ cannotSign }) => cannotSign !== null),
-      ({ handle, cannotSign }, others) =>
-        fault(
-          'ca-cannot-sign',
-          `CA ${handle}${others} publishes no new manifests: ${cannotSign}`,
-          'see "krillmanager logs krill"',
-        ),
-    ),
-  ];
-}
-
-function describeReason({ missing, extra, reasons: [first] }: CaAudit): string {
-  const such = first?.roas[0] === undefined ? '' : `, such as ${first.roas[0]}`;
-  const what =
-    missing.length > 0
-      ? `relying parties lack ${count(missing.length, 'ROA')}`
-      : extra.length > 0
-        ? `relying parties have ${count(extra.length, 'extra ROA')}`
-        : 'relying parties reject what it publishes';
-  return `${what}${such}: ${first?.why}`;
-}
-
-function cureFor({ handle, lostCertificate, extra, reasons: [first] }: CaAudit): string {
-  if (lostCertificate) {
-    return 'ask the parent. If Krill has got older data back, remove the parent from the CA and add it again';
-  }
-  const roa = first?.roas[0];
-  if (first?.why !== interruptedChange || roa === undefined)
-    return '"krillmanager audit" names each ROA';
-  const change = extra.includes(roa) ? '--add' : '--remove';
-  return `finish it with "krillc roas update --ca ${handle} ${change} '${roa}'", then undo it if it is not wanted`;
 }
 
 /** The agents repeat the audit after this time at the latest, unless it takes very long. */
@@ -163,14 +110,25 @@ export function judgeAudit(record: AuditRecord, nowMs: number) {
 /** "12 of 12 ROAs valid, 3 min ago". @param nowMs null: it was made just now */
 export function describeAudit(summary: AuditSummary | null, nowMs: number | null): string {
   if (summary === null) return 'ROAs are not checked yet';
-  const { at, configured, valid, missing, extra, pending, uncheckedSince } = summary;
+  const { at, aspas, routerKeys } = summary;
+  const ifAny = (totals: Totals | undefined, noun: string) =>
+    totals && Object.values(totals).some(Boolean) ? describeTotals(totals, noun, summary) : [];
+  return [
+    ...describeTotals(summary, 'ROA', summary),
+    ...ifAny(aspas, 'ASPA'),
+    ...ifAny(routerKeys, 'router key'),
+    ...(nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`]),
+  ].join(', ');
+}
+
+function describeTotals(totals: Totals, noun: string, { uncheckedSince }: AuditSummary): string[] {
+  const { configured, valid, missing, extra, pending } = totals;
   const unknown = uncheckedSince === null ? 0 : Math.max(0, configured - valid - missing - pending);
   const isBlind = unknown > 0 && unknown === configured;
   return [
-    isBlind ? `${count(unknown, 'ROA')} not checked` : `${valid} of ${configured} ROAs valid`,
+    isBlind ? `${count(unknown, noun)} not checked` : `${valid} of ${configured} ${noun}s valid`,
     ...(extra > 0 ? [`${extra} extra`] : []),
     ...(pending > 0 ? [`${count(pending, 'change')} on the way`] : []),
     ...(unknown > 0 && !isBlind ? [`${unknown} not checked`] : []),
-    ...(nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`]),
-  ].join(', ');
+  ];
 }

@@ -19,7 +19,7 @@ const withoutVolume = [
 ] as const;
 
 /** The audit sees the end of every chain of faults. */
-const ofAudit = ['roas-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
+const ofAudit = ['roas-invalid', 'objects-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
 
 /**
  * A new fault needs a row here, and a call of `fault` where it is found. Then write the table of the
@@ -342,6 +342,11 @@ const table = {
   },
   'roas-invalid': {
     means: 'Relying parties do not get the ROAs that a CA has configured',
+    manual: 'audit.md#roas-are-missing-or-left-over',
+    ofCluster: true,
+  },
+  'objects-invalid': {
+    means: 'Relying parties do not get the ASPAs or router keys that a CA has configured',
     manual: 'audit.md#roas-are-missing-or-left-over',
     ofCluster: true,
   },

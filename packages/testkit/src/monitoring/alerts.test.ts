@@ -18,6 +18,17 @@ const onEach = (name: string, values: string, labels = ''): Series =>
     nodes.map((node) => [`${name}{cluster="c",instance="${node}"${labels}}`, values]),
   );
 
+const publisher = (name: string, objects: number, hoursAgo: number): Series => ({
+  ...onEach('krill_repo_objects', steady(objects), `,publisher="${name}"`),
+  ...onEach('krill_repo_last_update', steady(-3600 * hoursAgo), `,publisher="${name}"`),
+});
+const child = (name: string, hoursAgo: number): Series =>
+  onEach('krill_ca_child_last_success', steady(-3600 * hoursAgo), `,ca="ca",child="${name}"`);
+const problem = (ca: string, reason: string, values: string): Series => ({
+  ...onEach('krillmanager_faults', steady(1), ',code="roas-invalid"'),
+  ...onEach('krillmanager_audit_problems', values, `,ca="${ca}",reason="${reason}"`),
+});
+
 /** Two nodes without a fault. In promtool, time begins at 0. */
 const healthy: Series = {
   ...onEach('up', steady(1), ',job="krillmanager"'),
@@ -43,6 +54,11 @@ const healthy: Series = {
   ...onEach('krillmanager_service_open_files_limit', steady(100), ',service="nginx"'),
   ...onEach('krillmanager_requests_total', '0+600x210', ',file="delta",status="200"'),
   ...onEach('krillmanager_requests_total', '0+6x210', ',file="delta",status="502"'),
+  ...onEach('krillmanager_audit_timestamp_seconds', passing),
+  ...publisher('daily', 3, 20),
+  ...publisher('empty', 0, 99),
+  ...publisher('ta', 3, 99),
+  ...child('slow', 36),
   'krillmanager_probe_ok{uri="u"}': steady(1),
   'krillmanager_probe_run_timestamp_seconds{uri="u"}': passing,
   'krillmanager_service_up{cluster="c",instance="a",service="krill"}': steady(1),
@@ -71,6 +87,17 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
     70,
   ],
   ['RoasInvalid', one('faults', steady(1), ',code="roas-invalid"'), 6],
+  ['RoasInvalid', problem('a', 'chain', steady(0)), 200],
+  ['RoasInvalid', problem('a', 'leftover', steady(1)), 6],
+  ['RoasLeftOver', problem('a', 'leftover', steady(1)), 61],
+  [
+    'RoasNotChecked',
+    onEach('krillmanager_audit_unchecked_timestamp_seconds', steady(-5 * 3600)),
+    67,
+  ],
+  ['RoasNotChecked', onEach('krillmanager_audit_timestamp_seconds', steady(-5 * 3600)), 67],
+  ['PublisherSilent', publisher('gone', 3, 25), 17],
+  ['ChildSilent', child('gone', 48), 17],
   ['NotReady', one('ready', steady(0)), 3],
   ['RequestsFail', one('requests_total', '0+60x210', ',file="delta",status="502"'), 10],
   ['RsyncdFull', one('rsync_connections', steady(190)), 6],
@@ -180,6 +207,22 @@ test('a problem that lasts is named by its codes, also if they change', () => {
   };
   const named = { eval_time: '16m', alertname: 'KrillManagerProblem', exp_alerts: [alert] };
   expectRulesToPass([{ ...scenario('codes', series, []), alert_rule_test: [named] }]);
+});
+
+test('an old leftover hides neither another reason, nor another CA, nor more leftovers', () => {
+  const series = {
+    ...healthy,
+    ...problem('old', 'leftover', steady(1)),
+    ...problem('old', 'chain', '_x100 5+0x100'),
+    ...problem('shrunk', 'leftover', '1+0x99 9+0x100'),
+  };
+  const expr = 'count by (ca, reason) (ALERTS{alertstate="firing",severity="critical"})';
+  const labels = ['{ca="old",reason="chain"}', '{ca="shrunk",reason="leftover"}'];
+  const both = {
+    ...expected(expr, 106),
+    exp_samples: labels.map((each) => ({ labels: each, value: 1 })),
+  };
+  expectRulesToPass([scenario('leftover', series, [expected(expr, 99), both])]);
 });
 
 test('the alert of a hold says when it ends', () => {

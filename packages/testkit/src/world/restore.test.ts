@@ -2,10 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
+import type { CaAudit } from '@krillmanager/core';
 import { type Ip, listFormerData, onVolume, rootOnly, usualSettings } from '@krillmanager/core';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
 import { inheritSecrets } from '../../../core/src/plan/steps/inherit-secrets.ts';
+import { lackingCa } from '../../../core/src/testing/ca-audit.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
@@ -178,17 +180,24 @@ test('the former data comes back if Krill does not start with the restored one',
   expect((await krillmanager(world, h2, 'status')).code).toBe(0);
 });
 
+const auditWith =
+  (...cas: CaAudit[]) =>
+  () => ({ auditCas: async () => ({ cas, keys: [], validatorMs: 0 }) });
+
+test('a ROA of returned addresses does not fail it, and still fails the audit', async () => {
+  const replace = auditWith(lackingCa('ca', 'leftover', '192.0.2.0/24 => 64496'));
+  const world = await changedWorld();
+  const restored = await krillmanager(world, h1, `restore --yes ${file}`, { replace });
+  expect(restored).toMatchObject({ code: 0, stdout: expect.stringContaining('0 of 1 ROAs valid') });
+  expect(await krillmanager(world, h1, 'audit --json', { replace })).toMatchObject({
+    code: 1,
+    json: { ok: false },
+  });
+});
+
 test('it is not called restored while ROAs are missing', async () => {
   const roas = ['192.0.2.0/24 => 64496'];
-  const ca = { handle: 'ca', configured: 1, valid: 0, missing: roas, extra: [], pending: [] };
-  const found = {
-    ...ca,
-    reasons: [{ why: 'gone', roas }],
-    lostCertificate: true,
-    cannotSign: null,
-    unchecked: null,
-  };
-  const replace = () => ({ auditCas: async () => ({ cas: [found], keys: [] }) });
+  const replace = auditWith(lackingCa('ca', 'revoked', ...roas));
   const world = await changedWorld();
   await expect(krillmanager(world, h1, `restore --yes ${file}`, { replace })).rejects.toThrow(
     'the data is restored, but not all is well: 0 of 1 ROAs valid',

@@ -133,7 +133,7 @@ export function simulatedMachine(
     },
 
     reviewHold: () => Promise.reject(new Error('the simulated cluster holds no update')),
-    auditCas: async () => ({ cas: [], keys: [] }),
+    auditCas: async () => ({ cas: [], keys: [], validatorMs: 0 }),
     isAcmeDue: async () => false,
     orderAcme: async () => 'the simulated cluster has no ACME server',
     rejoinParents: async () => undefined,

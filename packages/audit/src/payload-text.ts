@@ -1,0 +1,37 @@
+import { readPayloads } from '@krillmanager/krillsync/objects';
+import { readCertificate } from './read-objects.ts';
+import { holds, type Resources } from './resources.ts';
+import { isHeld, publishedRoa } from './roa-text.ts';
+
+/**
+ * A payload is a text, as Krill writes it: a ROA as in roa-text.ts, an ASPA as "AS64496 => AS1, AS2",
+ * and a router key as "ROUTER-0000FBF0-" with the key's identifier.
+ */
+
+export const kindOf = (payload: string) =>
+  payload.startsWith('AS') ? 'aspas' : payload.startsWith('ROUTER') ? 'routerKeys' : 'roas';
+
+export function aspaText(customer: number, providers: Iterable<number>): string {
+  const sorted = [...providers].toSorted((a, b) => a - b);
+  return `AS${customer} => ${sorted.map((as) => `AS${as}`).join(', ')}`;
+}
+
+export function payloadsIn(name: string, der: Buffer): readonly string[] {
+  const { what, keys = [] } = readPayloads(name, der) ?? {};
+  if (what === 'ROA payloads') return keys.map(publishedRoa);
+  if (what === 'ASPAs') {
+    const [customer = 0, ...providers] = keys.join().split(/[ ,]/).map(Number);
+    return [aspaText(customer, providers)];
+  }
+  const router = what === 'router keys' ? readCertificate(der) : undefined;
+  return (router?.resources.get(0) ?? []).map(([as]) =>
+    `ROUTER-${as.toString(16).padStart(8, '0')}-${router?.id}`.toUpperCase(),
+  );
+}
+
+/** Whether a certificate with these resources can sign it. */
+export function isCovered(payload: string, resources: Resources): boolean {
+  if (kindOf(payload) === 'roas') return isHeld(payload, resources);
+  const as = BigInt(/^AS(\d+)/.exec(payload)?.[1] ?? `0x${payload.split('-')[1]}`);
+  return holds(resources, 0, [as, as]);
+}

@@ -1,0 +1,29 @@
+import type { AuditReason } from '@krillmanager/core';
+import { OutOfReach } from './published-files.ts';
+
+/** Why relying parties take nothing of a key. */
+export class Rejected extends Error {
+  readonly reason: AuditReason;
+
+  constructor(reason: AuditReason, why: string) {
+    super(why);
+    this.reason = reason;
+  }
+}
+
+/** A result, or why there is none. */
+export type Outcome<T> = T | Rejected | OutOfReach;
+
+export function attempt<T>(make: () => T): Outcome<T> {
+  try {
+    return make();
+  } catch (error) {
+    if (error instanceof Rejected || error instanceof OutOfReach) return error;
+    throw error;
+  }
+}
+
+export function orThrow<T>(outcome: Outcome<T>): T {
+  if (outcome instanceof Error) throw outcome;
+  return outcome;
+}

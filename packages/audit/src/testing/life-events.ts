@@ -1,0 +1,231 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { parentFaults } from './break-parent.ts';
+import { routerKey, routerRequest } from './programs.ts';
+import type { TwoKrills } from './two-krills.ts';
+
+/** The RIR gives our CA some of these, each a /16 and a /48. */
+const allBlocks = [0, 1, 2, 3];
+const [top, as] = ['top', 64_496];
+
+/**
+ * Makes random changes to a CA, its children and its RIR. It keeps its own list of what is configured,
+ * so that the audit's reading of Krill's files is tested, too.
+ */
+export class Life {
+  /** The payloads of each CA. No two CAs have the same. */
+  readonly configured = new Map([[top, new Set<string>()]]);
+  /** The CA of each ROA that ever was configured. */
+  readonly owners = new Map<string, string>();
+  /** It lasts for one event. */
+  parentFault: keyof typeof parentFaults | null = null;
+  /** The RIR has changed the resources, and Krill has not asked since. */
+  isUnaware = false;
+  readonly #krills: TwoKrills;
+  readonly #seed: string;
+  readonly #suspended = new Set<string>();
+  #blocks = [0, 1, 2];
+  #deck: string[] = [];
+  #draws = 0;
+  #names = 0;
+
+  constructor(krills: TwoKrills, seed: string) {
+    this.#krills = krills;
+    this.#seed = seed;
+  }
+
+  async begin(): Promise<void> {
+    this.#krills.addCa(top, 'testbed', this.#resources());
+    await this.#krills.settle();
+    this.#addRoas(top, 6);
+    await this.#addChild();
+  }
+
+  /** Events are dealt from a deck, so that a short run has each kind. @returns what has happened */
+  async next(): Promise<string> {
+    this.parentFault = null;
+    if (this.#deck.length === 0) this.#deck = Object.keys(this.#events);
+    const [name = ''] = this.#deck.splice(this.#below(this.#deck.length), 1);
+    const detail = await this.#events[name]?.();
+    return `${name}: ${detail}`;
+  }
+
+  /** What Krill does once a day. A child that asks is no longer suspended. */
+  async refresh(): Promise<void> {
+    for (const ca of this.#active()) {
+      this.#krills.ours.run(`parents refresh --ca ${ca}`);
+      await this.#krills.settle();
+    }
+    this.isUnaware = false;
+  }
+
+  readonly #events: Readonly<Record<string, () => unknown>> = {
+    'resources grow': () =>
+      this.#resize([
+        ...this.#blocks,
+        this.#pick(allBlocks.filter((each) => !this.#blocks.includes(each))) ?? 0,
+      ]),
+    'resources shrink': () =>
+      this.#resize(this.#blocks.toSpliced(this.#below(this.#blocks.length), 1)),
+    'ROAs are added': () => this.#addRoas(this.#anyCa(), 2),
+    'ROAs are aggregated': () => this.#addRoas(top, 14),
+    'ROAs get another origin': () => this.#replaceRoas(this.#anyCa()),
+    'most ROAs are removed': () => this.#update(top, [], this.#roas(top).slice(0, -3)),
+    'the ASPA changes': () => this.#changeAspa(),
+    'a router key comes or goes': () => this.#toggleRouterKey(),
+    'a child comes': () => this.#addChild(),
+    'a child is suspended or comes back': () => this.#toggleChild(),
+    'a child goes': () => this.#removeChild(),
+    'our key rolls': () =>
+      this.#roll(this.#krills.ours, this.#pick([top, ...this.#active()]) ?? top),
+    "the RIR's key rolls": () => this.#roll(this.#krills.rir, 'testbed'),
+    "the RIR's CRL breaks": () => this.#break('CRL'),
+    "the RIR's certificate breaks": () => this.#break('certificate'),
+  };
+
+  #below(limit: number): number {
+    return (
+      createHash('sha256')
+        .update(`${this.#seed} ${this.#draws++}`)
+        .digest()
+        .readUInt32BE() % limit
+    );
+  }
+
+  #pick<T>(among: readonly T[]): T | undefined {
+    return among[this.#below(among.length)];
+  }
+
+  readonly #anyCa = () => this.#pick([...this.configured.keys()]) ?? top;
+  readonly #anyChild = () => this.#pick([...this.configured.keys()].slice(1));
+  readonly #active = () => [...this.configured.keys()].filter((ca) => !this.#suspended.has(ca));
+  readonly #of = (ca: string) => this.configured.get(ca) as Set<string>;
+  readonly #roas = (ca: string) => [...this.#of(ca)].filter((each) => each.includes('/'));
+
+  #resources(blocks = this.#blocks): string {
+    const [four, six] = [
+      blocks.map((n) => `10.${2 * n}.0.0/16`),
+      blocks.map((n) => `2001:db8:${2 * n + 1}::/48`),
+    ];
+    return `--ipv4 ${four} --ipv6 ${six} --asn AS${as}`;
+  }
+
+  /** The blocks that Krill believes the CA to have. They do not touch, so Krill lists each. */
+  #held(ca: string): number[] {
+    const { ipv4 } = this.#krills.ours.json(`show --ca ${ca}`).resources;
+    return allBlocks.filter((n) => ipv4.includes(`10.${2 * n}.0.0/16`));
+  }
+
+  #resize(blocks: number[]) {
+    if ([0, this.#blocks.length].includes(new Set(blocks).size)) return 'none';
+    this.#blocks = [...new Set(blocks)].toSorted();
+    this.#krills.rir.run(`children update --ca testbed --child ${top} ${this.#resources()}`);
+    this.isUnaware = true;
+    return this.#blocks;
+  }
+
+  #update(ca: string, added: readonly string[], removed: readonly string[]): string {
+    const lines = [...added.map((roa) => `A: ${roa}`), ...removed.map((roa) => `R: ${roa}`)];
+    const { ours, saved } = this.#krills;
+    if (lines.length > 0) ours.run(`roas update --ca ${ca} --delta ${saved(lines.join('\n'))}`);
+    this.configured.set(ca, this.#of(ca).difference(new Set(removed)).union(new Set(added)));
+    for (const roa of added) this.owners.set(roa, ca);
+    return `${ca} +${added.length} -${removed.length}`;
+  }
+
+  #addRoas(ca: string, count: number): string {
+    const [held, origin] = [this.#held(ca), 65_000 + this.#names++];
+    const roas = Array.from({ length: held.length > 0 ? count : 0 }, (_, at) => {
+      const [n, net] = [2 * (this.#pick(held) ?? 0), 16 * this.#below(15) + at + 1];
+      const prefixes = [
+        `10.${n}.${net}.0/24`,
+        `10.${n}.${net}.0/24-26`,
+        `2001:db8:${n + 1}:${net}::/64`,
+      ];
+      return `${this.#pick(prefixes)} => ${origin}`;
+    });
+    return this.#update(ca, roas, []);
+  }
+
+  #replaceRoas(ca: string): string {
+    const [held, origin] = [this.#held(ca), 65_000 + this.#names++];
+    const old = this.#roas(ca).filter((roa) => held.some((n) => roa.startsWith(`10.${2 * n}.`)));
+    return this.#update(ca, [...new Set(old.map((roa) => roa.replace(/\d+$/, `${origin}`)))], old);
+  }
+
+  /** Takes the payload with this beginning out of the list. */
+  #take(beginning: string): string | undefined {
+    const found = [...this.#of(top)].find((each) => each.startsWith(beginning));
+    this.#of(top).delete(found ?? '');
+    return found;
+  }
+
+  #changeAspa(): string {
+    const { run } = this.#krills.ours;
+    const [old, provider] = [this.#take('AS'), `AS${++this.#names}`];
+    if (old?.includes(',')) return run(`aspas remove --ca ${top} --customer AS${as}`);
+    const aspa = old ? `${old}, ${provider}` : `AS${as} => ${provider}`;
+    if (old) run(`aspas update --ca ${top} --customer AS${as} --add ${provider}`);
+    else run(`aspas add --ca ${top} --aspa`, aspa);
+    this.#of(top).add(aspa);
+    return aspa;
+  }
+
+  #toggleRouterKey(): string {
+    const { ours, dir } = this.#krills;
+    const old = this.#take('ROUTER')?.split('-')[2];
+    if (old) return ours.run(`bgpsec remove --ca ${top} --asn AS${as} --key ${old}`);
+    ours.run(`bgpsec add --ca ${top} --asn AS${as} --csr ${routerRequest(join(dir, 'router'))}`);
+    const key = routerKey(as, ours.json(`bgpsec list --ca ${top}`)[0].key_identifier);
+    this.#of(top).add(key);
+    return key;
+  }
+
+  async #addChild(): Promise<string> {
+    const [ca, held] = [`child-${this.#names++}`, this.#held(top)];
+    this.#krills.addCa(
+      ca,
+      top,
+      this.#resources(held.slice(this.#below(held.length))).replace(/ --asn.*/, ''),
+    );
+    this.configured.set(ca, new Set());
+    await this.#krills.settle();
+    return this.#addRoas(ca, 3);
+  }
+
+  #toggleChild(): string {
+    const ca = this.#anyChild();
+    if (ca === undefined) return 'none';
+    const verb = this.#suspended.delete(ca) ? 'unsuspend' : 'suspend';
+    if (verb === 'suspend') this.#suspended.add(ca);
+    this.#krills.ours.run(`children ${verb} --ca ${top} --child ${ca}`);
+    return `${verb} ${ca}`;
+  }
+
+  #removeChild(): string {
+    const ca = this.#anyChild();
+    if (ca === undefined) return 'none';
+    this.#krills.ours.run(`delete --ca ${ca}`);
+    this.#krills.ours.run(`children remove --ca ${top} --child ${ca}`);
+    this.configured.delete(ca);
+    return ca;
+  }
+
+  /** Half of the rollovers stay in their middle, until the next such event. */
+  async #roll({ run }: TwoKrills['ours'], ca: string): Promise<string> {
+    const isStaged = () => run(`--format json show --ca ${ca}`).includes('"roll_new"');
+    if (!isStaged()) {
+      run(`keyroll init --ca ${ca}`);
+      await this.#krills.settle();
+      if (this.#below(2) === 0 || !isStaged()) return `${ca} begins`;
+    }
+    run(`keyroll activate --ca ${ca}`);
+    return `${ca} activates`;
+  }
+
+  #break(what: string) {
+    const all = Object.keys(parentFaults) as (keyof typeof parentFaults)[];
+    this.parentFault = this.#pick(all.filter((each) => each.startsWith(what))) ?? null;
+    return this.parentFault;
+  }
+}

@@ -1,0 +1,80 @@
+import {
+  type AuditDifference,
+  type AuditReason,
+  byGravity,
+  type CaAudit,
+  differencesIn,
+} from './ca-audit.ts';
+import { count } from './count.ts';
+import { type Fault, fault } from './fault.ts';
+
+/** What an alert tells apart. */
+export interface AuditProblem {
+  readonly ca: string;
+  readonly reason: AuditReason;
+  /** How many ROAs, ASPAs and router keys it concerns. */
+  readonly payloads: number;
+}
+
+/** Each is a time series on each node, and one broken parent may have a thousand children. */
+const mostOfOneReason = 50;
+
+/** The gravest first. */
+export function auditProblems(cas: readonly CaAudit[]): readonly AuditProblem[] {
+  const problems = new Map<string, AuditProblem>();
+  const add = (ca: string, reason: AuditReason, more: number): void => {
+    const key = `${ca} ${reason}`;
+    problems.set(key, { ca, reason, payloads: more + (problems.get(key)?.payloads ?? 0) });
+  };
+  for (const { ca, reason, missing, extra } of differencesIn(cas)) {
+    add(ca.handle, reason, missing.length + extra.length);
+  }
+  for (const ca of cas) if (ca.cannotSign !== null) add(ca.handle, 'cannot-sign', ca.configured);
+  return [...Map.groupBy(problems.values(), ({ reason }) => reason).values()]
+    .flatMap((same) => same.slice(0, mostOfOneReason))
+    .toSorted(byGravity);
+}
+
+/** One fault for each code, which names its worst case. The gravest comes first. */
+export function auditFaults(cas: readonly CaAudit[]): readonly Fault[] {
+  const byCode = Map.groupBy(differencesIn(cas), ({ noun }) =>
+    noun === 'ROA' ? ('roas-invalid' as const) : ('objects-invalid' as const),
+  );
+  const faults = [...byCode].map(([code, all]) => {
+    const worst = all[0] as AuditDifference;
+    const what = `${nameCas(all.map(({ ca }) => ca))}: ${describeDifference(worst)}`;
+    return { reason: worst.reason, fault: fault(code, what, remedyFor(worst)) };
+  });
+  const mute = cas.filter(({ cannotSign }) => cannotSign !== null);
+  if (mute.length > 0) {
+    const what = `${nameCas(mute)} publishes no new manifests: ${mute[0]?.cannotSign}`;
+    faults.push({
+      reason: 'cannot-sign',
+      fault: fault('ca-cannot-sign', what, 'see "krillmanager logs krill"'),
+    });
+  }
+  return faults.toSorted(byGravity).map((each) => each.fault);
+}
+
+function nameCas(cas: readonly CaAudit[]): string {
+  const others = new Set(cas).size - 1;
+  return `CA ${cas[0]?.handle}${others > 0 ? ` (and ${count(others, 'more CA')})` : ''}`;
+}
+
+function describeDifference({ noun, missing, extra, why }: AuditDifference): string {
+  if (missing.length > 0) {
+    return `relying parties lack ${count(missing.length, noun)}, such as ${missing[0]}: ${why}`;
+  }
+  return extra.length > 0
+    ? `relying parties have ${count(extra.length, `extra ${noun}`)}, such as ${extra[0]}: ${why}`
+    : `relying parties reject what it publishes: ${why}`;
+}
+
+function remedyFor({ ca, noun, reason, missing, extra }: AuditDifference): string {
+  if (reason === 'revoked' || reason === 'withdrawn') {
+    return 'ask the parent, which may have suspended the CA. If Krill has got older data back, remove the parent from the CA and add it again';
+  }
+  if (reason !== 'interrupted' || noun !== 'ROA') return `"krillmanager audit" names each ${noun}`;
+  const change = missing.length > 0 ? `--remove '${missing[0]}'` : `--add '${extra[0]}'`;
+  return `finish it with "krillc roas update --ca ${ca.handle} ${change}", then undo it if it is not wanted`;
+}
