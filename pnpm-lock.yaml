@@ -72,6 +72,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-api':
+        specifier: workspace:*
+        version: link:../krill-api
       '@krillmanager/node':
         specifier: workspace:*
         version: link:../node

@@ -99,6 +99,21 @@ async function reviewHold(argv: readonly string[]): Promise<number> {
   return 0;
 }
 
+/** The agent starts this process itself. It records its result. */
+async function regularAudit(): Promise<number> {
+  const { runAudit } = await import('./audit/run-audit.ts');
+  await runAudit({ machine: await openMachine(), say: (line) => output.stderr(`${line}\n`) }, true);
+  return 0;
+}
+
+/** The agent starts this process itself. */
+async function probeSelf(): Promise<number> {
+  const { probeSelfHere } = await import('./audit/probe-self-here.ts');
+  const problem = await probeSelfHere(await openMachine(), await import('@krillmanager/krillsync'));
+  output.stdout(JSON.stringify(problem));
+  return 0;
+}
+
 async function agent(): Promise<number> {
   return (await import('@krillmanager/agent')).agentMain();
 }
@@ -119,6 +134,8 @@ const ownPrograms = new Map([
   ['change-release', changeRelease],
   ['upload-logs', uploadLogs],
   ['review-hold', reviewHold],
+  ['regular-audit', regularAudit],
+  ['probe-self', probeSelf],
   ['agent', agent],
 ]);
 

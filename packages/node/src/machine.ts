@@ -97,7 +97,8 @@ const openAdapters = (role: Role) => ({
   },
   compareCopies: () =>
     runCommand(['nice', ...ourselves('compare-copies')], { deadlineMs: hourMs, accept: [1, 4] }),
-  audit: () => runCommand(['nice', ...ourselves('audit')], { deadlineMs: hourMs, accept: [1] }),
+  audit: () =>
+    runCommand(['nice', ...ourselves('regular-audit')], { deadlineMs: hourMs, accept: [1] }),
   reviewHold: async (asksParents: boolean): Promise<HoldReview> => {
     const argv = ourselves('review-hold', ...(asksParents ? ['--ask-parents'] : []));
     return JSON.parse((await runCommand(argv, { deadlineMs: 5 * minuteMs })).stdout);

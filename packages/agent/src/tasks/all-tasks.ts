@@ -26,6 +26,7 @@ import { followRelease, readInstallation } from './release.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
 import { scheduler } from './scheduler.ts';
+import { checkServing } from './self-probe.ts';
 import { checkServedCertificate } from './served-certificate.ts';
 import { checkSettings } from './settings.ts';
 import { storageTasks } from './storage.ts';
@@ -50,6 +51,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   checkRsyncTree,
   checkRsyncConnections,
   checkRsyncModules,
+  checkServing,
   resolveOrigins,
   checkDisks,
   renewCertificates,

@@ -1,13 +1,22 @@
 import { expect, test } from '@jest/globals';
-import { type AuditRecord, auditFindings, dayMs, minuteMs, noAudit } from '@krillmanager/core';
+import {
+  type AuditRecord,
+  auditFindings,
+  type CaAudit,
+  dayMs,
+  minuteMs,
+  noAudit,
+} from '@krillmanager/core';
+import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
 import type { View } from '../reconcile/view.ts';
 import { auditTasks } from './audit.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const view = { volume: {}, memory: { serving: {}, settings: {} } } as View;
 
-function keeperOf(change: Partial<AuditRecord> = {}) {
+function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = []) {
   const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
+  const krill = { isAway: false, asked: [] as string[] };
   let record: string | null = null;
   const keeper = tryTasks(auditTasks, {
     files: { read: async () => record } as never,
@@ -15,10 +24,14 @@ function keeperOf(change: Partial<AuditRecord> = {}) {
     release: () => 'r',
     served: { rsync: async () => ({ session: 's', serial: scene.serial }) },
     link: { polls: () => scene.isChosen },
+    refreshParents: async (ca: string) => {
+      if (krill.isAway) throw new Error('no answer');
+      krill.asked.push(ca);
+    },
     audit: async () => {
       const [{ nowMs }, state] = [scene, `r s ${scene.serial}`];
       scene.seconds.push((nowMs - dayMs) / 1000);
-      const found = auditFindings([], '', noAudit, nowMs);
+      const found = auditFindings(cas, '', noAudit, nowMs);
       record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
     },
   });
@@ -28,7 +41,7 @@ function keeperOf(change: Partial<AuditRecord> = {}) {
       await keeper.look(view);
     }
   };
-  return { keeper, scene, pass };
+  return { keeper, scene, pass, krill };
 }
 
 test('the chosen agent audits every ten minutes, and soon after a new serial', async () => {
@@ -56,4 +69,37 @@ test('an audit that fails is a note at first, and a problem after half an hour',
   ]);
   await pass(2);
   expect(keeper.faults).toMatchObject([{ code: 'audit-fails' }]);
+});
+
+const shrunk = [
+  auditedCa('shrunk', { resourcesChanged: true }),
+  lackingCa('rolled', 'revoked', 'x'),
+];
+
+test('a CA with other resources asks its parents at once, and then every ten minutes', async () => {
+  const { pass, krill } = keeperOf({}, shrunk);
+  await pass(1);
+  expect(krill.asked).toEqual(['shrunk']);
+  await pass(14);
+  await pass(20, false);
+  expect(krill.asked).toEqual(['shrunk', 'shrunk']);
+});
+
+test.each([{ failure: { sinceMs: dayMs, why: '' } }, { triedAtMs: 0 }])(
+  'no CA asks because of an outdated audit: %j',
+  async (change) => {
+    const { pass, krill } = keeperOf(change, shrunk);
+    await pass(5);
+    expect(krill.asked).toEqual([]);
+  },
+);
+
+test('a Krill that is away is told when it is back', async () => {
+  const { keeper, pass, krill } = keeperOf({}, shrunk.slice(0, 1));
+  krill.isAway = true;
+  await pass(5);
+  expect([keeper.faults, keeper.notes.length]).toEqual([[], 1]);
+  krill.isAway = false;
+  await pass(2);
+  expect([krill.asked, keeper.notes]).toEqual([['shrunk'], []]);
 });

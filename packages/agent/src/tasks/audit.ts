@@ -3,21 +3,23 @@ import {
   auditRestMs,
   auditSchema,
   hourMs,
+  isFresh,
   judgeAudit,
   membersOnly,
+  messageOf,
   minuteMs,
   noAudit,
   onVolume,
   readRecord,
 } from '@krillmanager/core';
 import { auditState } from '@krillmanager/node/read-reports';
-import { isRunning } from '../reconcile/view.ts';
+import { isRunning, type View } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 type AuditPorts = Pick<
   TaskPorts,
-  'files' | 'clock' | 'audit' | 'served' | 'release' | 'link' | 'shared'
+  'files' | 'clock' | 'audit' | 'served' | 'release' | 'link' | 'shared' | 'refreshParents' | 'say'
 >;
 
 /** Every agent reads the last audit from the volume. One of them starts the next. */
@@ -44,17 +46,20 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
 
   const everyMs = (): number => {
     const isOpen = record.failure !== null || record.summary?.pending !== 0;
-    // Other repositories may fix a problem at any time, but they are not asked more often.
-    const usualMs = isOpen || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
+    // A problem may last for months, so it gets no more CPU than a healthy cluster.
+    const soonMs = Math.max(2 * minuteMs, 100 * record.cpuMs);
+    const usualMs = isOpen || record.faults.length > 0 ? soonMs : auditEveryMs;
     return Math.max(auditRestMs(record), hasNews ? 0 : usualMs);
   };
+
+  const isChosen = (view: View) => view.volume !== null && isRunning(view) && link.polls(view);
 
   const start: Task = {
     name: 'audit',
     roles: membersOnly,
     everyMs,
     deadlineMs: 2 * hourMs,
-    isNeeded: (view) => view.volume !== null && isRunning(view) && link.polls(view),
+    isNeeded: isChosen,
     // Krill and krillsync get some time after a start.
     firstAfterMs: 20_000,
     doneAtMs: () => record.triedAtMs,
@@ -62,5 +67,34 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     // The command records its result.
     run: async () => void (await audit()),
   };
-  return [report, start];
+
+  /** An older result may be of other data, with other keys. */
+  const unaware = (): readonly string[] =>
+    record.failure === null && isFresh(clock.now() - record.triedAtMs, auditEveryMs)
+      ? (record.summary?.resourcesChanged ?? [])
+      : [];
+  const askedAtMs = new Map<string, number>();
+
+  const refresh: Task = {
+    name: 'refresh-parents',
+    roles: membersOnly,
+    everyMs: 0,
+    retryMs: minuteMs,
+    deadlineMs: hourMs,
+    isNeeded: (view) => unaware().length > 0 && isChosen(view),
+    run: async () => {
+      for (const ca of unaware()) {
+        if (isFresh(clock.now() - (askedAtMs.get(ca) ?? 0), auditEveryMs)) continue;
+        await ports.refreshParents(ca);
+        askedAtMs.set(ca, clock.now());
+        ports.say(`CA ${ca} asks its parents, because one of them publishes other resources`);
+      }
+      return {};
+    },
+    // Other faults tell of a Krill that is away, and of the ROAs.
+    explain: ({ error }) => ({
+      notes: [`Krill cannot be told that a parent has changed its resources: ${messageOf(error)}`],
+    }),
+  };
+  return [report, start, refresh];
 }

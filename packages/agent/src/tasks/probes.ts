@@ -1,4 +1,4 @@
-import { paths } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   applyClusterPorts,
@@ -12,11 +12,12 @@ import {
   runCommand,
   syncGlusterdWrites,
 } from '@krillmanager/host';
+import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { askPeer, httpAgents } from '@krillmanager/node/agents-client';
 import { uploadBackups } from '@krillmanager/node/backup/off-site';
 import { logRotation } from '@krillmanager/node/logs/log-rotation';
 import { requestCounts } from '@krillmanager/node/logs/request-counts';
-import type { Machine } from '@krillmanager/node/machine';
+import { type Machine, ourselves } from '@krillmanager/node/machine';
 import { servedBelow } from '@krillmanager/node/read-reports';
 import { installationOf } from '@krillmanager/node/release/installation';
 import { tcpReaches } from '@krillmanager/node/tcp-answers';
@@ -46,6 +47,12 @@ export const openProbes = (machine: Machine) => ({
   /** Lines as in /etc/passwd, also from a directory service. Exit code 2: there is no such account. */
   accountsOf: async (ids: readonly string[]): Promise<string> =>
     (await runCommand(['getent', 'passwd', ...ids], { accept: [2] })).stdout,
+  /** What clients do not get here, or null. In a process of its own, so that the agent stays small. */
+  probeSelf: async (): Promise<string | null> =>
+    JSON.parse((await runCommand(ourselves('probe-self'), { deadlineMs: 5 * minuteMs })).stdout),
+  refreshParents: async (ca: string): Promise<void> => {
+    await krillApi(throughNginx(machine.files)).sync(ca, 'parents');
+  },
   served: servedBelow(paths.publish),
 });
 

@@ -9,14 +9,17 @@ import {
   limits,
   manifestWarningMs,
   mebibyte,
+  notificationName,
   onVolume,
   paths,
   repositoryUris,
   UserError,
   writable,
 } from '@krillmanager/core';
-import { orWhenMissing, runContainer, withWorkDirectory } from '@krillmanager/host';
+import { orWhenMissing, runContainer, systemClock, withWorkDirectory } from '@krillmanager/host';
+import { servedBelow } from '@krillmanager/node/read-reports';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { awaitTree } from './await-tree.ts';
 
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   /** This server's copy of the volume is good. It is much faster than the volume. */
@@ -52,6 +55,12 @@ export const auditHere =
 async function ownRepository(settings: ClusterSettings): Promise<Audited['own']> {
   const { krill, domains, uris } = settings;
   if (krill.mode === 'third-party') return null;
+  const served = servedBelow(paths.publish);
+  const outdated = await awaitTree(
+    await served.rrdp(notificationName(settings)),
+    served.rsync,
+    systemClock,
+  );
   // The tree of one serial stays for some minutes, whatever is published meanwhile.
   const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
   const anchor = {
@@ -62,13 +71,13 @@ async function ownRepository(settings: ClusterSettings): Promise<Audited['own']>
     uri: repositoryUris(settings).rsync,
     // The tree begins at rsyncd's module, and the repository may lie below that.
     tree: current && join(current, ...uris.rsyncModule.split('/').slice(1)),
+    outdated,
     serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
     ...(krill.mode === 'testbed' && { anchor }),
   };
 }
 
 const nobody = 65_534;
-let containersRun = 0;
 
 /** These programs read what others have made. So they run without privileges, in one directory. */
 const shellIn =
@@ -78,8 +87,7 @@ const shellIn =
     uid: nobody,
     run: async (script, input) => {
       const spec = {
-        // Docker may still be removing the one before.
-        name: `audit-${process.pid}-${containersRun++}`,
+        name: `audit-${process.pid}`,
         image: (await installedRelease()).images[image],
         ...(image === 'krillsync' && { isOffline: true as const }),
         argv: ['sh', '-c', `exec 2>&1; ${script}`],

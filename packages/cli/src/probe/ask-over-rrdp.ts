@@ -45,11 +45,8 @@ export async function askOverRrdp(
   client: Client,
 ): Promise<RrdpResult> {
   try {
-    // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
-    const asked = { url: uri, method: 'GET', gzip: true } as const;
-    const answer = await fetchFrom(address, asked, client, wholeBody);
+    const { answer, notified, problem } = await fetchNotification(address, { uri, read }, client);
     const { headers, certificate, ms } = answer;
-    const [notified, problem] = readAnswer(answer, read);
     const [refused, missing] = await Promise.all([
       certificateProblem(address, uri, answer, client),
       notified && snapshotProblem(address, notified, client),
@@ -68,6 +65,19 @@ export async function askOverRrdp(
   } catch (error) {
     return withoutAnswer(address, error);
   }
+}
+
+/** @throws Error if there is no answer */
+export async function fetchNotification(address: string, { uri, read }: Source, client: Client) {
+  // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
+  const answer = await fetchFrom(
+    address,
+    { url: uri, method: 'GET', gzip: true },
+    client,
+    wholeBody,
+  );
+  const [notified, problem] = readAnswer(answer, read);
+  return { answer, notified, problem };
 }
 
 const noRoute = ['ENETUNREACH', 'EAFNOSUPPORT', 'EADDRNOTAVAIL'];

@@ -20,7 +20,12 @@ interface RsyncServer {
 }
 
 const seconds = 10;
-const options = ['--quiet', `--contimeout=${seconds}`, `--timeout=${seconds}`, '--max-size=20m'];
+export const rsyncOptions = [
+  '--quiet',
+  `--contimeout=${seconds}`,
+  `--timeout=${seconds}`,
+  '--max-size=20m',
+];
 
 /** Never rejects: what fails is a problem of the address. */
 export async function askOverRsync(
@@ -37,7 +42,7 @@ export async function askOverRsync(
     const file = join(dir, 'object');
     const path = sample === null ? '/' : new URL(sample.uri).pathname;
     const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
-    await promisify(execFile)('rsync', [...options, '--', ...wanted], {
+    await promisify(execFile)('rsync', [...rsyncOptions, '--', ...wanted], {
       signal: stop,
       timeout: 2 * seconds * 1000,
       killSignal: 'SIGKILL',

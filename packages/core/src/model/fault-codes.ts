@@ -275,6 +275,10 @@ const table = {
     manual: 'serving.md#rsyncd',
     explains: ['rsyncd-fails'],
   },
+  'not-served': {
+    means: "A node's NGINX or rsyncd answers, but not with the published files",
+    manual: 'audit.md#each-node-probes-itself',
+  },
   'service-unhealthy': {
     means: 'The health check of a service fails',
     manual: 'troubleshooting.md#a-service-fails',

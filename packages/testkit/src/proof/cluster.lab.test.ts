@@ -155,7 +155,9 @@ describeRotatedLogs(cluster, hosts);
 
 describe('a second init', () => {
   const containers = async (): Promise<readonly string[]> =>
-    Promise.all(hosts.map((host) => lab.sh(host, 'docker ps --no-trunc -q | sort')));
+    Promise.all(
+      hosts.map((host) => lab.sh(host, 'docker ps --no-trunc -q -f name=krillmanager | sort')),
+    );
 
   test('plans nothing, restarts nothing', async () => {
     const before = await containers();
@@ -168,9 +170,9 @@ describe('a second init', () => {
   });
 
   test('run dry writes nothing, not even a log or a lock', async () => {
-    // Without the agent's heartbeats, which always change.
+    // Without the agent's heartbeats, which always change, and its probe's work directory.
     const state =
-      'find /etc /run/krillmanager /var/lib/krillmanager/local /var/log/krillmanager -type f -not -path "*/heartbeats/*" -not -path "*/access/*" -printf "%p %i %T@\\n" | sort';
+      'find /etc /run/krillmanager /var/lib/krillmanager/local /var/log/krillmanager -name ".krillmanager-*" -prune -o -type f -not -path "*/heartbeats/*" -not -path "*/access/*" -printf "%p %i %T@\\n" | sort';
     const before = await lab.sh('h1', state);
     await cluster.init('--dry-run');
     expect(await lab.sh('h1', state)).toBe(before);

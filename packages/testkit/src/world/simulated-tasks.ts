@@ -56,6 +56,8 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     requests: { look: async () => undefined, metrics: () => [] },
     firewall: { apply: async () => undefined, isLoaded: async () => true },
     accountsOf: async () => '',
+    probeSelf: async () => null,
+    refreshParents: async () => undefined,
     served: {
       rrdp: async () => published(),
       rsync: async () => published(),

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { describeFault, fault, type NodeStatus } from '@krillmanager/core';
+import { auditFindings, describeFault, fault, type NodeStatus, noAudit } from '@krillmanager/core';
 import { requestCounts } from '@krillmanager/node/logs/request-counts';
 import { metricsText } from '@krillmanager/node/metrics-text';
+import { auditedCa, lackingCa } from '../../../../core/src/testing/ca-audit.ts';
 import { nodeMetrics } from './node-metrics.ts';
 
 const status = {
@@ -41,6 +42,14 @@ test('the faults of a node are counted by their code', async () => {
     'krillmanager_faults{code="disk-full"} 2',
     'krillmanager_faults{code="copy-down"} 1',
   ]);
+});
+
+test('the audit names CA and reason, and since when it cannot check', async () => {
+  const cas = [lackingCa('a', 'leftover', 'x'), auditedCa('b', { unchecked: 'no answer' })];
+  const { summary: audit } = auditFindings(cas, '', noAudit, 7000);
+  const text = await metricsText(nodeMetrics({ ...found, status: { ...status, audit } }));
+  expect(text).toContain('krillmanager_audit_problems{ca="a",reason="leftover"} 1\n');
+  expect(text).toContain('krillmanager_audit_unchecked_timestamp_seconds 7\n');
 });
 
 test.each(['alerts.yml', 'dashboard.json'])('%s uses only metrics that nodes have', (file) => {

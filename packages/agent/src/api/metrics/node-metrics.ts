@@ -51,12 +51,31 @@ const count = (value: unknown): number | undefined =>
 /** Absent before the first audit. */
 const auditMetrics = ({ status: { audit } }: NodeFindings): readonly Metric[] => [
   single('audit_timestamp_seconds', 'When the last audit began.', secondsOf(audit?.at)),
+  single(
+    'audit_unchecked_timestamp_seconds',
+    'Since when the audit cannot validate some CA. Absent if it can.',
+    secondsOf(audit?.uncheckedSince ?? undefined),
+  ),
+  ...(
+    [
+      ['roas', 'ROAs', audit],
+      ['aspas', 'ASPAs', audit?.aspas],
+      ['router_keys', 'Router keys', audit?.routerKeys],
+    ] as const
+  ).map(
+    ([name, what, totals]): Metric => ({
+      name: `audit_${name}`,
+      help: `${what} of all CAs at the last audit.`,
+      samples: (['configured', 'valid', 'missing', 'extra', 'pending'] as const).map((state) => [
+        { state },
+        totals?.[state],
+      ]),
+    }),
+  ),
   {
-    name: 'audit_roas',
-    help: 'ROAs of all CAs at the last audit.',
-    samples: (audit ? (['configured', 'valid', 'missing', 'extra', 'pending'] as const) : []).map(
-      (state) => [{ state }, audit?.[state] ?? 0],
-    ),
+    name: 'audit_problems',
+    help: 'ROAs, ASPAs and router keys of a CA that have this problem. 0 if the CA itself has none of them.',
+    samples: (audit?.problems ?? []).map(({ ca, reason, payloads }) => [{ ca, reason }, payloads]),
   },
 ];
 

@@ -67,4 +67,4 @@ const volumeScript = `cd /var/lib/krillmanager/volume
 /** The status page's history comes after some time. */
 const hostScript = `grep -c ' km-' /etc/hosts; ls -I history.json /var/lib/krillmanager/local /run/krillmanager
   systemctl is-active krillmanager-agent var-lib-krillmanager-volume.mount
-  docker ps --format '{{.Names}}' | grep -v '^krillmanager-krill\\.' | sort`;
+  docker ps -f name=krillmanager --format '{{.Names}}' | grep -v '^krillmanager-krill\\.' | sort`;

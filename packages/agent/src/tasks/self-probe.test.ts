@@ -1,0 +1,55 @@
+import { expect, test } from '@jest/globals';
+import { fault, minuteMs } from '@krillmanager/core';
+import { settled } from '../reconcile/testing/settled-node.ts';
+import { checkServing } from './self-probe.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+const running = (...names: string[]) => ({
+  containers: names.map((name) => ({ name, running: true })),
+});
+
+function failingNode() {
+  const scene = { probe: async (): Promise<string | null> => 'NGINX: 404', serves: true };
+  const tried = tryTasks(checkServing, {
+    probeSelf: () => scene.probe(),
+    served: { rrdp: async () => (scene.serves ? { session: 's', serial: 1 } : null) },
+  });
+  const codesAfter = async (minutes: number, view: object = {}) => {
+    for (let at = 0; at < minutes; at += 1)
+      await tried.after(minuteMs, { ...running('nginx', 'rsyncd'), ...view });
+    return tried.faults.map(({ code }) => code);
+  };
+  return { scene, tried, codesAfter };
+}
+
+test('the third failure in a row is a fault, and one success ends it', async () => {
+  const { scene, codesAfter } = failingNode();
+  expect(await codesAfter(3)).toEqual([]);
+  expect(await codesAfter(1)).toEqual(['not-served']);
+  scene.probe = async () => null;
+  expect(await codesAfter(1)).toEqual([]);
+});
+
+test('a probe that cannot run is not healthy, and does not blame the services', async () => {
+  const { scene, codesAfter } = failingNode();
+  scene.probe = () => Promise.reject(new Error('no container'));
+  expect(await codesAfter(4)).toEqual(['task-fails']);
+});
+
+test.each([
+  ['is stopped', { memory: { ...settled.memory, settings: { stopped: true } } }],
+  ['publishes at a third party', running('nginx')],
+  ['has no Docker', { containers: null }],
+])('a node that %s is not probed', async (_what, view) => {
+  expect(await failingNode().codesAfter(9, view)).toEqual([]);
+});
+
+test('neither a first start nor another fault of a service leaves this one behind', async () => {
+  const { scene, tried, codesAfter } = failingNode();
+  scene.serves = false;
+  expect(await codesAfter(9)).toEqual([]);
+  [scene.serves, tried.shared.faults] = [true, [fault('rsyncd-full', '', '')]];
+  expect(await codesAfter(9)).toEqual([]);
+  tried.shared.faults = [];
+  expect(await codesAfter(2)).toEqual([]);
+});

@@ -1,0 +1,24 @@
+import { type Clock, type RepositoryVersion, waitAWhile } from '@krillmanager/core';
+
+type Version = RepositoryVersion | null;
+
+/** krillsync switches the tree at most twice a minute. */
+const withinMs = 45_000;
+
+/**
+ * The audit reads the rsync tree, and most clients use RRDP. So it waits until the tree has caught up.
+ * @returns why it is outdated, or null
+ */
+export async function awaitTree(
+  rrdp: Version,
+  readTree: () => Promise<Version>,
+  clock: Clock,
+): Promise<string | null> {
+  if (rrdp === null) return 'this node serves no RRDP';
+  const isCurrent = async (): Promise<boolean> => {
+    const tree = await readTree();
+    return tree?.session === rrdp.session && tree.serial >= rrdp.serial;
+  };
+  await waitAWhile(isCurrent, { clock, withinMs });
+  return (await isCurrent()) ? null : `the rsync tree is behind serial ${rrdp.serial} of RRDP`;
+}
