@@ -60,6 +60,13 @@ test('audits take a hundredth of a core at most', async () => {
   expect(scene.seconds).toEqual([20, 920, 1820]);
 });
 
+test('a leftover does not make the audits of a large repository much more frequent', async () => {
+  const leftover = lackingCa('a', 'leftover', 'x');
+  const { scene, pass } = keeperOf({ cpuMs: 9000, state: 'always another' }, [leftover]);
+  await pass(20);
+  expect(scene.seconds).toEqual([20, 800]);
+});
+
 test('an audit that fails is a note at first, and a problem after half an hour', async () => {
   const { keeper, pass } = keeperOf({ failure: { sinceMs: dayMs, why: 'no data' } });
   await pass(29);

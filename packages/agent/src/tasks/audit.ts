@@ -46,9 +46,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
 
   const everyMs = (): number => {
     const isOpen = record.failure !== null || record.summary?.pending !== 0;
-    // A problem may last for months, so it gets no more CPU than a healthy cluster.
-    const soonMs = Math.max(2 * minuteMs, 100 * record.cpuMs);
-    const usualMs = isOpen || record.faults.length > 0 ? soonMs : auditEveryMs;
+    const usualMs = isOpen || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
     return Math.max(auditRestMs(record), hasNews ? 0 : usualMs);
   };
 

@@ -89,9 +89,12 @@ function totalsOf(found: readonly Omit<Comparison, 'reasons'>[]): Totals {
 /** The agents repeat the audit after this time at the latest, unless it takes very long. */
 export const auditEveryMs = 10 * minuteMs;
 
-/** So audits take a hundredth of a core at most. A problem is looked at sooner, so that it ends soon. */
+/**
+ * So audits take a hundredth of a core. A problem is looked at sooner, so that it ends soon. But it may
+ * last for months, so that gains two minutes at most.
+ */
 export const auditRestMs = ({ cpuMs, faults }: AuditRecord): number =>
-  faults.length > 0 ? Math.max(15_000, 20 * cpuMs) : Math.max(minuteMs, 100 * cpuMs);
+  faults.length > 0 ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs) : Math.max(minuteMs, 100 * cpuMs);
 
 /** The problems and the notes of `status`. */
 export function judgeAudit(record: AuditRecord, nowMs: number) {
