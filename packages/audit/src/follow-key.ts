@@ -89,7 +89,7 @@ function requireCertificate(
 ): void {
   const { uri, notAfterMs, manifestUri } = found instanceof Error ? received : found;
   if (found instanceof Rejected && suspension) throw new Rejected('suspended', suspension);
-  if (attempt(() => orThrow(chain).verdict()) === 'certificate revoked') {
+  if (attempt(() => orThrow(chain).verdict()?.startsWith('certificate revoked')) === true) {
     throw new Rejected('revoked', `the parent has revoked the certificate ${uri}`);
   }
   if (found instanceof Rejected) throw found;

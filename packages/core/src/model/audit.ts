@@ -94,7 +94,9 @@ export const auditEveryMs = 10 * minuteMs;
  * last for months, so that gains two minutes at most.
  */
 export const auditRestMs = ({ cpuMs, faults }: AuditRecord): number =>
-  faults.length > 0 ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs) : Math.max(minuteMs, 100 * cpuMs);
+  faults.length > 0
+    ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs)
+    : Math.max(minuteMs, 100 * cpuMs);
 
 /** The problems and the notes of `status`. */
 export function judgeAudit(record: AuditRecord, nowMs: number) {
