@@ -336,6 +336,7 @@ test("ASPAs, router keys and suspensions are the same in Krill's commands and in
     );
     return { aspas, routerKeys, suspended, childByKey };
   };
+  await until(async () => (await bed.audit()).some(({ routerKeys }) => routerKeys.valid === 1));
   const before = await read();
   expect(Object.values(before).map(({ size }) => size)).toEqual([1, 1, 1, 2]);
   await bed.stop();
@@ -344,5 +345,4 @@ test("ASPAs, router keys and suspensions are the same in Krill's commands and in
   const snapshot = join(bed.data, 'cas/testbed/snapshot.json');
   await until(async () => readFileSync(snapshot, 'utf8').includes('ROUTER'));
   expect(await read()).toEqual(before);
-  await until(async () => (await bed.audit()).some(({ routerKeys }) => routerKeys.valid === 1));
 });
