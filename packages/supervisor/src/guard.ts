@@ -3,12 +3,12 @@ import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   type ClusterSettings,
+  field,
   krillStateSchema,
   onVolume,
   openSettings,
   paths,
   recordOf,
-  field,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
 import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';

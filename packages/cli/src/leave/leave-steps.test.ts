@@ -12,7 +12,14 @@ const formCluster = (world: FakeWorld, nodes: readonly [Ip, ...Ip[]] = [h1, h2, 
 
 const machineOf = (world: FakeWorld, ip: Ip) => {
   const { machine, local, glusterd, storageTls, role } = world.at(ip);
-  return { ...world.portsAt(ip), containers: machine.containers, local, glusterd, storageTls, role };
+  return {
+    ...world.portsAt(ip),
+    containers: machine.containers,
+    local,
+    glusterd,
+    storageTls,
+    role,
+  };
 };
 
 async function leave(world: FakeWorld, ip: Ip): Promise<string | null> {

@@ -1,6 +1,6 @@
-import type { Fault } from '../model/fault.ts';
 import { openSettings } from '../config/service-settings.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
+import type { Fault } from '../model/fault.ts';
 import { fault } from '../model/fault.ts';
 import { messageOf, UserError } from '../model/user-error.ts';
 import { onVolume, paths } from '../paths.ts';

@@ -38,6 +38,9 @@ export class StagedSupervisor {
 
   /** Waits for a message of the supervisor. The error contains its other messages. */
   async says(words: string): Promise<void> {
-    await waitUntil(() => this.said.includes(words), () => `"${words}" in "${this.said}"`);
+    await waitUntil(
+      () => this.said.includes(words),
+      () => `"${words}" in "${this.said}"`,
+    );
   }
 }
