@@ -41,7 +41,7 @@ export interface Task {
   readonly isNeeded?: (view: View) => boolean | Promise<boolean>;
   /** The task must have been needed for this long. */
   readonly firstAfterMs?: Interval;
-  /** If this text changes, the task is due at once, and earlier failures no longer count. */
+  /** If this text changes, the task is due at once, whatever its intervals say. Its failures are forgotten. */
   readonly dependsOn?: (view: View) => string | Promise<string>;
   /**
    * The stored time of its last success, in milliseconds since the epoch; null if there was none.

@@ -7,7 +7,10 @@ export interface Patience {
   /** Completes "waited 60 s for …". */
   readonly what: string;
   readonly hint?: string;
+  /** Default: 250 ms at first, and up to 2 s in a long wait. */
   readonly everyMs?: number;
+  /** How far a given pause grows in a long wait. Default: not at all. */
+  readonly longestPauseMs?: number;
   /** Receives errors of a daemon that may be restarting. Without it, an error ends the wait. */
   readonly failing?: (why: string) => void;
   /** A value that shows progress. The time limit starts again with each change. */
@@ -20,7 +23,7 @@ export interface Patience {
  *   question, if that failed.
  */
 export async function until(ask: () => Promise<boolean>, patience: Patience): Promise<void> {
-  const { clock, withinMs, everyMs = 250, progress } = patience;
+  const { clock, withinMs, progress } = patience;
   const beganMs = clock.now();
   let movedAtMs = beganMs;
   let last = progress?.();
@@ -31,7 +34,7 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
     if (now !== last) movedAtMs = clock.now();
     last = now;
     if (clock.now() >= movedAtMs + withinMs) throw inVain(patience, answer);
-    await clock.sleep(pauseMs(everyMs, clock.now() - beganMs));
+    await clock.sleep(pauseMs(patience, clock.now() - beganMs));
   }
 }
 
@@ -39,8 +42,8 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
  * Questions cost the servers CPU that the awaited work needs, a heal most of all. So they come less
  * often in a long wait, which then ends a tenth later at most.
  */
-const pauseMs = (everyMs: number, waitedMs: number): number =>
-  Math.max(everyMs, Math.min(Math.floor(waitedMs / 10), 8 * everyMs, 8000));
+const pauseMs = ({ everyMs, longestPauseMs = everyMs ?? 2000 }: Patience, waitedMs: number) =>
+  Math.max(everyMs ?? 250, Math.min(250 * Math.floor(waitedMs / 2500), longestPauseMs));
 
 /** Waits as `until` does, but the time limit is no error. If the time is too short, the next request reports it. */
 export async function waitAWhile(

@@ -211,6 +211,7 @@ async function allWhole(
     clock,
     withinMs: patienceMs.heal,
     everyMs: 1000,
+    longestPauseMs: 8000,
     what: `the copies of volume ${volume} to heal`,
     hint: `see "gluster volume status ${volume}" and "gluster volume heal ${volume} info"`,
     failing: progress,
