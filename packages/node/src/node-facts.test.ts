@@ -83,7 +83,11 @@ test.each<readonly [string, Node, object | undefined]>([
   ['one master', { terms: { ...terms, secret: null } }, { ...sealed, proof: null }],
   ['one master with a secret', { terms }, sealed],
   ['nobody, once it is in a Swarm', { terms, swarm: 'active' }, undefined],
-  ['nobody, once it serves', { terms, serving: { hash: 'h', spec: {} } }, undefined],
+  [
+    'nobody, once it serves',
+    { terms, serving: { hash: 'h', spec: { files: [], follows: [], containers: [] } } },
+    undefined,
+  ],
 ])('a server that waits for %s says so, and never its secret', async (_what, node, recruit) => {
   expect((await factsOf(node)).recruit).toEqual(recruit);
 });

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type PoolRecord, parseIp } from '@krillmanager/core';
+import { storedSettings } from '../../testkit/src/stored-settings.ts';
 import { learnNames, rejoinPool } from './recruitment.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
@@ -41,7 +42,7 @@ describe('a server whose master tells it the nodes', () => {
   });
 
   test.each<[string, Readonly<Record<string, object>>]>([
-    ['is in a cluster', { 'settings.json': { nodes: [a] } }],
+    ['is in a cluster', { 'settings.json': storedSettings({ nodes: [a] }) }],
     ['was removed from one', { 'left.json': { cluster: 'c1' } }],
   ])('names nothing when it %s', async (_what, remembered) => {
     expect(await learn(`${b}`, remembered)).toEqual([a]);

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type HostFiles, parseIp, paths, usualSettings } from '@krillmanager/core';
+import { storedSettings } from '../../../testkit/src/stored-settings.ts';
 import { admitKnown } from './admit-known.ts';
 
 const [node, joining, own, stranger] = ['10.0.0.1', '10.0.0.4', '192.0.2.5', '10.0.0.9'].map(
@@ -23,7 +24,10 @@ function admits(written: Readonly<Record<string, unknown>>) {
 
 const caller = (address: string | undefined) => ({ address, cluster: undefined });
 const cluster = { id: 'c1', epoch: 1 };
-const member = { 'cluster.json': cluster, 'settings.json': { ...usualSettings, nodes: [node] } };
+const member = {
+  'cluster.json': cluster,
+  'settings.json': storedSettings({ ...usualSettings, nodes: [node] }),
+};
 
 test.each(['/facts', '/status', '/recruit', '/heartbeats'])(
   'a member answers %s to its cluster only',

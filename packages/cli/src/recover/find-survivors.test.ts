@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type NodeFacts, parseIp, paths } from '@krillmanager/core';
+import { storedSettings } from '../../../testkit/src/stored-settings.ts';
 import { findSurvivors, recordBegun, survivingSettings } from './find-survivors.ts';
 
 const [h1, h2, h3] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
@@ -18,7 +19,10 @@ const machine = {
 beforeEach(() => {
   files.clear();
   files.set(`${paths.local}/cluster.json`, '{"id":"c","epoch":1}');
-  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes: [h1, h2, h3] }));
+  files.set(
+    `${paths.local}/settings.json`,
+    JSON.stringify(storedSettings({ nodes: [h1, h2, h3] })),
+  );
 });
 
 const find = (answering: readonly Ip[], up: readonly Ip[] = []) =>
@@ -42,7 +46,7 @@ test('a server that is up without its agent is not lost', async () => {
 test('another run goes on with the nodes and the epoch of the first one', async () => {
   await recordBegun(local, await find([]));
   files.set(`${paths.local}/cluster.json`, '{"id":"c","epoch":2}');
-  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes: [h1] }));
+  files.set(`${paths.local}/settings.json`, JSON.stringify(storedSettings({ nodes: [h1] })));
   expect(await find([])).toMatchObject({ lost: [h2, h3], epoch: 2, isBegun: true });
 });
 
@@ -63,12 +67,15 @@ test.each([
 ])('an interrupted recovery is over if the cluster has %s', async (_what, epoch, nodes) => {
   await recordBegun(local, await find([]));
   files.set(`${paths.local}/cluster.json`, JSON.stringify({ id: 'c', epoch }));
-  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes }));
+  files.set(`${paths.local}/settings.json`, JSON.stringify(storedSettings({ nodes })));
   expect(await find([])).toMatchObject({ nodes, epoch: epoch + 1, isBegun: false });
 });
 
 test('no server stays drained, whether it is lost or not', async () => {
-  files.set(`${paths.local}/settings.json`, JSON.stringify({ nodes: [h1, h2, h3], drained: [h2] }));
+  files.set(
+    `${paths.local}/settings.json`,
+    JSON.stringify(storedSettings({ nodes: [h1, h2, h3], drained: [h2] })),
+  );
   expect(survivingSettings(await find([]))).not.toHaveProperty('drained');
   expect(survivingSettings(await find([h2]))).not.toHaveProperty('drained');
 });

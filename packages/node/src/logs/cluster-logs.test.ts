@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, parseIp, paths } from '@krillmanager/core';
+import { storedSettings } from '../../../testkit/src/stored-settings.ts';
 import { clusterLogs } from './cluster-logs.ts';
 
 const [own, other] = ['10.0.0.1', '10.0.0.2'].map(parseIp) as [Ip, Ip];
@@ -18,7 +19,7 @@ const machine = (settings: object | null) => ({
   local: {
     read: async (path: string) =>
       path === `${paths.local}/settings.json` && settings !== null
-        ? JSON.stringify(settings)
+        ? JSON.stringify(storedSettings(settings))
         : null,
   } as unknown as HostFiles,
   addresses: () => [own],
