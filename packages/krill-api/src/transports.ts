@@ -10,16 +10,16 @@ export type KrillTransport = (
 ) => Promise<Buffer>;
 
 /** A CA with many ROAs or children has long answers. */
-const largestBytes = 512 * mebibyte;
+const usualBytes = 128 * mebibyte;
 
 const overHttp =
   (origin: string, reach: () => Promise<Parameters<typeof askHttp>[1]>): KrillTransport =>
   async (path, method, body) => {
     const answer = await askHttp(`${origin}${path}`, {
+      largestBytes: usualBytes,
       ...(await reach()),
       ...(body && { body: JSON.stringify(body) }),
       method,
-      largestBytes,
     });
     if (answer.status === 200) return answer.body;
     throw new Error(`Krill refuses ${method} ${path}: ${answer.body.toString('utf8', 0, 300)}`);
@@ -29,8 +29,12 @@ const overHttp =
 const usualMs = 10_000;
 
 /** Krill's own socket needs no token, because this process's user is the administrator there. */
-export const overSocket = (socketPath: string, withinMs = usualMs): KrillTransport =>
-  overHttp('http://localhost', async () => ({ socketPath, withinMs }));
+export const overSocket = (
+  socketPath: string,
+  withinMs = usualMs,
+  largestBytes = usualBytes,
+): KrillTransport =>
+  overHttp('http://localhost', async () => ({ socketPath, withinMs, largestBytes }));
 
 /** On this address, this node's NGINX forwards to Krill, wherever it runs. */
 export const throughNginx = (

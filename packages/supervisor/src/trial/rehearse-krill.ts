@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, hourMs, messageOf, minuteMs } from '@krillmanager/core';
+import { type ClusterSettings, hourMs, mebibyte, messageOf, minuteMs } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
@@ -65,7 +65,7 @@ export async function rehearseKrill(
   });
   const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(hourMs)]);
   const tryAll = async (): Promise<Rehearsal> => {
-    const api = krillApi(overSocket(places.socket, 10 * minuteMs));
+    const api = krillApi(overSocket(places.socket, 10 * minuteMs, 512 * mebibyte));
     await awaitAnswer(api.health, wanted);
     const found = await tryCas(await listCas(data), api, String(keys['service_uri']));
     if (settings.krill.mode === 'testbed')
