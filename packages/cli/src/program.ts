@@ -129,7 +129,8 @@ export async function runProgram(
   addCommands(program, add);
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
-  add(program, 'krillc', membersOnly, [], krillcCommand)
+  // It checks the role itself, because `config user` needs no Krill.
+  add(program, 'krillc', allRoles, [], krillcCommand)
     .description("Krill's own command line, connected to the Krill of this cluster")
     .passThroughOptions()
     .allowUnknownOption()
