@@ -40,6 +40,7 @@ import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import type { Shared } from './tasks/shared.ts';
 import { newShared } from './tasks/shared.ts';
+import { seeLog } from './tasks/task.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
@@ -160,9 +161,7 @@ export async function runAgent(
 function learn(known: Known, done: Tick | FailedLook, doing: string): void {
   known.doing = doing;
   known.blind =
-    done.view === null
-      ? (damagedRecord(doing) ?? fault('look-fails', doing, 'see "krillmanager logs agent"'))
-      : null;
+    done.view === null ? (damagedRecord(doing) ?? fault('look-fails', doing, seeLog)) : null;
   if (done.view !== null) known.tick = done;
 }
 

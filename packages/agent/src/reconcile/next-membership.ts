@@ -10,6 +10,7 @@ import {
 } from '@krillmanager/core';
 import type { Action } from './action.ts';
 import type { View, VolumeView } from './view.ts';
+import { selfOf } from './view.ts';
 
 /** The table of joining, from the volume's creation to the member's record. */
 export function nextMembership(view: View): Action {
@@ -139,7 +140,7 @@ function nextInCluster(view: View): Action {
 
 /** A member uses its address's family; a server in no cluster that of the master's call. */
 function wantedFamily({ memory, addresses, pool, recruitedOver }: View): IpFamily | null {
-  const self = ownAddress(memory.settings?.nodes ?? [], addresses);
+  const self = selfOf({ memory, addresses });
   if (self !== null) return familyOf(self);
   const alone = pool !== null && pool.peers.length === 0 && !pool.volumeExists;
   return alone ? recruitedOver : null;

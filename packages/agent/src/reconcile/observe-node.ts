@@ -32,6 +32,7 @@ import {
   type LagView,
   type PoolView,
   type RecruitView,
+  selfOf,
   type TlsView,
   type View,
   type VolumeView,
@@ -61,7 +62,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   const reached = given === null || ports.hasIpv6() ? given : withoutIpv6(given);
   const spec =
     reached !== null && isDrained({ memory, addresses }) ? drainedSpec(reached) : reached;
-  const self = ownAddress(memory.settings?.nodes ?? [], addresses);
+  const self = selfOf({ memory, addresses });
   const inactive = swarm?.state === 'inactive';
   const isServed = volume !== null && mount.holds === undefined;
   const settled = isServed && self !== null && memory.left === null;

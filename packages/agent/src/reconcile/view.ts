@@ -15,6 +15,7 @@ import type {
   SwarmMembership,
   WantedServing,
 } from '@krillmanager/core';
+import { ownAddress } from '@krillmanager/core';
 import type { Memory } from '@krillmanager/node/local-store';
 import type { Seal } from '@krillmanager/node/recruitment';
 import type { Lag } from './lag.ts';
@@ -156,3 +157,7 @@ export function settingsOf({ memory: { settings } }: Pick<View, 'memory'>): Clus
 }
 
 export const hasSettings = ({ memory }: Pick<View, 'memory'>): boolean => memory.settings !== null;
+
+/** Its address in the list of nodes that it remembers; null if it has none there. */
+export const selfOf = ({ memory, addresses }: Pick<View, 'memory' | 'addresses'>): Ip | null =>
+  ownAddress(memory.settings?.nodes ?? [], addresses);

@@ -4,13 +4,13 @@ import {
   type FaultCode,
   fault,
   heldFault,
-  ownAddress,
   refusalFault,
 } from '@krillmanager/core';
 import { describeAction } from '../reconcile/action.ts';
 import { describeFailure } from '../reconcile/attempts.ts';
 import { swarmFault, volumeFault } from '../reconcile/explain-error.ts';
 import { outlived } from '../reconcile/next-action.ts';
+import { selfOf } from '../reconcile/view.ts';
 import type { StatusSources } from './status-sources.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
@@ -61,7 +61,7 @@ const seeLogs = (service: string): string => `see "krillmanager logs ${service}"
 
 function contentFaults({ view, content, held, ageing }: StatusSources): readonly (Fault | null)[] {
   const { behind = null, expired = null } = ageing ?? {};
-  const self = ownAddress(view.memory.settings?.nodes ?? [], view.addresses);
+  const self = selfOf(view);
   const ifAny = (code: FaultCode, what: string | null, todo: string) =>
     what === null ? null : fault(code, what, todo);
   return [

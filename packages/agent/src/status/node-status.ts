@@ -4,18 +4,16 @@ import {
   certificateDays,
   dayMs,
   describeFault,
-  type Ip,
   isBgpOffByOldDefault,
   managersFor,
   type NodeStatus,
-  ownAddress,
   type PartStatus,
   type SwarmMembership,
   type SwarmStanding,
   specHash,
 } from '@krillmanager/core';
 import { isStack } from '../reconcile/next-serving.ts';
-import { isDrained, type View } from '../reconcile/view.ts';
+import { isDrained, selfOf, type View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { StatusSources } from './status-sources.ts';
 
@@ -139,9 +137,6 @@ const isReady = (sources: StatusSources): boolean =>
 /** If content has expired everywhere, publishers still need a node through which they can renew it. */
 const isWayToKrill = ({ krillAnswers, faults = [] }: StatusSources): boolean =>
   krillAnswers && !faults.some(({ code }) => code === 'node-behind');
-
-const selfOf = ({ memory, addresses }: View): Ip | null =>
-  ownAddress(memory.settings?.nodes ?? [], addresses);
 
 function partsOf({ containers }: View, krillAnswers: boolean): readonly PartStatus[] {
   return (containers ?? []).map(({ name, id, running, health, startedAtMs }) => ({

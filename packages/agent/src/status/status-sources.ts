@@ -20,7 +20,7 @@ export interface StatusSources {
   readonly copyCount?: number | undefined;
   readonly swarmDrained?: readonly Ip[];
   readonly content: ServedContent;
-  /** When the agents renew a public authority's certificate, milliseconds since the epoch. */
+  /** When the agents renew an ACME certificate, milliseconds since the epoch. */
   readonly renewAtMs?: number | null;
   readonly krillAnswers: boolean;
   readonly held: HeldUpdate | null;

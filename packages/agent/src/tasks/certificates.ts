@@ -93,7 +93,7 @@ async function dueRenewals(
   return due;
 }
 
-/** Until a public authority has issued one, the certificate is from the cluster's own authority. */
+/** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
 async function servesOwn({ files, certificates }: RenewalPorts): Promise<boolean> {
   const served = await files.read(onVolume.certificate);
   const authority = await files.read(onVolume.authority);

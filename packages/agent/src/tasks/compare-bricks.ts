@@ -58,7 +58,7 @@ export function comparisonTasks({
       const isNews = mended.length > 0 && isFresh(clock.now() - atMs, dayMs);
       return {
         faults: differing.length > 0 ? [differs(differing)] : [],
-        notes: isNews ? [mendedText(mended)] : [],
+        notes: isNews ? [repairNote(mended)] : [],
       };
     },
   };
@@ -94,7 +94,7 @@ export function comparisonTasks({
   return [report, daily, forSymptom];
 }
 
-function mendedText(mended: NonNullable<Comparison['mended']>): string {
+function repairNote(mended: NonNullable<Comparison['mended']>): string {
   const nodes = [...new Set(mended.map(({ node }) => node))].join(', ');
   return `the other copies have replaced ${count(mended.length, 'file')} of the copy on ${nodes}: check the disk there`;
 }

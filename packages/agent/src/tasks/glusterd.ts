@@ -3,11 +3,10 @@ import {
   type Ip,
   membersOnly,
   minuteMs,
-  ownAddress,
   type PoolRecord,
   volumeName,
 } from '@krillmanager/core';
-import { isDrained, settingsOf, type View } from '../reconcile/view.ts';
+import { isDrained, selfOf, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { backOff, failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -26,8 +25,6 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
   const graceMs = (): number => (shared.storage.isIdle ? idleMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
-  const selfIn = ({ memory, addresses }: View) =>
-    ownAddress(memory.settings?.nodes ?? [], addresses);
 
   /** The report may be half a minute old, and a restart would end a brick that runs again. */
   const isStillIdle = (self: Ip): Promise<boolean> =>
@@ -43,13 +40,13 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
     deadlineMs: 10 * minuteMs,
     // An operator may work on the disk of a drained server.
     isNeeded: async (view) =>
-      selfIn(view) !== null &&
+      selfOf(view) !== null &&
       !isDrained(view) &&
       (shared.storage.isIdle || glusterd.hasFailed().catch(() => false)),
     firstAfterMs: graceMs,
     retryMs: everyMs,
     run: async (view) => {
-      const self = selfIn(view);
+      const self = selfOf(view);
       if (self === null || (shared.storage.isIdle && !(await isStillIdle(self)))) return;
       if (await glusterd.hasDamagedPeers()) {
         say("writing glusterd's damaged peer files anew");

@@ -14,7 +14,6 @@ import {
   minuteMs,
   type NodeStatus,
   onVolume,
-  ownAddress,
   type RepositoryVersion,
   readableToAll,
   readRecord,
@@ -22,6 +21,7 @@ import {
   statusOfAll,
 } from '@krillmanager/core';
 import { backupsIn } from '@krillmanager/node/backup/list-backups';
+import { selfOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
@@ -111,8 +111,9 @@ export function reviewHold(ports: HoldPorts): Task {
     roles: membersOnly,
     everyMs: 2000,
     deadlineMs: 10 * minuteMs,
-    run: async ({ addresses, memory: { settings } }) => {
-      const self = ownAddress(settings?.nodes ?? [], addresses);
+    run: async (view) => {
+      const { settings } = view.memory;
+      const self = selfOf(view);
       const held = await served.held();
       if (held === null || settings === null || self === null || settings.stopped) {
         [record, notes, shared.hold] = [null, [], {}];

@@ -6,7 +6,6 @@ import {
   messageOf,
   nodeOf,
   onVolume,
-  ownAddress,
   readableToAll,
   readRecord,
   recordOf,
@@ -16,6 +15,7 @@ import {
 } from '@krillmanager/core';
 import type { Machine } from '@krillmanager/node/machine';
 import type { View } from '../reconcile/view.ts';
+import { selfOf } from '../reconcile/view.ts';
 
 export type StoragePorts = Pick<Machine, 'files' | 'clock' | 'brick' | 'pool'>;
 
@@ -131,8 +131,8 @@ const rejectedPeers = async (pool: StoragePorts['pool']): Promise<readonly Ip[]>
     .map(nodeOf)
     .filter((ip) => ip !== null);
 
-const isOf = ({ memory, addresses }: View) => {
-  const self = ownAddress(memory.settings?.nodes ?? [], addresses);
+const isOf = (view: View) => {
+  const self = selfOf(view);
   return (brick: Brick): boolean => self !== null && brick.host === hostName(self);
 };
 
@@ -140,7 +140,7 @@ const isHolder = ({ volume }: StorageReport, view: View): boolean => volume.bric
 
 function healthOf(report: StorageReport, view: View, isComplete: boolean): StorageHealth {
   // A node that does not know its own address in the list cannot tell whether it has a copy.
-  if (ownAddress(view.memory.settings?.nodes ?? [], view.addresses) === null) return 'absent';
+  if (selfOf(view) === null) return 'absent';
   if (!view.mount.mounted || !view.mount.answering) return 'down';
   if (!isHolder(report, view)) return 'client';
   if (!report.online.some(isOf(view))) return 'down';

@@ -4,7 +4,6 @@ import {
   membersOnly,
   minuteMs,
   onVolume,
-  ownAddress,
   readableToAll,
   readRecord,
   recallRecord,
@@ -18,6 +17,7 @@ import {
   changeUnitFile,
   changeUnitText,
 } from '@krillmanager/node/release/change-unit';
+import { selfOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -50,14 +50,14 @@ export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files'
     roles: membersOnly,
     everyMs: 1000,
     deadlineMs: 5 * minuteMs,
-    run: async ({ volume, memory, addresses }) => {
+    run: async (view) => {
       const change = await readInstallation(ports);
       if (change !== null && isUnderWay(change)) {
         // Its unit may have been removed, or this agent died before it started the unit.
         if (!(await units.isActive(changeUnit))) await begin(change);
         return {};
       }
-      const self = volume && ownAddress(memory.settings?.nodes ?? [], addresses);
+      const self = view.volume && selfOf(view);
       const order =
         self && (await readRecord(files, onVolume.releaseOrder(self), releaseOrderSchema));
       if (order && order.id !== change?.id && order.from === release() && order.to !== release())

@@ -35,7 +35,7 @@ export function checkServedCertificate({
     const asked = { port: ports.https, names: [...new Set(Object.values(domains))] };
     const read = (name: string) => local.read(`${paths.serving}/tls/${name}`);
     const authority = await read('authority.pem');
-    // Until a public authority has issued one, the certificate is from the cluster's own authority.
+    // Until the ACME server has issued one, the certificate is from the cluster's own TLS CA.
     const isOwn =
       tls.mode === 'private' ||
       (tls.mode === 'acme' && isSignedBy(authority ?? '', (await read('server.pem')) ?? ''));

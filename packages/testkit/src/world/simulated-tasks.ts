@@ -2,6 +2,7 @@ import type { Probes, TaskPorts } from '@krillmanager/agent/logic';
 import type { RepositoryVersion } from '@krillmanager/core';
 import { auditFindings, noAudit, onVolume, readableToAll, rootOnly } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
+import { auditState } from '@krillmanager/node/read-reports';
 import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { isFakePair } from './fake-certificates.ts';
 
@@ -89,7 +90,7 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
       return ended;
     },
     audit: async () => {
-      const state = `${release()} ${published()?.session} ${published()?.serial}`;
+      const state = await auditState(release(), probes.served.rsync);
       const record = {
         ...noAudit,
         ...auditFindings([], '', noAudit, clock.now()),
