@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
@@ -83,21 +83,21 @@ export class KrillStage {
   }
 
   write(path: string, record: object): Promise<void> {
-    return writeFile(path, JSON.stringify(record));
+    return replaceFile(path, JSON.stringify(record));
   }
 
   /** Sets Krill's answer for a path. */
   async answers(path: string, text: string): Promise<void> {
     const file = join(this.root, 'answers', path);
     await mkdir(dirname(file), { recursive: true });
-    await writeFile(file, text);
+    await replaceFile(file, text);
   }
 
   /** Writes a notification to the path that Krill uses on the volume. */
   async published(notification: string): Promise<void> {
     const rrdp = join(this.places.data, 'repo', 'rrdp');
     await mkdir(rrdp, { recursive: true });
-    await writeFile(join(rrdp, 'notification.xml'), notification);
+    await replaceFile(join(rrdp, 'notification.xml'), notification);
   }
 
   /** Sets the state after a successful initialisation. */
@@ -172,4 +172,10 @@ export function isAlive(pid: number): boolean {
   } catch {
     return false;
   }
+}
+
+/** A running supervisor must never find a file half written. */
+async function replaceFile(path: string, text: string): Promise<void> {
+  await writeFile(`${path}.staged`, text);
+  await rename(`${path}.staged`, path);
 }
