@@ -28,6 +28,11 @@ choose_units() {
 }
 
 configure_daemons() {
+  # Hosts and validators share the machine's clock. So it is right for them, and no host may set it.
+  install -D /dev/stdin "$upper/usr/local/bin/timedatectl" <<'SCRIPT'
+#!/bin/sh
+printf '%s\n' NTP=yes NTPSynchronized=yes
+SCRIPT
   echo '{ "storage-driver": "overlay2" }' >"$upper/etc/docker/daemon.json"
   mkdir -p "$upper/etc/systemd/journald.conf.d"
   printf '%s\n' '[Journal]' 'Storage=persistent' 'SystemMaxUse=128M' 'ReadKMsg=no' 'Audit=no' \

@@ -1,1 +1,1 @@
-export { agentMain } from './main.ts';
+export { agentMain, checkBrickMain } from './main.ts';

@@ -1,6 +1,7 @@
 import { openMachine } from '@krillmanager/node/machine';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
 import { pino } from 'pino';
+import { checkBrickAtBoot } from './cluster/reverts/check-at-boot.ts';
 import { runAgent } from './run-agent.ts';
 
 /** The main function of krillmanager-agent.service. Its log goes to the journal. */
@@ -9,5 +10,11 @@ export async function agentMain(): Promise<number> {
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
   const log = pino({ base: null, timestamp: false }, pino.destination(1));
   await runAgent(openMachine(), await installedRelease(), log, stop.signal);
+  return 0;
+}
+
+/** The main function of krillmanager-brick.service. */
+export async function checkBrickMain(): Promise<number> {
+  await checkBrickAtBoot(openMachine(), (line) => process.stderr.write(`${line}\n`));
   return 0;
 }

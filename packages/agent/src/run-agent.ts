@@ -29,6 +29,7 @@ import { serveHttp } from './api/serve.ts';
 import { statusPage } from './api/status-page/status-page.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
+import { revertWatch } from './cluster/reverts/revert-watch.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import { removalWatch } from './reconcile/is-removed.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
@@ -56,8 +57,9 @@ export async function runAgent(
   const shared = newShared();
   const ports = agentPorts(machine, release, known, shared);
   await prepareHost(machine, log);
-  const link = clusterLink(ports, clusterRoutes(machine, release), log);
-  const [probes, contextOf] = [openProbes(machine), keptContext()];
+  const reverts = revertWatch(machine, false, (line) => log.warn(line));
+  const link = clusterLink(ports, { ...clusterRoutes(machine, release), ...reverts.routes }, log);
+  const [probes, contextOf] = [openProbes(machine, reverts.check), keptContext()];
   const status = (): Promise<NodeStatus | null> =>
     agentStatus(known, { machine, release: release.release, tasks, link, contextOf });
   const tasks = await startTasks({

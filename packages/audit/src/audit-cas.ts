@@ -1,6 +1,8 @@
-import { hourMs, minuteMs } from '@krillmanager/core';
+import type { CaAudit } from '@krillmanager/core';
+import { hourMs, lostDirectory, minuteMs } from '@krillmanager/core';
 import {
   type CertifiedKey,
+  findLostCas,
   listCas,
   listKeys,
   readCaConfiguration,
@@ -72,14 +74,32 @@ export async function auditCas({ data, own, shell, progress, ...given }: Audited
     follow,
     keyChangedAtMs: (key) => Math.max(changes.get(key) ?? 0, given.restoredAtMs ?? 0),
     isRecent: (atMs, uri) =>
-      nowMs - atMs < (isOwn(uri, own) ? onItsWayMs.own + (own?.serialMs ?? 0) : onItsWayMs.other),
+      Math.abs(nowMs - atMs) <
+      (isOwn(uri, own) ? onItsWayMs.own + (own?.serialMs ?? 0) : onItsWayMs.other),
   });
   const canSign = (id: string): boolean => given.hasHsm || stored.has(id);
   const judge = { submitted, follow, isOnItsWay, canSign, lateBeforeMs: nowMs + given.lateMs };
   return {
-    cas: cas.map((ca) => compareCa(ca, judge)),
+    cas: [
+      ...cas.map((ca) => compareCa(ca, judge)),
+      ...(await findLostCas(data, nowMs)).map(lostCa),
+    ],
     keys: cas.flatMap((ca) => [ca.identityKey, ...ca.keys.map(({ id }) => id)]),
     validatorMs,
+  };
+}
+
+function lostCa(handle: string): CaAudit {
+  const nothing = { configured: 0, valid: 0, missing: [], extra: [], pending: [], reasons: [] };
+  return {
+    handle,
+    ...nothing,
+    aspas: nothing,
+    routerKeys: nothing,
+    lostCertificate: false,
+    resourcesChanged: false,
+    cannotSign: lostDirectory,
+    unchecked: null,
   };
 }
 

@@ -118,6 +118,10 @@ async function agent(): Promise<number> {
   return (await import('@krillmanager/agent')).agentMain();
 }
 
+async function checkBrick(): Promise<number> {
+  return (await import('@krillmanager/agent')).checkBrickMain();
+}
+
 /** Commands with a name of their own. */
 const ownCommands = new Map([
   ['krillsync', krillsync],
@@ -137,6 +141,7 @@ const ownPrograms = new Map([
   ['regular-audit', regularAudit],
   ['probe-self', probeSelf],
   ['agent', agent],
+  ['check-brick', checkBrick],
 ]);
 
 /** Loads its modules only after a failure. */

@@ -16,6 +16,7 @@ import { leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
 import { type LoadRrdp, probeCommand } from './commands/probe.ts';
 import { recoverCommand } from './commands/recover.ts';
+import { reissueCommand } from './commands/reissue.ts';
 import { renewCommand } from './commands/renew.ts';
 import { replaceKeysCommand } from './commands/replace-keys.ts';
 import { reportCommand } from './commands/report.ts';
@@ -200,6 +201,9 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'restore', membersOnly, [krillConf, dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that moves in")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
+  add(program, 'reissue', membersOnly, [dryRun, yes, noInput, json], reissueCommand).description(
+    'reissue all manifests and rejoin parents, after a revert to a snapshot or a wrong clock',
+  );
   add(program, 'audit', membersOnly, [json], auditCommand).description(
     'check that relying parties get exactly the ROAs that are configured',
   );

@@ -30,6 +30,8 @@ export const paths = {
   webroot: '/var/lib/krillmanager/serving/webroot',
   /** Archives of `krillmanager backup`, unless the operator names another place. */
   backups: '/var/backups/krillmanager',
+  /** Krill's data from a brick that reverted bricks have overwritten. */
+  outvoted: '/var/backups/krillmanager/outvoted',
   brick: '/srv/krillmanager/brick',
   logs: '/var/log/krillmanager',
   /** Requests to NGINX and rsyncd. These files outlast the containers. */
@@ -112,11 +114,17 @@ export const onVolume = {
   accepted: 'barrier/accepted.json',
   krill: 'krill',
   krillData: 'krill/data',
+  krillCas: 'krill/data/cas',
+  krillObjects: 'krill/data/ca_objects',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',
   /** How far the last `restore` came. */
   restore: 'krill/restore.json',
   krillGuard: 'krill/guard',
+  /** Written by `reissue`, for Krill's supervisor. */
+  reissueOrder: 'krill/guard/reissue-order.json',
+  /** The supervisor's progress with it. */
+  reissue: 'krill/guard/reissue.json',
   krillState: 'krill/guard/state.json',
   krillPermit: 'krill/guard/permit.json',
   krillSentinel: 'krill/guard/cluster.json',
@@ -148,6 +156,13 @@ export const supervisorReports = {
   killed: 'killed',
   /** The socket of a running Krill's supervisor that gives exports of Krill's data. */
   exports: 'copies.sock',
+} as const;
+
+/** Files in `paths.heartbeats`. They are gone after a boot. */
+export const agentReports = {
+  clock: 'clock.json',
+  /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
+  krillSeen: 'krill-seen',
 } as const;
 
 export const volumeName = 'krillmanager';

@@ -3,7 +3,8 @@ export { type AcmeClient, type AcmeOrder, acmeClient } from './acme/acme-client.
 export { AcmeProblem } from './acme/acme-problem.ts';
 export { certificateId } from './acme/renewal-info.ts';
 export { listBrick, parseListing, replaceFromOthers } from './brick/brick-files.ts';
-export { ownBrick } from './brick/own-brick.ts';
+export { markForHeal } from './brick/mark-for-heal.ts';
+export { ownBrick, readBrickIds, recordsOf } from './brick/own-brick.ts';
 export { inspectCertificate, isSignedBy } from './certificates/certificate-names.ts';
 export { compareCertificates, isPair } from './certificates/compare-certificates.ts';
 export { describeCertificate } from './certificates/describe-chain.ts';
@@ -52,11 +53,12 @@ export {
 export { runOpenClusterPorts } from './firewall/run-open-cluster-ports.ts';
 export * from './lock/lock-file.ts';
 export { requireRoot, runCommand } from './run.ts';
-export { monotonicMs, systemClock } from './system/clock.ts';
+export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';
 export { addressTowards, hasIpv6, migrateConnections, resolveName } from './system/network.ts';
 export { mostOpenFiles } from './system/open-files.ts';
+export { raftState } from './system/raft-state.ts';
 export { below, isEncrypted, lastWords, rclone } from './system/rclone.ts';
 export { runContainer } from './system/run-container.ts';
 export { notifySystemd, systemdUnits } from './system/systemd-units.ts';

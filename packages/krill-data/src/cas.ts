@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { orWhenMissing } from '@krillmanager/host';
+import { dayMs } from '@krillmanager/core';
+import { orWhenMissing, readText } from '@krillmanager/host';
 import { layout } from './layout.ts';
+import { parseCaManifests } from './manifests.ts';
 
 /** The handles of all CAs. */
 export async function listCas(data: string): Promise<readonly string[]> {
@@ -28,6 +30,28 @@ export async function hasDeletedAllCas(data: string): Promise<boolean> {
 }
 
 const isValue = (name: string): boolean => name !== 'version' && name[0] !== '.';
+
+/** The CAs that have objects, but no directory. Krill never renews or withdraws these objects. */
+export async function findLostCas(data: string, nowMs: number): Promise<readonly string[]> {
+  // A CA's directory comes before its objects, and goes after them. So it is listed between two looks at them.
+  const files = await orWhenMissing([], readdir(join(data, layout.caObjects)));
+  const cas = new Set(await listCas(data));
+  const lost: string[] = [];
+  for (const ca of files.flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? [])) {
+    if (cas.has(ca)) continue;
+    const file = join(layout.caObjects, `${ca}.json`);
+    const text = await orWhenMissing(null, readText(join(data, file)));
+    if (text !== null && !isLeftByOldKrill(text, file, nowMs)) lost.push(ca);
+  }
+  return lost;
+}
+
+/** Before 0.14, Krill kept this file when it deleted a CA. Only our Krill writes `ca_version`. */
+const isLeftByOldKrill = (text: string, file: string, nowMs: number): boolean =>
+  !text.includes('"ca_version"') &&
+  parseCaManifests(text, file).revisions.every(
+    ({ next_update }) => Date.parse(next_update) < nowMs - 30 * dayMs,
+  );
 
 /** Those of the CAs whose deletion Krill has begun and not finished (docs/adr/0031). */
 export async function findHalfDeleted(

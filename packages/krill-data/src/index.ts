@@ -9,7 +9,14 @@ export {
   type StandStill,
   writeExport,
 } from './archive/write-export.ts';
-export { describeObject, findHalfDeleted, hasDeletedAllCas, isTestBed, listCas } from './cas.ts';
+export {
+  describeObject,
+  findHalfDeleted,
+  findLostCas,
+  hasDeletedAllCas,
+  isTestBed,
+  listCas,
+} from './cas.ts';
 export { checkData } from './check-data.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';
@@ -25,9 +32,15 @@ export { convertData } from './restore/convert-data.ts';
 export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
 export { describeMove, moveService } from './restore/move-service.ts';
 export { openKrillData } from './restore/open-krill-data.ts';
-export { findDependents, findOtherParties, type OtherParties } from './restore/other-parties.ts';
+export { findGone, findOtherParties, type OtherParties } from './restore/other-parties.ts';
 export { bytesToRestore, copyForTrial } from './restore/put-data.ts';
 export { checkManifests } from './restore/raise-manifests.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
 export { prepareData } from './start/prepare-data.ts';
-export { publishedCa, readDumpFetch, readPendingPublishing } from './tasks.ts';
+export {
+  advanceTasks,
+  publishedCa,
+  readDumpFetch,
+  readPendingPublishing,
+  readSchedulersTime,
+} from './tasks.ts';

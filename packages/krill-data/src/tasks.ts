@@ -1,6 +1,7 @@
-import { readdir } from 'node:fs/promises';
+import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { onVolume, type VolumeFiles } from '@krillmanager/core';
+import { hourMs, minuteMs, onVolume, type VolumeFiles } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
 import { layout } from './layout.ts';
 
 export interface Task {
@@ -55,4 +56,35 @@ export async function listPublishingTasks(
   return parseTasks(names)
     .filter((task) => isPublishing(task) && task.dueMs < nowMs + soonMs)
     .map(({ name }) => name);
+}
+
+/** Krill schedules these tasks again and again, each this long ahead. */
+const periodMs: Readonly<Record<string, number>> = {
+  all_cas_republish_if_needed: 5 * minuteMs,
+  all_cas_renew_objects_if_needed: hourMs,
+};
+
+const readPending = async (data: string): Promise<readonly Task[]> =>
+  parseTasks(await orWhenMissing([], readdir(join(data, layout.pendingTasks))));
+
+/** What the clock showed when Krill last did a regular task. */
+export const readSchedulersTime = async (data: string): Promise<number> =>
+  (await readPending(data)).reduce(
+    (latest, { kind, dueMs }) => Math.max(latest, dueMs - (periodMs[kind] ?? dueMs)),
+    0,
+  );
+
+/**
+ * Brings the tasks forward that a wrong clock has scheduled. They keep their distances, so that many
+ * CAs do not ask their parents at once. Krill may run, because it takes only tasks that are due.
+ */
+export async function advanceTasks(data: string, byMs: number, nowMs: number): Promise<void> {
+  const path = (name: string): string => join(data, layout.pendingTasks, name);
+  const waiting = (await readPending(data)).filter(({ dueMs }) => dueMs > nowMs + minuteMs);
+  // The regular ones go last. After a crash, they show that this is not done.
+  const rank = ({ kind }: Task): number => Number(kind in periodMs);
+  for (const task of waiting.toSorted((a, b) => rank(a) - rank(b))) {
+    const dueMs = isPublishing(task) ? nowMs : Math.max(nowMs, task.dueMs - byMs);
+    await orWhenMissing(undefined, rename(path(task.name), path(`${dueMs}-${task.kind}`)));
+  }
 }

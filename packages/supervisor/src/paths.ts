@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { krillWaiting, supervisorReports } from '@krillmanager/core';
+import { agentReports, krillWaiting, paths, supervisorReports } from '@krillmanager/core';
 
 /** The paths inside Krill's container. Tests put another root before them. */
 export function placesBelow(root: string) {
@@ -17,6 +17,8 @@ export function placesBelow(root: string) {
     secrets: join(guard, 'secrets.toml'),
     /** Exists until Krill has started with new settings. */
     former: join(guard, 'former.json'),
+    reissueOrder: join(guard, 'reissue-order.json'),
+    reissue: join(guard, 'reissue.json'),
     trustAnchor: join(krill, 'ta'),
     childRequest: join(guard, 'child-request.xml'),
     publisherRequest: join(guard, 'publisher-request.xml'),
@@ -27,6 +29,8 @@ export function placesBelow(root: string) {
     exchange: join(root, 'tmp/krillc.xml'),
     /** What the agent's heartbeats show. */
     majority: join(root, 'run/krillmanager/heartbeats/majority.json'),
+    clock: join(root, paths.heartbeats, agentReports.clock),
+    krillSeen: join(root, paths.heartbeats, agentReports.krillSeen),
     /** Exists while the supervisor waits for the locks or a remedy, which counts as healthy. */
     waiting: join(root, krillWaiting),
     /** Why Krill does not start, for the node's agent. */

@@ -12,6 +12,7 @@ import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.
 import type { LockKeeper } from './lock-keeper.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
+import { Reissuer } from './reissue/reissuer.ts';
 import type { Supervision, Task } from './supervision.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
@@ -47,15 +48,20 @@ export async function runKrill(
   const over = endOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
-  const watched = watchKrill(supervision, task, over, dump.notes);
+  const reissuer = new Reissuer(supervision, over);
+  const watched = watchKrill(supervision, task, over, async () => {
+    const { faults, notes } = reissuer.findings;
+    return { faults, notes: [...notes, ...(await dump.notes())] };
+  });
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
   const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
+  const reissued = failure === undefined ? reissuer.run(supervision.lookEveryMs) : null;
   const { code, how } = await krill.ended;
   keeper.lost.throwIfAborted();
   if (failure !== undefined) throw unfinished(failure, task);
-  await Promise.all([watched, caWatched]);
+  await Promise.all([watched, caWatched, reissued]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;

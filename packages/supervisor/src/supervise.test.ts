@@ -2,10 +2,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { waitUntil } from '../../testkit/src/proof/until.ts';
 import { renewalOverdueMs } from './policy.ts';
+import { readReissue } from './reissue/reissue-record.ts';
 import { killHolderOf } from './testing/holders-of.ts';
 import { adminToken, isAlive, KrillStage } from './testing/krill-stage.ts';
 
@@ -145,4 +147,17 @@ test.each([
   for (let ca = 0; ca <= 100; ca += 1) await mkdir(`${data}/status/${ca}`, { recursive: true });
   await stage.running();
   expect(existsSync(`${data}/status`)).toBe(areKept);
+});
+
+test('after a boot, Krill waits for the time service, but starts without it in the end', async () => {
+  await stage.initialised();
+  await mkdir(dirname(stage.places.clock), { recursive: true });
+  await stage.write(stage.places.clock, { state: 'awaited', offsetMs: 0 });
+  const supervisor = stage.start();
+  await supervisor.says('the clock is not synchronised yet');
+  expect(await stage.refusal()).toMatchObject({ code: 'clock-awaited' });
+  expect(await stage.krills()).toEqual([]);
+  await stage.write(stage.places.clock, { state: 'unsynchronised', offsetMs: 0 });
+  await supervisor.says('starting Krill');
+  expect(await readReissue(stage.places)).toMatchObject({ because: 'boot' });
 });

@@ -32,6 +32,8 @@ import {
 } from './policy.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
+import { awaitClock } from './reissue/clock.ts';
+import { recordColdStart } from './reissue/reissue-record.ts';
 import { runKrill } from './run-krill.ts';
 import type { Supervision, Task } from './supervision.ts';
 
@@ -45,6 +47,7 @@ export const volumeTroubleCode = 75;
 export async function supervise(supervision: Supervision): Promise<number> {
   const { say, signal } = supervision;
   try {
+    await awaitClock(supervision);
     // On a full disk dockerd can neither end a container nor make one, and Swarm does not recover
     // from that. So after a failed write, Krill starts again in this container.
     for (;;) {
@@ -155,7 +158,8 @@ async function prepare(supervision: Supervision, wanted: AbortSignal) {
   const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', usual);
   const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
   await configure(supervision, settings, seconds, wanted);
-  if (as !== 'run') await beginInitialisation(places, settings, wanted);
+  if (as === 'run') await recordColdStart(places, wanted);
+  else await beginInitialisation(places, settings, wanted);
   await rm(places.refusal, { force: true });
   return { settings, as, delayMs: seconds * 1000, hasNewSettings };
 }

@@ -12,7 +12,7 @@ export async function watchKrill(
   { places, lookEveryMs, api, say }: Supervision,
   { settings, delayMs }: Task,
   over: AbortSignal,
-  notes: () => Promise<readonly string[]>,
+  ofOthers: () => Promise<{ readonly faults: readonly Fault[]; readonly notes: readonly string[] }>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
   const check = checkup({ api, say, publishes, places, delayMs }, Date.now());
@@ -30,11 +30,12 @@ export async function watchKrill(
     if (troubles !== null && answered === 1) void search().catch(() => undefined);
     const deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
     if (answered === steadyLooks) await rm(places.ends, { force: true });
+    const { faults, notes } = await ofOthers();
     await reportTroubles(
       places,
-      [...(await repeatedEnds(places)), ...deletions, ...(troubles ?? [])],
+      [...(await repeatedEnds(places)), ...faults, ...deletions, ...(troubles ?? [])],
       empty,
-      await notes(),
+      notes,
     );
   };
   for (;;) {

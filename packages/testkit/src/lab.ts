@@ -190,6 +190,12 @@ export class Lab {
     await this.#must(['wipe', host]);
   }
 
+  /** Cuts the power of these hosts, and saves their disks or puts the saved ones back. They stay off. */
+  async copyDisks(how: 'snapshot' | 'revert', hosts: readonly LabHost[]): Promise<void> {
+    await this.kill(...hosts);
+    await this.#must([how, ...hosts]);
+  }
+
   async #must(argv: readonly string[]): Promise<string> {
     return standardOutput(`lab ${argv.join(' ')}`, await this.#run(argv, commandDeadlineMs));
   }

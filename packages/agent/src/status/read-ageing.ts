@@ -60,8 +60,10 @@ function behind(
   const lasts = isFirstFetch || nowMs - timeOf(errorSince) >= lastingMs;
   if (!lasts || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
   const said = printable(error).slice(0, errorMaxLength);
-  const cause =
-    volumeFault(said) ?? fault('nothing-new', said, 'see "krillmanager logs krillsync"');
+  const todo = said.includes('the source went back')
+    ? `Krill has older data: run "krillmanager reissue"${isMirror ? ' on the origin, or reset its RRDP session' : ''}`
+    : 'see "krillmanager logs krillsync"';
+  const cause = volumeFault(said) ?? fault('nothing-new', said, todo);
   const what = `nothing new has been published here since ${isoTime(errorSince)}, because ${cause.what}`;
   return { ...cause, what };
 }

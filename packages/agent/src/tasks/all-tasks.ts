@@ -5,6 +5,7 @@ import { checkAddress } from './address.ts';
 import { auditTasks } from './audit.ts';
 import { backupTasks } from './backups.ts';
 import { renewCertificates } from './certificates.ts';
+import { checkClock, reportClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { comparisonTasks } from './compare-bricks.ts';
 import { checkDisks } from './disks.ts';
@@ -16,6 +17,7 @@ import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { reviewHold } from './hold.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
+import { recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
 import { copyLogs, countRequests, rotateLogs } from './logs.ts';
 import { resolveOrigins } from './origins.ts';
@@ -23,6 +25,7 @@ import { followOwnCertificate } from './own-certificate.ts';
 import { checkPeers } from './peers.ts';
 import { prepareGluster, prepareStorage } from './prepare-storage.ts';
 import { followRelease, readInstallation } from './release.ts';
+import { revertTasks } from './reverts.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
 import { scheduler } from './scheduler.ts';
@@ -30,13 +33,17 @@ import { checkServing } from './self-probe.ts';
 import { checkServedCertificate } from './served-certificate.ts';
 import { checkSettings } from './settings.ts';
 import { storageTasks } from './storage.ts';
+import { repairSwarmState } from './swarm-state.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   checkAddress,
+  checkClock,
   checkDocker,
+  repairSwarmState,
+  recordKrillSeen,
   checkKrillService,
   keepLink,
   checkPeers,
@@ -45,6 +52,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   storageTasks,
   restartGlusterd,
   keepHealing,
+  revertTasks,
   comparisonTasks,
   auditTasks,
   reviewHold,
@@ -76,7 +84,8 @@ export async function startTasks(ports: TaskPorts) {
   const { shared } = ports;
   // These come before the agent answers: a master may call at once, and a release that is being
   // tried must not look like a good one. Their tasks report a failure.
-  const before = ports.role === 'member' ? [prepareGluster, readInstallation] : [readInstallation];
+  const before =
+    ports.role === 'member' ? [reportClock, prepareGluster, readInstallation] : [readInstallation];
   for (const step of [...before, recallHistory]) await step(ports).catch(() => undefined);
   const { look, findings, metrics } = scheduler(
     allTasks.flatMap((make) => make(ports)),

@@ -22,9 +22,12 @@ function keeper(own = nodes[1], change: object = {}) {
     busyUntil: 0,
     keysSinceMs: 0,
     complete: true,
+    cas: ['a', 'b'],
+    objects: ['a.json', 'b.json'],
     needed: null as string | null,
   };
   const others: Record<string, { seenMs: number } | null> = {};
+  const records = new Map<string, string>();
   const copies: string[] = [];
   const clock = {
     now: () => state.now,
@@ -45,7 +48,12 @@ function keeper(own = nodes[1], change: object = {}) {
     return { isEncrypted: to.remote !== 'clear:' };
   };
   const kept = tryTasks(backupTasks, {
-    local: hostFiles(),
+    local: {
+      ...hostFiles(),
+      read: async (path) => records.get(path) ?? null,
+      write: async (path, text) => void records.set(path, String(text)),
+    },
+    files: { list: async (path) => (path.endsWith('/cas') ? state.cas : state.objects) },
     clock,
     backUp,
     uploadBackups,
@@ -89,6 +97,32 @@ test('the last backup from before a hold stays until the hold ends', async () =>
   ]);
   state.needed = null;
   expect(await after(1)).toMatchObject({ made: 1 });
+});
+
+test('the last backup with a CA stays while its directory is missing, and backups go on', async () => {
+  const { after, state } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  await after(1);
+  state.cas = ['a'];
+  await after(1);
+  await after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20261223-030000.tgz',
+  ]);
+  state.objects = ['a.json'];
+  expect(await after(1)).toMatchObject({ made: 1 });
+});
+
+test('a clock that is 100 days ahead does not push out the last good backup', async () => {
+  const { after, kept } = keeper(nodes[1], { keep: 1 });
+  await after(1);
+  kept.shared.clock = { state: 'unsynchronised', offsetMs: 0 };
+  await after(2400);
+  await after(24);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20270403-010000.tgz',
+  ]);
 });
 
 test('a backup that a short fault has ended is repeated within minutes', async () => {

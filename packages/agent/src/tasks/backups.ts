@@ -10,6 +10,7 @@ import {
   paths,
   until,
 } from '@krillmanager/core';
+import { keepBackup, readKeptBackup } from '@krillmanager/node/backup/kept-backup';
 import type { MadeBackup } from '@krillmanager/node/backup/list-backups';
 import { backupsIn, isOlder } from '@krillmanager/node/backup/list-backups';
 import type { View } from '../reconcile/view.ts';
@@ -31,6 +32,7 @@ const awayMs = hourMs;
 type BackupPorts = Pick<
   TaskPorts,
   | 'local'
+  | 'files'
   | 'clock'
   | 'monotonicMs'
   | 'backUp'
@@ -69,6 +71,12 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     monotonicMs() - (extraAtMs.at(-extra.most) ?? -Infinity) >=
       settingsOf(view).backup.everyHours * hourMs;
 
+  /** If the volume does not answer, the former one stays. */
+  const keepIfGood = async (backup: MadeBackup | undefined): Promise<void> => {
+    if (backup === undefined || ['awaited', 'unsynchronised'].includes(shared.clock.state)) return;
+    await keepBackup(backup.name, ports).catch(() => undefined);
+  };
+
   const list: Task = {
     name: 'backup-list',
     roles: membersOnly,
@@ -80,6 +88,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       const { directory } = settingsOf(view).backup;
       made = await backupsIn(ports, directory);
       const last = made.at(-1);
+      await keepIfGood(last);
       const file = last && { lastBackupFile: join(directory, last.name) };
       return { status: { lastBackup: lastAt(), ...file } };
     },
@@ -109,8 +118,12 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
       const all = await backupsIn(ports, directory);
-      const surplus = all.slice(0, -keep).map(({ name }) => join(directory, name));
-      for (const file of surplus) if (file !== shared.hold.backup) await local.remove(file);
+      await keepIfGood(all.at(-1));
+      const kept = await readKeptBackup(local);
+      for (const { name } of all.slice(0, -keep)) {
+        const file = join(directory, name);
+        if (file !== shared.hold.backup && name !== kept?.name) await local.remove(file);
+      }
       made = await backupsIn(ports, directory);
       say(`backup made in ${directory}`);
     },

@@ -35,14 +35,22 @@ export function comparisonTasks({
   local,
   clock,
   compareCopies,
+  brick,
   link,
   shared,
-}: Pick<TaskPorts, 'local' | 'clock' | 'compareCopies' | 'link' | 'shared'>): readonly Task[] {
+}: Pick<
+  TaskPorts,
+  'local' | 'clock' | 'compareCopies' | 'brick' | 'link' | 'shared'
+>): readonly Task[] {
   let last: Comparison | null = null;
   const hasReplicas = (view: View): boolean =>
     hasSettings(view) && (shared.storage.copyCount ?? 0) > 1;
   const hasSymptom = (): boolean =>
     shared.faults.some(({ code }) => symptoms.some((each) => each === code));
+
+  const awaitsHeal = async (): Promise<boolean> =>
+    last?.awaitsHeal === true &&
+    (shared.storage.copies?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
 
   const report: Task = {
     name: 'comparison-result',
@@ -68,7 +76,12 @@ export function comparisonTasks({
     roles: membersOnly,
     everyMs: dayMs,
     deadlineMs: 2 * hourMs,
-    isNeeded: (view) => hasReplicas(view) && last !== null && link.polls(view) && !hasSymptom(),
+    isNeeded: async (view) =>
+      hasReplicas(view) &&
+      last !== null &&
+      link.polls(view) &&
+      !hasSymptom() &&
+      !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
     run: async () => {

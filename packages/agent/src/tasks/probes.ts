@@ -8,6 +8,8 @@ import {
   isPair,
   judgeServer,
   planClusterPorts,
+  raftState,
+  readTimeSync,
   resolveName,
   runCommand,
   syncGlusterdWrites,
@@ -20,15 +22,19 @@ import { requestCounts } from '@krillmanager/node/logs/request-counts';
 import { type Machine, ourselves } from '@krillmanager/node/machine';
 import { servedBelow } from '@krillmanager/node/read-reports';
 import { installationOf } from '@krillmanager/node/release/installation';
-import { tcpReaches } from '@krillmanager/node/tcp-answers';
+import { tcpAnswers, tcpReaches } from '@krillmanager/node/tcp-answers';
 import { missingFiles } from '@krillmanager/node/trial/missing-files';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
-export const openProbes = (machine: Machine) => ({
+export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown>) => ({
   agents: httpAgents(),
   askPeer,
   resolve: resolveName,
   reaches: tcpReaches,
+  answers: tcpAnswers,
+  readTimeSync,
+  raftState: raftState(machine.local),
+  checkReverts,
   judgeServer,
   isPair,
   countConnections,

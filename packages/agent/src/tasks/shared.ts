@@ -1,4 +1,10 @@
-import type { Fault, HeldUpdate, Installation, StorageHealth } from '@krillmanager/core';
+import type {
+  ClockReport,
+  Fault,
+  HeldUpdate,
+  Installation,
+  StorageHealth,
+} from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import type { Lag } from '../reconcile/lag.ts';
 import type { History } from '../status/history.ts';
@@ -23,6 +29,7 @@ export const newShared = () => ({
     /** Another node has a newer epoch of this cluster: it was recovered. */
     isOutdated: false,
   },
+  clock: { state: 'unmanaged', offsetMs: 0 } as ClockReport,
   disks: [] as readonly DiskRoom[],
   /** When a CA last got a new key; 0 if that is not known. */
   keysSinceMs: 0,

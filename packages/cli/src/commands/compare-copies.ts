@@ -35,7 +35,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
       hint: 'run "krillmanager init" first',
     });
   }
-  const holders = await findHolders(context, settings);
+  const { holders, newest } = await findHolders(context, settings);
   const list = async (): Promise<ReadonlyMap<Ip, Listing>> =>
     new Map(
       await Promise.all(holders.map(async (ip) => [ip, await machine.copies.list(ip)] as const)),
@@ -49,7 +49,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
   }
   const steps = (options.dryRun ? [] : found.slice(0, mostMended)).flatMap(
     ({ path, odd, right }) =>
-      odd === null || right === null
+      odd === null || right === null || newest.includes(odd)
         ? []
         : [{ kind: 'brick.repair', node: odd, path, right } as const],
   );
@@ -93,14 +93,17 @@ const describe = ({ path, odd }: Difference): string =>
     : `✗ ${path}: the copy on ${odd} differs from the others\n`;
 
 /** The nodes whose copies have data. @throws UserError unless all of them answer, and are complete */
-async function findHolders(
-  { machine }: Context,
-  settings: ClusterSettings,
-): Promise<readonly Ip[]> {
+async function findHolders({ machine }: Context, settings: ClusterSettings) {
   const answers = await statusOfAll(settings.nodes, machine.agents);
   const complete = settings.nodes.filter((ip) => answers.get(ip)?.brick?.complete);
   const wanted = Math.max(1, ...[...answers.values()].map(({ copyCount = 3 }) => copyCount));
-  if (complete.length === wanted) return complete.filter((ip) => ip !== settings.storage.arbiter);
+  if (complete.length === wanted) {
+    // Two reverted bricks agree with each other, and must not outvote the one that heals them.
+    const newest = complete.filter(
+      (ip) => (answers.get(ip)?.brick?.aheadOf?.length ?? 0) > wanted / 2,
+    );
+    return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), newest };
+  }
   throw new UserError(
     `only ${complete.length} of ${wanted} copies of the volume are complete and answer`,
     {

@@ -52,6 +52,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager restore /mnt/backups/krill.tgz',
     'krillmanager restore /var/lib/krill/data',
   ],
+  reissue: ['krillmanager reissue --dry-run', 'krillmanager reissue'],
   audit: ['krillmanager audit', 'krillmanager audit --json'],
   'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],

@@ -11,7 +11,7 @@ export const originalMustBeOff =
   'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run"';
 
 /**
- * What a restore means for those outside the cluster.
+ * What older data means for those outside the cluster.
  * @param gone the publishers and children that only the present data has
  */
 export function describeOthers(

@@ -22,11 +22,10 @@ import {
   checkManifests,
   convertData,
   copyForTrial,
-  findDependents,
+  findGone,
   findOtherParties,
   moveService,
   type OpenedBackup,
-  type OtherParties,
 } from '@krillmanager/krill-data';
 import type { Machine } from '@krillmanager/node/machine';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
@@ -85,19 +84,9 @@ export const rehearseHere =
       formerAddress,
       warnings: [...inHsm, ...warnings.map(printable)],
       others,
-      gone: await findGone(others),
+      gone: await findGone(data, others, join(paths.volume, onVolume.krillData)),
     };
   };
-
-/** Damaged present data must not stop a restore, so it names nobody. */
-async function findGone({ children, publishers }: OtherParties): Promise<readonly string[]> {
-  const now = await findDependents(join(paths.volume, onVolume.krillData)).catch(() => null);
-  const without = (present: readonly string[] = [], kept: readonly string[]) =>
-    present.filter((name) => !kept.includes(name));
-  return [
-    ...new Set([...without(now?.children, children), ...without(now?.publishers, publishers)]),
-  ];
-}
 
 async function runKrill(
   { data, trustAnchor }: OpenedBackup,

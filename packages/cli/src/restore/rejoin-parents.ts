@@ -84,6 +84,6 @@ async function rejoin(ca: string, parent: string, api: KrillApi, clock: Clock): 
     everyMs: 10_000,
     failing: () => undefined,
     what: `the parent ${parent} to take CA ${ca} back`,
-    hint: 'the CA has left this parent, so its ROAs are not valid: run the restore again when the parent answers',
+    hint: 'the CA has left this parent, so its ROAs are not valid: when the parent answers, run "krillmanager restore" with the same or the newest backup',
   });
 }

@@ -33,7 +33,12 @@ import {
   withWorkDirectory,
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
-import { checkData, exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
+import {
+  checkData,
+  exportAtQuietMoment,
+  findOtherParties,
+  openKrillData,
+} from '@krillmanager/krill-data';
 import { httpAgents, isForeign } from '@krillmanager/node/agents-client';
 import { fetchExport } from '@krillmanager/node/backup/fetch-export';
 import type { Machine } from '@krillmanager/node/machine';
@@ -122,6 +127,8 @@ function openParts(machine: Machine) {
     auditCas: auditHere(machine.containers),
     krillData: openKrillData(paths.volume, machine.files),
     checkData,
+    otherParties: (address: string) =>
+      findOtherParties(`${paths.volume}/${onVolume.krillData}`, address),
     rehearseData: rehearseHere(machine),
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>

@@ -14,6 +14,7 @@ import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
 import { readReplaced } from '../records/applied-configuration.ts';
 import { readRecord, readSettings } from '../records/read-record.ts';
+import { readReissued } from '../records/reissue-records.ts';
 import {
   acmeAccountSchema,
   clusterSchema,
@@ -219,6 +220,7 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
     trust: await readRecord(files, onVolume.storageTrust, trustSchema),
     // A damaged record must not stop a restore, which writes another one.
     restore: await readRecord(files, onVolume.restore, restoreSchema).catch(() => null),
+    reissued: await readReissued(files),
     releases: await files.list(onVolume.releases),
     certificate:
       certificate === null

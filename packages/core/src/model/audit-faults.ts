@@ -4,6 +4,7 @@ import {
   byGravity,
   type CaAudit,
   differencesIn,
+  lostDirectory,
 } from './ca-audit.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
@@ -46,11 +47,14 @@ export function auditFaults(cas: readonly CaAudit[]): readonly Fault[] {
     return { reason: worst.reason, fault: fault(code, what, remedyFor(worst)) };
   });
   const mute = cas.filter(({ cannotSign }) => cannotSign !== null);
-  if (mute.length > 0) {
-    const what = `${nameCas(mute)} publishes no new manifests: ${mute[0]?.cannotSign}`;
+  for (const [isLost, all] of Map.groupBy(mute, ({ cannotSign }) => cannotSign === lostDirectory)) {
+    const { handle, cannotSign } = all[0] as CaAudit;
+    const what = `${nameCas(all)} publishes no new manifests: ${cannotSign}`;
     faults.push({
       reason: 'cannot-sign',
-      fault: fault('ca-cannot-sign', what, 'see "krillmanager logs krill"'),
+      fault: isLost
+        ? fault('ca-lost', what, remedyForLost(handle))
+        : fault('ca-cannot-sign', what, 'see "krillmanager logs krill"'),
     });
   }
   return faults.toSorted(byGravity).map((each) => each.fault);
@@ -78,3 +82,6 @@ function remedyFor({ ca, noun, reason, missing, extra }: AuditDifference): strin
   const change = missing.length > 0 ? `--remove '${missing[0]}'` : `--add '${extra[0]}'`;
   return `finish it with "krillc roas update --ca ${ca.handle} ${change}", then undo it if it is not wanted`;
 }
+
+const remedyForLost = (ca: string): string =>
+  `get it back with "krillmanager restore FILE": the last backup with it is kept. Or finish the deletion with "krillc add --ca ${ca}" and "krillc delete --ca ${ca}", and tell its parent and its repository`;

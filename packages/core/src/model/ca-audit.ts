@@ -67,6 +67,9 @@ export interface CaAudit extends Omit<Comparison, 'reasons'> {
 /** The reason if Krill has signed other ROAs than it lists (ADR 31). No publication mends that. */
 export const interruptedChange = 'Krill was stopped in the middle of this change';
 
+/** The `cannotSign` of a CA of which only the objects are left. */
+export const lostDirectory = "its directory is missing from Krill's data";
+
 export const isSound = ({ reasons, cannotSign }: CaAudit): boolean =>
   reasons.length === 0 && cannotSign === null;
 

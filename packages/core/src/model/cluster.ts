@@ -143,6 +143,8 @@ export interface VolumeContents {
   readonly joinOpen: boolean;
   readonly trust: StorageTrust | null;
   readonly restore: RestoreRecord | null;
+  /** The id of the last `reissue` that Krill has begun. */
+  readonly reissued: string | null;
   /** The files that an `upgrade` has put on the volume. */
   readonly releases: readonly string[];
   readonly certificate: (CertificateFacts & { readonly pem: string }) | null;

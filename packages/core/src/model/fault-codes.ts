@@ -120,6 +120,21 @@ const table = {
     means: 'A clock differs from most others by more than 30 s',
     manual: 'troubleshooting.md#a-clock-is-wrong',
   },
+  'clock-behind': {
+    means: "The clock is or was behind Krill's data, and the CAs have not reissued yet",
+    manual: 'snapshots-and-clocks.md#a-clock-jumps',
+    explains: ['krill-not-publishing', ...ofAudit],
+    ofCluster: true,
+  },
+  'clock-awaited': {
+    means: 'Krill waits for a synchronised clock after a boot',
+    manual: 'snapshots-and-clocks.md#a-clock-jumps',
+    explains: ['krill-not-running'],
+  },
+  'reissue-fails': {
+    means: 'A CA does not reissue its manifests',
+    manual: 'snapshots-and-clocks.md#reissue',
+  },
   'disk-full': {
     means: 'Less than 3 % of a disk is free',
     manual: 'troubleshooting.md#a-disk-fills-up',
@@ -129,6 +144,11 @@ const table = {
     means: 'Docker does not answer',
     manual: 'troubleshooting.md#docker-does-not-answer',
     explains: ['nginx-fails', 'rsyncd-fails', 'service-missing'],
+  },
+  'swarm-state-outdated': {
+    means: "dockerd crashes because its Raft log does not match the leader's",
+    manual: 'snapshots-and-clocks.md#some-servers-are-reverted',
+    explains: ['docker-down', 'nginx-fails', 'rsyncd-fails', 'service-missing'],
   },
   'docker-unsupported': {
     means: 'Docker has a version or a setting with which the services cannot run',
@@ -236,6 +256,10 @@ const table = {
     manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
     ofCluster: true,
   },
+  'brick-outvoted': {
+    means: 'The other bricks were reverted, and went on while this newer one was down',
+    manual: 'snapshots-and-clocks.md#some-servers-are-reverted',
+  },
   'copies-not-healing': {
     means: 'All copies run, and their healing has stood still for 15 minutes',
     manual: 'troubleshooting.md#a-copy-does-not-heal',
@@ -339,6 +363,10 @@ const table = {
   'ca-half-deleted': {
     means: 'The deletion of a CA was interrupted',
     manual: 'troubleshooting.md#the-deletion-of-a-ca-was-interrupted',
+  },
+  'ca-lost': {
+    means: 'Krill has the objects of a CA, but not its directory',
+    manual: 'troubleshooting.md#the-directory-of-a-ca-is-missing',
   },
   'ca-exchange-fails': {
     means: 'A CA does not reach its parent or repository',

@@ -139,6 +139,7 @@ export const contents: VolumeContents = {
   joinOpen: false,
   trust: null,
   restore: null,
+  reissued: null,
   releases: [],
   certificate: {
     pem: 'pem',

@@ -22,17 +22,16 @@ export const linkOf = (brick: string, gfid: string): string =>
   join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
 
 /** Lists files by their ids: those with an open write, or those that another copy lacks. */
-const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
+export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
   join(recordsOf(brick), 'indices', name);
+
+const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
 /** A file may be marked for one more copy without a change of the index. */
 const knownForMs = 30_000;
 
 /** This server's copy of the volume. It needs neither glusterd nor the mount. */
-export function ownBrick(
-  brick: string = paths.brick,
-  definitions = `/var/lib/glusterd/vols/${volumeName}/bricks`,
-) {
+export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
   const completeFile = join(recordsOf(brick), 'krillmanager-complete');
   const index = indexOf(brick, 'xattrop');
   let known = { changedMs: Number.NaN, atMs: 0, aheadOf: [] as readonly Ip[] };
@@ -107,12 +106,20 @@ async function markedBricks(files: readonly string[]): Promise<ReadonlySet<strin
 
 /** A mark may be that of a copy that was removed. */
 async function nodesOf(ids: ReadonlySet<string>, definitions: string): Promise<readonly Ip[]> {
-  const nodes: Ip[] = [];
-  for (const name of ids.size === 0 ? [] : await readdir(definitions)) {
+  const all = ids.size === 0 ? [] : [...(await readBrickIds(definitions))];
+  return all.flatMap(([ip, id]) => (ids.has(id) ? [ip] : [])).toSorted();
+}
+
+/** The nodes that have a brick, with its name in GlusterFS's marks. */
+export async function readBrickIds(
+  definitions = brickDefinitions,
+): Promise<ReadonlyMap<Ip, string>> {
+  const ids = new Map<Ip, string>();
+  for (const name of await readdir(definitions)) {
     const text = await readText(join(definitions, name));
     const field = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1] ?? '';
     const ip = ipOfHost(field('hostname'));
-    if (ip !== null && ids.has(field('brick-id'))) nodes.push(ip);
+    if (ip !== null) ids.set(ip, field('brick-id'));
   }
-  return nodes.toSorted();
+  return ids;
 }

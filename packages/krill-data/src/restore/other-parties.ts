@@ -24,6 +24,21 @@ export async function findOtherParties(data: string, address: string): Promise<O
   return { withParents, ...(await findDependents(data)) };
 }
 
+/** The publishers and children that only the present data has. If that is damaged, it names nobody. */
+export async function findGone(
+  data: string,
+  others: OtherParties,
+  present: string,
+): Promise<readonly string[]> {
+  const now = await findDependents(present).catch(() => null);
+  // A deleted CA leaves its publisher and its entry at the parent, which then look like those of a stranger.
+  const cas = await listCas(data);
+  const gone = (['children', 'publishers'] as const).flatMap((kind) =>
+    (now?.[kind] ?? []).filter((name) => !others[kind].includes(name) && !cas.includes(name)),
+  );
+  return [...new Set(gone)];
+}
+
 /** It reads few files, so it suits the volume, too. */
 export async function findDependents(data: string): Promise<Omit<OtherParties, 'withParents'>> {
   const cas = await listCas(data);

@@ -79,7 +79,7 @@ test('a newer backup gets higher numbers than an older one, whose restored data 
   expect(await restored(nowMs - hourMs, nowMs + hourMs)).toBeGreaterThan(first + 36_000);
 });
 
-test('Krill issues new manifests only where relying parties have later ones, and not all at once', async () => {
+test('Krill issues all manifests anew: the outdated ones first, and not all at once', async () => {
   const names = Array.from({ length: 101 }, (_, at) => `ca_objects/${at}.json`);
   await put(
     'old',
@@ -88,7 +88,7 @@ test('Krill issues new manifests only where relying parties have later ones, and
   await put('present', Object.fromEntries(names.map((name) => [name, caObjects(8)])));
   await put('present', { 'ca_objects/ca.json': caObjects() });
   await raise();
-  expect((await revisionOf('ca.json')).next_update).toBe(revision.next_update);
+  expect((await revisionOf('ca.json')).next_update).toBe('1970-01-01T09:05:00.000Z');
   const due = names.map(async (name) => (await revisionOf(name.split('/')[1] ?? '')).next_update);
   const times = (await Promise.all(due)).toSorted();
   expect([times[0], times[99], times[100]]).toEqual([

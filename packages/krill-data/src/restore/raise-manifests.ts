@@ -1,6 +1,8 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { reissuePace } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
+import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
 import { UnknownData } from '../stored-json.ts';
@@ -11,11 +13,6 @@ const mostPerSecond = 10;
 /** Krill goes on issuing manifests while the data is copied to the volume. */
 const copiedWithinSeconds = 3600;
 const clocksDifferMs = 60_000;
-
-/** Every five minutes, Krill issues the manifests that end soon. */
-const roundMs = 5 * 60_000;
-/** With many more, Krill would not answer for minutes. */
-const manifestsPerRound = 100;
 
 /** Milliseconds since the epoch. */
 interface Times {
@@ -28,7 +25,8 @@ interface Times {
 
 /**
  * Relying parties refuse a manifest whose number is not higher than the last one. So older data gets
- * higher numbers. A manifest that relying parties have replaced seems to end, so Krill issues another.
+ * higher numbers, and each manifest seems to expire, so that Krill issues another. Even one that the
+ * present data has may be outdated, if the servers were reverted to a snapshot.
  * @param present Krill's data until now, which may be missing or damaged
  * @param write replaces a file of `data`
  * @throws UnknownData
@@ -47,14 +45,20 @@ export async function raiseManifests(
       revision.number = Math.max(jumped, Math.ceil(nowMs), least);
     }
   };
-  let outdated = 0;
+  const cas = new Set(await listCas(data));
+  // Those that are known to be outdated take the first turns, and the others the last.
+  let [first, last] = [0, (await filesIn(data, layout.caObjects)).length - 1];
   for await (const { file, revisions, text } of manifestsOfCas(data)) {
     const served = numbersOf(await readCa(present, file).catch(() => ({ revisions: [] })));
-    if (served.join() !== numbersOf({ revisions }).join()) {
-      const round = Math.floor(outdated / manifestsPerRound);
-      outdated += 1;
-      letEnd(revisions, nowMs + issuedBeforeMs + round * roundMs);
-    }
+    const isServed = served.join() === numbersOf({ revisions }).join();
+    const round = Math.floor((isServed ? last-- : first++) / reissuePace.cas);
+    const endMs = nowMs + issuedBeforeMs + round * reissuePace.everyMs;
+    // These are never put off. The date of a deleted CA's file shows `findLostCas` that it is a leftover.
+    const keepsEarlier = isServed || !cas.has(basename(file, '.json'));
+    letEnd(
+      revisions.filter((each) => !keepsEarlier || Date.parse(each.next_update) > endMs),
+      endMs,
+    );
     raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
     await write(join(data, file), text());
   }

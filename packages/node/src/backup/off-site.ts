@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
-import { below, isEncrypted, rclone } from '@krillmanager/host';
+import { below, hostFiles, isEncrypted, rclone } from '@krillmanager/host';
+import { readKeptBackup } from './kept-backup.ts';
 
 type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
   readonly remote: string;
@@ -43,11 +44,13 @@ async function deleteOldest(
   if (keepRemote === 0) return;
   const place = remoteBackups(remote);
   const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
+  const kept = await readKeptBackup(hostFiles());
   const oldest = listed
     .split('\n')
     .filter((name) => /^backup-\d{8}-\d{6}\.tgz$/.test(name) && name <= newest)
     .toSorted()
-    .slice(0, -keepRemote);
+    .slice(0, -keepRemote)
+    .filter((name) => name !== kept?.name);
   if (oldest.length > 0)
     await rclone(['delete', '--files-from-raw=-', place], { names: oldest, proxy });
 }

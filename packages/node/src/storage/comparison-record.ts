@@ -5,6 +5,8 @@ import { field, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/co
 export interface Comparison {
   /** Milliseconds since the epoch. */
   readonly atMs: number;
+  /** A brick was reverted. The next comparison follows its heal. */
+  readonly awaitsHeal?: true;
   readonly mended?: readonly { readonly node: Ip; readonly path: string }[];
   /** Files for which no majority was found, or that could not be replaced. */
   readonly differing?: readonly string[];

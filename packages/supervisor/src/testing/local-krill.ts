@@ -59,6 +59,7 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
   const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
   return {
     ...places,
+    api,
     log,
     process: krill,
     krillc: (...argv: string[]) =>

@@ -15,8 +15,11 @@ export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
 
 /** A change without an answer may have happened or not. The next listing decides. */
 function* nothingIsLost(entries: readonly Entry[]): Iterable<Violation> {
-  const known = new Map<string, boolean>();
+  let known = new Map<string, boolean>();
+  let atSnapshot = known;
   for (const entry of entries) {
+    if (entry.kind === 'snapshot') atSnapshot = new Map(known);
+    if (entry.kind === 'reverted' && entry.isAll) known = new Map(atSnapshot);
     if (entry.kind === 'write' && entry.outcome === 'accepted') known.set(entry.fact, entry.isTrue);
     if (entry.kind === 'write' && entry.outcome === 'unanswered') known.delete(entry.fact);
     if (entry.kind !== 'listed') continue;
@@ -49,7 +52,13 @@ function* nodesAnswer(entries: readonly Entry[]): Iterable<Violation> {
 function* nothingGoesBack(entries: readonly Entry[]): Iterable<Violation> {
   const highest = new Map<string, number>();
   const hashes = new Map<string, string>();
+  const forget = ({ hosts, isAll }: Entry & { kind: 'reverted' }): void => {
+    if (isAll) hashes.clear();
+    for (const key of highest.keys())
+      if (hosts.some((host) => key.startsWith(`${host} `))) highest.delete(key);
+  };
   for (const entry of entries) {
+    if (entry.kind === 'reverted') forget(entry);
     if (entry.kind !== 'served' && entry.kind !== 'manifest') continue;
     const { atMs, host, session } = entry;
     const [name, number] =

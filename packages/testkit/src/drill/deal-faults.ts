@@ -1,9 +1,10 @@
 import { disagreements } from './disagreements.ts';
 import { type Fault, faults } from './faults.ts';
 import type { Random } from './random.ts';
+import { reverts } from './reverts.ts';
 import { tasks } from './tasks.ts';
 
-export const allFaults: readonly Fault[] = [...faults, ...tasks, ...disagreements];
+export const allFaults: readonly Fault[] = [...faults, ...tasks, ...disagreements, ...reverts];
 
 export const faultsNamed = (...names: readonly string[]): readonly Fault[] =>
   names.map((wanted) => {

@@ -142,6 +142,7 @@ export class Drill {
         history: this.history,
         hosts: hosts as unknown as Scene['hosts'],
         krill,
+        change: () => this.#change(),
         frozen: (host, is) => witness.frozen(host, is),
         command: (host, line) => this.#command(host, line, false),
       });
@@ -154,6 +155,20 @@ export class Drill {
     // Some faults end before the cluster notices them, and some after Krill has moved.
     await sleep(random.pick([1, 4, 8, 15, 25, 40]) * 1000);
     for (const mend of mends) await mend();
+  }
+
+  async #change(): Promise<void> {
+    const api = this.#apis[0] as KrillApi;
+    for (let change = 0; change < 4; change += 1) {
+      await eventually(
+        () => this.#writer.change(api),
+        () => true,
+        120_000,
+      );
+      // So that each has a serial of its own.
+      await sleep(2000);
+    }
+    await this.#compare();
   }
 
   async #command(host: LabHost, line: string, isCure: boolean): Promise<boolean> {

@@ -14,6 +14,8 @@ export interface Scene {
   readonly krill: LabHost;
   /** Says that a host stands still, or goes on. */
   readonly frozen: (host: LabHost, is: boolean) => void;
+  /** Makes a few changes, and waits until all validators have them. For a fault that is alone. */
+  readonly change: () => Promise<void>;
   /** Starts an operator's command. It may fail, because other faults strike meanwhile. */
   readonly command: (host: LabHost, line: string) => Promise<boolean>;
 }
@@ -36,6 +38,8 @@ export interface Fault {
   readonly destroys?: true;
   /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
   readonly isAlone?: true;
+  /** A mirror then needs a command that only its own `status` names. */
+  readonly stopsMirrors?: true;
   /** How long the cluster may take to become well, if that is longer than after other faults. */
   readonly takesMinutes?: number;
   /** How often it is in a deck of faults; once if absent. */

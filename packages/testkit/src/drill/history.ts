@@ -4,6 +4,9 @@ import type { LabHost } from '../lab.ts';
 /** What happened in a drill, or what was seen. */
 export type Happening = Readonly<
   | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[] }
+  | { kind: 'snapshot' }
+  /** These hosts have their disks of the last snapshot again. */
+  | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }
   /** An operator's command. `isCure`: `status` has named it. */
   | { kind: 'command'; host: LabHost; line: string; isCure: boolean; error?: string }
   /** A change through Krill's API, after which Krill should have this fact, or not have it. */

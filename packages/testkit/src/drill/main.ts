@@ -47,8 +47,10 @@ function readOptions() {
   const nodes = whole('nodes', 3);
   if (![1, 3, 5].includes(nodes)) throw new Error('--nodes takes 1, 3 or 5');
   const only = values.only === undefined ? null : faultsNamed(...values.only.split(','));
-  const among = (only ?? allFaults).filter(({ needs = 1 }) => needs <= nodes);
-  if (among.length === 0) throw new Error('these faults need three nodes');
+  const among = (only ?? allFaults).filter(
+    ({ needs = 1, stopsMirrors }) => needs <= nodes && !(stopsMirrors && values.mirror),
+  );
+  if (among.length === 0) throw new Error('these faults need three nodes, or no mirror');
   const [minutes, seed] = [whole('minutes', 10), whole('seed', randomInt(1_000_000))];
   return { ...values, nodes, minutes, seed, among };
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabHost } from '../lab.ts';
 import type { Cluster } from '../proof/cluster.ts';
+import type { Validation } from '../proof/relying-party.ts';
 import { RelyingParty, runningFort } from '../proof/relying-party.ts';
 import { eventually } from '../proof/until.ts';
 import type { History } from './history.ts';
@@ -15,6 +16,7 @@ export class Validators {
   readonly #cluster: Cluster;
   readonly #history: History;
   readonly #kept: ReadonlyMap<LabHost, RelyingParty>;
+  readonly #runs = new Map<RelyingParty, Promise<Validation>>();
   readonly #fort: ReturnType<typeof runningFort>;
 
   /** @param hosts nodes and mirrors */
@@ -37,7 +39,7 @@ export class Validators {
     const { signal } = over;
     const running = [...this.#kept.values()].map(async (party) => {
       while (!signal.aborted) {
-        await party.run(signal);
+        await this.#run(party, signal);
         await sleep(8000, undefined, { signal }).catch(() => undefined);
       }
     });
@@ -53,7 +55,7 @@ export class Validators {
       this.#compare(
         `${party.name} with its cache on ${host}`,
         wanted,
-        async () => (await party.run()).vrps,
+        async () => (await this.#run(party)).vrps,
       ),
       this.#compareNew(host, 'rrdp', wanted),
     ]);
@@ -80,6 +82,13 @@ export class Validators {
   async close(): Promise<void> {
     await this.#fort.stop();
     for (const party of this.#kept.values()) party.remove();
+  }
+
+  /** Two runs must not share a cache. */
+  #run(party: RelyingParty, stop?: AbortSignal): Promise<Validation> {
+    const run = this.#runs.get(party) ?? party.run(stop).finally(() => this.#runs.delete(party));
+    this.#runs.set(party, run);
+    return run;
   }
 
   #compareNew(host: LabHost, transport: 'rrdp' | 'rsync', wanted: readonly string[]) {

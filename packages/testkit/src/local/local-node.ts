@@ -42,15 +42,23 @@ export async function startLocalNode(
   const uris = { rrdp: `${web}/rrdp/notification.xml`, rsync: `${rsync}/repo/` };
 
   useRealKrill();
-  const krill = await startLocalKrill(settings, join(dir, 'krill'), {
-    testbed: {
-      rrdp_base_uri: `${web}/rrdp/`,
-      rsync_jail: uris.rsync,
-      ta_aia: `${rsync}/ta/ta.cer`,
-      ta_uri: `${web}/ta/ta.cer`,
-    },
-  });
-  ends.defer(async () => void (await krill.stop()));
+  const testbed = {
+    rrdp_base_uri: `${web}/rrdp/`,
+    rsync_jail: uris.rsync,
+    ta_aia: `${rsync}/ta/ta.cer`,
+    ta_uri: `${web}/ta/ta.cer`,
+  };
+  const startKrill = async (variables: Readonly<Record<string, string>> = {}) => {
+    const environment = { ...settings.krill.environment, ...variables };
+    const started = await startLocalKrill(
+      { ...settings, krill: { ...settings.krill, environment } },
+      join(dir, 'krill'),
+      { testbed },
+    );
+    ends.defer(async () => void (await started.stop()));
+    return started;
+  };
+  const krill = await startKrill();
 
   const nginx = new LocalNginx(ip, dir);
   ends.defer(() => nginx.stop());
@@ -80,7 +88,7 @@ export async function startLocalNode(
     authority: join(nginx.serving, 'tls/authority.pem'),
     tal: join(nginx.serving, 'ta/ta.tal'),
   };
-  return { krill, uris, repository };
+  return { krill, startKrill, uris, repository };
 }
 
 /** Our template, without what needs privileges. */

@@ -89,6 +89,7 @@ async function strike(fault: Fault) {
     random: seeded(fault.name),
     history: new History('monitoring'),
     frozen: () => undefined,
+    change: async () => undefined,
     command: async () => false,
   });
   return async () => mend?.();

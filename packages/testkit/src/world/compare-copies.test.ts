@@ -61,3 +61,15 @@ test('a command waits for a repair, but not for ever', async () => {
     stderr: expect.stringContaining('Waiting for the repair'),
   });
 });
+
+test('two bricks do not outvote one that is ahead of both', async () => {
+  const world = await formedWorld(3);
+  const aheadOf = addresses(3).filter((ip) => ip !== h2);
+  const brick = { ...world.at(h2).brick, report: async () => ({ complete: true, aheadOf }) };
+  Object.defineProperty(world.at(h2), 'brick', { value: brick });
+  await world.pass(60_000);
+  expect(await compare(world)).toMatchObject({
+    result: { ok: false, mended: [] },
+    seen: ['list []'],
+  });
+});

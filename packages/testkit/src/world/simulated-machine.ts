@@ -137,6 +137,7 @@ export function simulatedMachine(
     isAcmeDue: async () => false,
     orderAcme: async () => 'the simulated cluster has no ACME server',
     rejoinParents: async () => undefined,
+    otherParties: async () => ({ withParents: [], children: [], publishers: [] }),
     checkData: async () => [],
     rehearseData: async ({ data }) => {
       await checkManifests(data);

@@ -47,6 +47,10 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
   const probes: Omit<Probes, keyof typeof machine> = {
     resolve: async () => ['192.0.2.1'],
     reaches: async () => true,
+    answers: async () => true,
+    readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
+    raftState: { hasCrashed: async () => false, restart: refuse },
+    checkReverts: async () => undefined,
     judgeServer: async () => ({}),
     isPair: isFakePair,
     countConnections: async () => 0,

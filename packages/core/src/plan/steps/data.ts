@@ -2,12 +2,14 @@ import { awaitPublished, awaitServed } from '../../execute/await-clients.ts';
 import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
-import { messageOf } from '../../model/user-error.ts';
+import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { readableToAll, rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { readRecord } from '../../records/read-record.ts';
+import type { ReissueOrder } from '../../records/reissue-records.ts';
+import { readReissued } from '../../records/reissue-records.ts';
 import { restoreSchema } from '../../records/stored-records.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
@@ -19,7 +21,9 @@ export type DataStep = Readonly<
   | { kind: 'data.stage'; id: string; from: UnpackedData }
   | { kind: 'data.replace'; id: string; from: UnpackedData; destructive: true }
   | { kind: 'session.await'; id: string }
-  | { kind: 'parents.rejoin'; id: string; cas: readonly string[]; destructive: true }
+  | { kind: 'objects.reissue'; id: string }
+  /** @param id of a restore, which records this step */
+  | { kind: 'parents.rejoin'; id?: string; cas: readonly string[]; destructive: true }
   | { kind: 'data.return'; id: string }
 >;
 
@@ -73,8 +77,13 @@ export const dataHandlers: Handlers<DataStep> = {
     ask: () => ({ title: 'Joining parents again', word: 'restore' }),
     apply: async ({ id, cas }, { ports: { rejoinParents, files }, progress }) => {
       await rejoinParents(cas, progress);
+      if (id === undefined) return;
       await record(files, { ...(await recorded(files, id)), done: 'parents.rejoin' });
     },
+  },
+  'objects.reissue': {
+    describe: () => 'reissue all manifests, and the objects that are not valid yet',
+    apply: ({ id }, context) => reissue(id, context),
   },
   'data.return': {
     describe: () => 'stop Krill and give it its former data',
@@ -144,6 +153,35 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
       const held = heldTogether(new Map(holding));
       if (held === null) return;
       await ports.files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
+    },
+  });
+}
+
+/** Krill's supervisor does it, because it goes on long after this command (docs/adr/0035). */
+async function reissue(id: string, { ports, desired, progress }: StepContext): Promise<void> {
+  const { files, clock } = ports;
+  const hint = 'see "krillmanager status"';
+  const order: ReissueOrder = { id, atMs: clock.now() };
+  await files.write(onVolume.reissueOrder, JSON.stringify(order), krillsSecret);
+  progress('waiting for Krill …');
+  await until(async () => (await readReissued(files)) === id, {
+    clock,
+    withinMs: patienceMs.published,
+    everyMs: 1000,
+    what: 'Krill to reissue its manifests',
+    hint,
+  });
+  if (desired.settings.krill.mode === 'third-party') return;
+  await awaitServed(await awaitPublished(ports, progress), ports, {
+    nodes: desired.nodes,
+    hint,
+    progress,
+    onLook: (answers) => {
+      if (heldTogether(answers) === null) return;
+      throw new UserError(
+        'Krill has reissued, but the nodes hold an update that removes many objects',
+        { hint },
+      );
     },
   });
 }

@@ -1,0 +1,123 @@
+import { json } from 'node:stream/consumers';
+import type { Ip } from '@krillmanager/core';
+import {
+  field,
+  minuteMs,
+  onVolume,
+  ownAddress,
+  parseIp,
+  paths,
+  recallRecord,
+  recordOf,
+  rootOnly,
+  schemaOf,
+} from '@krillmanager/core';
+import {
+  markForHeal,
+  orWhenMissing,
+  readBrickIds,
+  recordsOf,
+  runCommand,
+  timeInName,
+} from '@krillmanager/host';
+import { askNode } from '@krillmanager/node/cluster-port/ask-agent';
+import type { Route } from '@krillmanager/node/cluster-port/cluster-port';
+import { localStore } from '@krillmanager/node/local-store';
+import type { Machine } from '@krillmanager/node/machine';
+import { recordComparison } from '@krillmanager/node/storage/comparison-record';
+import type { Meeting, StampAnswer, Stamps } from './judge-stamps.ts';
+import { judgeStamps, noStamps } from './judge-stamps.ts';
+
+const stampsPath = '/brick-stamps';
+/** On the brick's own disk, which may be reverted without the rest of the server. */
+const stampsFile = `${recordsOf(paths.brick)}/krillmanager-stamps.json`;
+
+const stampFields = { own: field.number, seen: field.number };
+const stampsSchema = schemaOf<Readonly<Record<string, Stamps>>>(() =>
+  field.map(field.object(stampFields)),
+);
+const answerSchema = recordOf<StampAnswer>(() => ({
+  ...stampFields,
+  isBooting: field.flag,
+  isAhead: field.flag,
+}));
+
+/** GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones. */
+export function revertWatch(machine: Machine, isBooting: boolean, say: (line: string) => void) {
+  const { local, brick, clock } = machine;
+  const readStamps = async () =>
+    (await recallRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
+
+  let written: Promise<void> | null = null;
+
+  const meet = async (self: Ip, ip: Ip, ours: Stamps): Promise<Meeting> => {
+    const query = new URLSearchParams({ for: self, own: String(ours.own) });
+    const answer = await askNode(machine, ip, `${stampsPath}?${query}`, 3000);
+    const theirs = await json(answer).catch(() => null);
+    if (answerSchema(theirs)) return { ip, ours, theirs };
+    if (answer.statusCode !== 404) throw new Error(`${ip} has status ${answer.statusCode}`);
+    // It has an earlier release.
+    return { ip, ours, theirs: { ...noStamps, isBooting: false, isAhead: false } };
+  };
+
+  const checkNow = async () => {
+    const [{ settings }, report] = [await localStore(local).recall(), await brick.report()];
+    const self = ownAddress(settings?.nodes ?? [], machine.addresses());
+    const ids = await orWhenMissing(new Map<Ip, string>(), readBrickIds());
+    if (self === null || report === null || !ids.has(self)) return null;
+    const stored = await readStamps();
+    const others = [...ids.keys()].filter((ip) => ip !== self);
+    const asked = others.map((ip) => meet(self, ip, stored[ip] ?? noStamps).catch(() => []));
+    const meetings = (await Promise.all(asked)).flat();
+    const hasData = report.complete && settings?.storage.arbiter !== self;
+    const { toHeal, isReverted, isOutvoted, stamps } = judgeStamps(meetings, hasData, clock.now());
+    if (isOutvoted && hasData) await saveOutvoted(machine);
+    if (toHeal.length > 0) {
+      say(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
+      await markForHeal(toHeal.flatMap((ip) => ids.get(ip) ?? []));
+    }
+    if (toHeal.length > 0 || isReverted)
+      await recordComparison(local, { atMs: 0, awaitsHeal: true });
+    const text = JSON.stringify({ ...stored, ...stamps });
+    written = text === JSON.stringify(stored) ? null : local.write(stampsFile, text, rootOnly);
+    await written;
+    const booting = meetings.filter(({ theirs }) => theirs.isBooting).length;
+    return {
+      isReverted,
+      booting,
+      running: meetings.length - booting,
+      silent: others.length - meetings.length,
+    };
+  };
+
+  let checking: ReturnType<typeof checkNow> | null = null;
+  /** Null if this node has no brick. */
+  const check = (): ReturnType<typeof checkNow> => {
+    checking ??= checkNow().finally(() => {
+      checking = null;
+    });
+    return checking;
+  };
+
+  const route: Route = async (query, to) => {
+    const caller = parseIp(query.get('for') ?? '');
+    const stamps = (await readStamps())[caller] ?? noStamps;
+    // A stamp that a power cut takes back would look like a revert.
+    await written;
+    const isAhead = (await brick.report())?.aheadOf?.includes(caller) ?? false;
+    to.end(JSON.stringify({ ...stamps, isBooting, isAhead } satisfies StampAnswer));
+    // The caller's glusterd waits for the marks. The regular check reports a failure.
+    if (Number(query.get('own')) < stamps.seen) await check().catch(() => undefined);
+  };
+  return { check, routes: { [stampsPath]: route } };
+}
+
+/** Only this brick has the changes that came after the others' snapshot. */
+async function saveOutvoted({ local, clock }: Machine): Promise<void> {
+  await local.directory(paths.outvoted, { ...rootOnly, mode: 0o700 });
+  const copy = `${paths.outvoted}/data-${timeInName(new Date(clock.now()))}`;
+  await runCommand(['cp', '-rp', `${paths.brick}/${onVolume.krillData}`, copy], {
+    deadlineMs: 5 * minuteMs,
+  });
+  await local.sync(copy);
+}

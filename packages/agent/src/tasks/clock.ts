@@ -1,0 +1,70 @@
+import type { ClockReport, ClockState } from '@krillmanager/core';
+import {
+  agentReports,
+  clockAwaitedMs,
+  hasClockJumped,
+  hourMs,
+  membersOnly,
+  minuteMs,
+  paths,
+  readableToAll,
+} from '@krillmanager/core';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+type ClockPorts = Pick<TaskPorts, 'readTimeSync' | 'local' | 'clock' | 'monotonicMs' | 'shared'>;
+
+/** Tells Krill's supervisor whether it can trust the clock. */
+export async function reportClock({
+  readTimeSync,
+  local,
+  clock,
+  monotonicMs,
+  shared,
+}: ClockPorts): Promise<void> {
+  const offsetMs = clock.now() - monotonicMs();
+  const { hasService, isSynchronised } = await readTimeSync();
+  const lacking = monotonicMs() < clockAwaitedMs ? 'awaited' : 'unsynchronised';
+  const state = isSynchronised ? 'synchronised' : hasService ? lacking : 'unmanaged';
+  const report: ClockReport = { state, offsetMs };
+  await local.write(
+    `${paths.heartbeats}/${agentReports.clock}`,
+    JSON.stringify(report),
+    readableToAll,
+  );
+  shared.clock = report;
+}
+
+/** Each question starts systemd-timedated, which logs that. */
+const askEveryMs: Readonly<Record<ClockState, number>> = {
+  synchronised: hourMs,
+  awaited: 2000,
+  unsynchronised: minuteMs,
+  unmanaged: 4 * minuteMs,
+};
+
+export function checkClock(ports: ClockPorts): Task {
+  const { clock, monotonicMs, shared } = ports;
+  return {
+    name: 'clock',
+    roles: membersOnly,
+    everyMs: () => {
+      const { state, offsetMs } = shared.clock;
+      if (hasClockJumped(clock.now() - monotonicMs(), offsetMs)) return 0;
+      // The time service may start after the agent.
+      return askEveryMs[
+        state === 'unmanaged' && monotonicMs() < clockAwaitedMs ? 'awaited' : state
+      ];
+    },
+    deadlineMs: 5 * minuteMs,
+    run: async () => {
+      await reportClock(ports);
+      return {
+        notes:
+          shared.clock.state === 'unsynchronised'
+            ? ['the clock is not synchronised: see "timedatectl"']
+            : [],
+      };
+    },
+  };
+}

@@ -1,0 +1,36 @@
+import type { Fault } from '@krillmanager/core';
+import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
+import { hasSettings, settingsOf } from '../reconcile/view.ts';
+import type { Task } from './task.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+export const revertTasks = ({
+  checkReverts,
+  served,
+  local,
+}: Pick<TaskPorts, 'checkReverts' | 'served' | 'local'>): readonly Task[] => [
+  {
+    name: 'brick-stamps',
+    roles: membersOnly,
+    everyMs: minuteMs,
+    deadlineMs: 15 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && settingsOf(view).nodes.length > 1,
+    // A revert is found only if the stamps have risen since the snapshot.
+    dependsOn: async () => JSON.stringify(await served.rrdp()),
+    run: async () => void (await checkReverts()),
+  },
+  {
+    name: 'outvoted-data',
+    roles: membersOnly,
+    everyMs: 10_000,
+    deadlineMs: 5 * minuteMs,
+    run: async () => ({ faults: (await local.list(paths.outvoted)).map(outvoted) }),
+  },
+];
+
+const outvoted = (name: string): Fault =>
+  fault(
+    'brick-outvoted',
+    'the other nodes were reverted, and went on while this one was down: Krill lacks the changes since their snapshot',
+    `get them back with "krillmanager restore ${paths.outvoted}/${name}" on this node, or go on without them with "krillmanager reissue". Then remove that directory`,
+  );

@@ -1,0 +1,30 @@
+import { expect, test } from '@jest/globals';
+import { repairSwarmState } from './swarm-state.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+const manager = { manager: true, volume: true, majority: true, seenMs: 100, skewMs: 0 };
+
+test.each([
+  ['both others have a leader', true, manager, [true]],
+  ['another one has no leader', true, { ...manager, manager: false }, [false]],
+  ['another one is silent', true, { ...manager, seenMs: 60_000 }, [false]],
+  ['dockerd is down for another reason', false, manager, []],
+])(
+  "the Swarm's state is discarded only with a quorum: %s",
+  async (_, hasCrashed, other, expected) => {
+    const discarded: boolean[] = [];
+    const { after } = tryTasks(repairSwarmState, {
+      raftState: {
+        hasCrashed: async () => hasCrashed,
+        restart: async (is) => void discarded.push(is),
+      },
+      link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
+    });
+    const { faults } = await after(0, {
+      containers: null,
+      memory: { settings: { nodes: ['a', 'b', 'c'] } },
+    });
+    expect(discarded).toEqual(expected);
+    expect(faults).toHaveLength(Number(discarded[0] === false));
+  },
+);

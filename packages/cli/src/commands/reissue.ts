@@ -1,0 +1,38 @@
+import { randomUUID } from 'node:crypto';
+import { reissueOnly, reissuePace, timeText } from '@krillmanager/core';
+import { describeOthers } from '../restore/describe-others.ts';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { presentCluster } from '../run/present-cluster.ts';
+
+/** Makes relying parties and parents accept Krill's data, after the servers or their clock went back. */
+export async function reissueCommand(context: Context): Promise<number> {
+  const { machine, options, say, print } = context;
+  machine.requireRoot('krillmanager reissue');
+  const { domains, krill } = (await presentCluster(machine)).settings;
+  say("Reading Krill's CAs …");
+  const others = await machine.otherParties(`https://${domains.krill}/`);
+  const lost = [
+    `the clock must be right, or no ROA stays valid. It shows ${timeText(machine.clock.now())}`,
+    ...(krill.mode === 'third-party'
+      ? []
+      : ['a new RRDP session begins, so all relying parties fetch the snapshot']),
+    ...describeOthers({ ...others, children: [], publishers: [] }, []),
+  ];
+  const toTell = describeOthers({ ...others, withParents: [] }, []).map(
+    (line) => `After a revert, ${line}.`,
+  );
+  if (options.dryRun && !options.json) machine.stdout.write(`${[...lost, ...toTell].join('\n')}\n`);
+  return changeCluster(context, {
+    name: 'reissue',
+    scope: reissueOnly(randomUUID(), others.withParents),
+    desired: () => presentCluster(machine),
+    planFields: { others },
+    confirm: () => context.confirm({ what: 'Reissuing all manifests', lost, word: 'reissue' }),
+    isConfirmed: () => true,
+    finish: (_desired, steps) =>
+      print({ event: 'finished', ok: true, steps, others }, `${[goesOn, ...toTell].join('\n')}\n`),
+  });
+}
+
+const goesOn = `Reissued. Beyond ${reissuePace.cas} CAs, Krill goes on by itself, and "krillmanager status" counts those that are left.`;

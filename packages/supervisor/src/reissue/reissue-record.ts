@@ -1,0 +1,31 @@
+import { existsSync } from 'node:fs';
+import type { ReissueRecord } from '@krillmanager/core';
+import { reissueSchema } from '@krillmanager/core';
+import { writeDurably } from '@krillmanager/host';
+import type { Places } from '../paths.ts';
+import { readGuarded } from '../records.ts';
+import { Refusal } from '../refusal.ts';
+import { readClock } from './clock.ts';
+
+export async function readReissue(places: Places): Promise<ReissueRecord> {
+  try {
+    return (await readGuarded(places.reissue, reissueSchema)) ?? { because: null, order: null };
+  } catch (error) {
+    // One reissue too many does no harm, and replaces the damaged record.
+    if (error instanceof Refusal) return { because: 'boot', order: null };
+    throw error;
+  }
+}
+
+export const writeReissue = (places: Places, record: ReissueRecord, wanted: AbortSignal) =>
+  writeDurably(places.reissue, JSON.stringify(record), { mode: 0o600, wanted });
+
+/**
+ * Nothing shows whether servers that were all down have been reverted to a snapshot. So the CAs reissue.
+ * Call it with the locks held, before Krill answers.
+ */
+export async function recordColdStart(places: Places, wanted: AbortSignal): Promise<void> {
+  if (existsSync(places.krillSeen) || (await readClock(places)) === null) return;
+  const record = await readReissue(places);
+  if (record.because === null) await writeReissue(places, { ...record, because: 'boot' }, wanted);
+}

@@ -1,0 +1,151 @@
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, test } from '@jest/globals';
+import type { ClockState } from '@krillmanager/core';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { placesBelow } from '../paths.ts';
+import { apiWith } from '../testing/answers-of-krill.ts';
+import { clockOffsetMs } from './clock.ts';
+import { readReissue, recordColdStart } from './reissue-record.ts';
+import { Reissuer } from './reissuer.ts';
+
+const never = new AbortController().signal;
+
+function krillWith(count: number) {
+  const places = placesBelow(temporaryDirectory());
+  const put = (path: string, record: object | string = ''): void => {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, JSON.stringify(record));
+  };
+  put(places.state);
+  const state = {
+    serialAtMs: Date.now(),
+    failing: '',
+    cas: Array.from({ length: count }, (_, at) => ({ handle: `c${at}` })),
+  };
+  const calls: string[] = [];
+  const api = apiWith(async (path, method) => {
+    if (path.includes(`/${state.failing}/`)) return null;
+    if (method === 'POST') calls.push(path.replace(/^.api.v1.\w+./, ''));
+    if (path.endsWith('session_reset')) state.serialAtMs = Date.now();
+    return Buffer.from(JSON.stringify({ cas: state.cas, last_update: new Date(state.serialAtMs) }));
+  });
+  const start = () => new Reissuer({ places, api, say: () => undefined }, never);
+  let reissuer = start();
+  const clockIs = (state: ClockState, jumpedMs = 0) =>
+    put(places.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });
+  clockIs('synchronised');
+  return {
+    places,
+    state,
+    put,
+    clockIs,
+    findings: () => reissuer.findings,
+    start: async () => {
+      await recordColdStart(places, never);
+      reissuer = start();
+    },
+    /** The calls of a look after so many minutes. */
+    at: async (minutes: number) => {
+      await reissuer.look(minutes * minuteMs);
+      return calls.splice(0);
+    },
+  };
+}
+
+const round = ['ta/reissue', 'c0/reissue'];
+const inNewSession = ['session_reset', ...round, 'c0/sync/parents'];
+
+test('after all nodes were down, each CA reissues twice, more than five minutes apart', async () => {
+  const { start, at } = krillWith(1);
+  await start();
+  expect([await at(0), await at(5), await at(7), await at(60)]).toEqual([round, [], round, []]);
+});
+
+test('a failover reissues nothing, but takes up an interrupted reissue', async () => {
+  const [calm, busy] = [krillWith(1), krillWith(1)];
+  await busy.start();
+  await busy.at(0);
+  for (const { put, places, start } of [calm, busy]) {
+    put(places.krillSeen);
+    await start();
+  }
+  expect([await calm.at(1), await busy.at(1)]).toEqual([[], round]);
+});
+
+test('many CAs reissue at the pace of a restore', async () => {
+  const { start, at, findings } = krillWith(149);
+  await start();
+  expect([(await at(0)).length, (await at(4)).length]).toEqual([100, 0]);
+  expect(findings().notes).toEqual(['Krill reissues its manifests: 50 CAs to go']);
+  expect(await at(5)).toHaveLength(50);
+});
+
+test.each<[ClockState, number]>([
+  ['unsynchronised', 0],
+  ['unmanaged', 0],
+  ['synchronised', 2 * hourMs],
+])(
+  'with a clock that is %s and has jumped by %i ms, only the command reissues',
+  async (state, jumpedMs) => {
+    const { start, at, findings, clockIs, put, places } = krillWith(1);
+    clockIs(state, jumpedMs);
+    await start();
+    expect(await at(0)).toEqual([]);
+    expect(findings()).toEqual({
+      faults: [],
+      notes: [expect.stringContaining('"krillmanager reissue"')],
+    });
+    put(places.reissueOrder, { id: 'by another clock', atMs: Date.now() - hourMs });
+    expect(await at(1)).toEqual([]);
+    put(places.reissueOrder, { id: 'now', atMs: Date.now() });
+    expect([await at(2), await at(9), await at(20)]).toEqual([inNewSession, round, []]);
+    expect(await readReissue(places)).toEqual({ because: null, order: 'now' });
+  },
+);
+
+test('a clock behind the data is a fault. Once it is synchronised, tasks come forward', async () => {
+  const { at, findings, clockIs, put, places, state } = krillWith(1);
+  const pending = `${places.data}/tasks/pending`;
+  state.serialAtMs += 2 * hourMs;
+  put(`${pending}/${state.serialAtMs + 10 * hourMs}-sync_c0_with_parent_p`);
+  clockIs('unsynchronised');
+  expect(await at(0)).toEqual([]);
+  expect(findings().faults).toMatchObject([{ code: 'clock-behind' }]);
+  clockIs('synchronised');
+  expect(await at(1)).toEqual(inNewSession);
+  expect(findings().faults).toEqual([]);
+  expect((Number.parseInt(String(readdirSync(pending)), 10) - Date.now()) / hourMs).toBeCloseTo(
+    10,
+    1,
+  );
+});
+
+test("the usual difference between two nodes' clocks is no jump", async () => {
+  const { at, state, put, places } = krillWith(1);
+  state.serialAtMs += 55_000;
+  put(`${places.data}/tasks/pending/${state.serialAtMs + hourMs}-all_cas_renew_objects_if_needed`);
+  expect(await at(0)).toEqual([]);
+});
+
+test('a CA that fails holds up no other, and is a fault until it is gone', async () => {
+  const { start, at, state, findings } = krillWith(2);
+  state.failing = 'c0';
+  await start();
+  expect(await at(0)).toEqual(['ta/reissue', 'c1/reissue']);
+  for (const minutes of [1, 2, 3, 4]) await at(minutes);
+  expect(findings().faults).toMatchObject([
+    { code: 'reissue-fails', what: expect.stringContaining('c0') },
+  ]);
+  state.cas.shift();
+  await at(5);
+  expect(findings()).toEqual({ faults: [], notes: [] });
+});
+
+test('a damaged record does not keep Krill from starting', async () => {
+  const { start, at, put, places } = krillWith(1);
+  put(places.reissue, 'damaged');
+  await start();
+  expect(await at(0)).toEqual(round);
+});

@@ -1,0 +1,199 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ReissueRecord } from '@krillmanager/core';
+import {
+  count,
+  durationText,
+  type Fault,
+  fault,
+  hasClockJumped,
+  messageOf,
+  minuteMs,
+  reissueOrderSchema,
+  reissuePace,
+} from '@krillmanager/core';
+import { ifAnswered } from '@krillmanager/krill-api';
+import { advanceTasks, readSchedulersTime } from '@krillmanager/krill-data';
+import { lateLooks } from '../policy.ts';
+import { readGuarded } from '../records.ts';
+import type { Supervision } from '../supervision.ts';
+import { clockOffsetMs, isSynchronised } from './clock.ts';
+import { readReissue, writeReissue } from './reissue-record.ts';
+
+/** The clocks of two nodes may differ this much. */
+const toleratedMs = minuteMs;
+/**
+ * Relying parties also want a later thisUpdate, and Krill dates it back by five minutes. So they may
+ * refuse the first round. The second one also brings a delta to those that saw the first one's serial
+ * before a revert.
+ */
+const repeatAfterMs = 5 * minuteMs + 10_000;
+/** An older order says nothing about the clock. */
+const confirmsForMs = 5 * minuteMs;
+
+interface Round {
+  readonly left: Set<string>;
+  readonly isRepeat: boolean;
+  /** Monotonic. */
+  dueMs: number;
+}
+
+/**
+ * Lets all CAs reissue after Krill's data or the clock may have gone back (docs/adr/0035). It does
+ * nothing while the clock is in doubt. The next Krill begins an interrupted reissue again.
+ */
+export class Reissuer {
+  readonly #krill: Pick<Supervision, 'places' | 'api' | 'say'>;
+  readonly #over: AbortSignal;
+  #record: ReissueRecord = { because: null, order: null };
+  #isLoaded = false;
+  #round: Round | null = null;
+  /** The last order that was seen, and the clock that it has confirmed. */
+  #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
+  #aheadMs = 0;
+  #isInDoubt = false;
+  #failure: { readonly why: string; readonly times: number } | null = null;
+
+  /** @param over aborts when Krill has ended */
+  constructor(krill: Pick<Supervision, 'places' | 'api' | 'say'>, over: AbortSignal) {
+    this.#krill = krill;
+    this.#over = over;
+  }
+
+  /** Until Krill ends. Never rejects. */
+  async run(everyMs: number): Promise<void> {
+    while (!this.#over.aborted) {
+      await this.look();
+      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
+    }
+  }
+
+  /** @param nowMs monotonic */
+  async look(nowMs = performance.now()): Promise<void> {
+    try {
+      await this.#advance(nowMs);
+    } catch (error) {
+      this.#failure = { why: messageOf(error), times: (this.#failure?.times ?? 0) + 1 };
+    }
+  }
+
+  get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
+    const { because } = this.#record;
+    if (because === null) return { faults: [], notes: [] };
+    if (this.#isInDoubt) return describeDoubt(because, this.#aheadMs);
+    const { why = '', times = 0 } = this.#failure ?? {};
+    const left = this.#round?.isRepeat === false ? this.#round.left.size : 0;
+    return {
+      faults:
+        times < lateLooks ? [] : [fault('reissue-fails', why, 'see "krillmanager logs krill"')],
+      notes: left === 0 ? [] : [`Krill reissues its manifests: ${count(left, 'CA')} to go`],
+    };
+  }
+
+  async #advance(nowMs: number): Promise<void> {
+    const { places, api, say } = this.#krill;
+    if (!this.#isLoaded) [this.#record, this.#isLoaded] = [await readReissue(places), true];
+    await this.#takeOrder();
+    // Without an own repository, there is no answer.
+    const stats = await ifAnswered(api.repositoryStats());
+    const serialAheadMs = stats === null ? 0 : Date.parse(stats.last_update) - Date.now();
+    this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(places.data)) - Date.now());
+    if (this.#aheadMs > toleratedMs) await this.#demand('clock');
+    if (this.#record.because === null) this.#failure = null;
+    if (this.#record.because === null || !(await this.#trustsClock())) return;
+    if (this.#round === null) {
+      say(`reissuing all manifests: ${reasons[this.#record.because]}`);
+      const isOrdered = this.#order !== null && this.#order.id !== this.#record.order;
+      // Krill makes no serial before the time of its last one, except in a new session.
+      if (serialAheadMs > toleratedMs || (isOrdered && stats !== null)) await api.resetSession();
+      if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
+      this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
+    }
+    if (nowMs >= this.#round.dueMs) await this.#continueRound(this.#round, nowMs);
+  }
+
+  async #takeOrder(): Promise<void> {
+    const order = await readGuarded(this.#krill.places.reissueOrder, reissueOrderSchema).catch(
+      () => null,
+    );
+    if (order === null || order.id === (this.#order?.id ?? this.#record.order)) return;
+    await this.#demand('order');
+    const confirms = Math.abs(Date.now() - order.atMs) < confirmsForMs;
+    this.#order = { id: order.id, offsetMs: confirms ? clockOffsetMs() : null };
+  }
+
+  async #demand(because: Reason): Promise<void> {
+    this.#round = null;
+    await this.#store({ because });
+  }
+
+  async #trustsClock(): Promise<boolean> {
+    const confirmed = this.#order?.offsetMs ?? null;
+    const isConfirmed = confirmed !== null && !hasClockJumped(clockOffsetMs(), confirmed);
+    this.#isInDoubt = !isConfirmed && !(await isSynchronised(this.#krill.places));
+    return !this.#isInDoubt;
+  }
+
+  async #continueRound(round: Round, nowMs: number): Promise<void> {
+    const { api, say } = this.#krill;
+    const [present, errors, beganMs] = [await this.#listCas(), [] as unknown[], performance.now()];
+    const asksParents = this.#record.because !== 'boot' && !round.isRepeat;
+    round.dueMs = nowMs;
+    for (const ca of [...round.left].slice(0, reissuePace.cas)) {
+      if (this.#over.aborted || !(await this.#trustsClock())) return;
+      round.left.delete(ca);
+      if (!present.has(ca)) continue;
+      try {
+        await api.reissue(ca);
+        if (asksParents && ca !== anchor) await api.sync(ca, 'parents');
+        round.dueMs += reissuePace.everyMs / reissuePace.cas;
+      } catch (error) {
+        // It goes to the end, so that it holds up no other CA.
+        round.left.add(ca);
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
+    this.#failure = null;
+    if (this.#order !== null) await this.#store({ order: this.#order.id });
+    if (round.left.size > 0) return;
+    say(`all manifests are reissued${round.isRepeat ? ' again' : ''}`);
+    if (round.isRepeat) await this.#store({ because: null });
+    const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
+    this.#round = round.isRepeat ? null : { left: present, isRepeat: true, dueMs };
+  }
+
+  async #listCas(): Promise<Set<string>> {
+    return new Set([anchor, ...(await this.#krill.api.cas())]);
+  }
+
+  async #store(change: Partial<ReissueRecord>): Promise<void> {
+    const record = { ...this.#record, ...change };
+    if (record.because === this.#record.because && record.order === this.#record.order) return;
+    await writeReissue(this.#krill.places, record, this.#over);
+    this.#record = record;
+  }
+}
+
+/** The trust anchor of a test bed. Without one, Krill ignores the call. */
+const anchor = 'ta';
+
+type Reason = NonNullable<ReissueRecord['because']>;
+
+const reasons: Readonly<Record<Reason, string>> = {
+  boot: 'all nodes were down',
+  clock: "the clock was behind Krill's data",
+  order: 'the operator has asked for it',
+};
+
+/** A reboot is no fault, because it is seldom a revert. */
+function describeDoubt(because: Reason, aheadMs: number): Reissuer['findings'] {
+  const why =
+    aheadMs > toleratedMs
+      ? `the clock is ${durationText(aheadMs)} behind Krill's data`
+      : reasons[because];
+  const what = `a reissue of all manifests is due, because ${why}. It waits for a synchronised clock`;
+  const todo = 'see "timedatectl". If the clock is right, run "krillmanager reissue"';
+  return because === 'clock'
+    ? { faults: [fault('clock-behind', what, todo)], notes: [] }
+    : { faults: [], notes: [`${what}; ${todo}`] };
+}

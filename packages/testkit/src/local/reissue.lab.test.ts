@@ -1,0 +1,180 @@
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import type { ClockState } from '@krillmanager/core';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import {
+  findGone,
+  findLostCas,
+  findOtherParties,
+  prepareData,
+  readSchedulersTime,
+} from '@krillmanager/krill-data';
+import type { Places } from '@krillmanager/supervisor/paths';
+import { placesBelow } from '@krillmanager/supervisor/paths';
+import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
+import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
+import { Reissuer } from '@krillmanager/supervisor/reissue/reissuer';
+import { routerRequest } from '../../../audit/src/testing/programs.ts';
+import { RelyingParty, validate } from '../proof/relying-party.ts';
+import { eventually, waitUntil } from '../proof/until.ts';
+import { temporaryDirectory } from '../temporary-directory.ts';
+import { startLocalNode } from './local-node.ts';
+
+// Only Krill gets a wrong clock. The validators have the true one, and keep their caches throughout.
+
+jest.setTimeout(10 * minuteMs);
+
+const ends = new AsyncDisposableStack();
+const never = new AbortController().signal;
+let node: Awaited<ReturnType<typeof startLocalNode>>;
+let krill: typeof node.krill;
+let places: Places;
+let validators: readonly RelyingParty[];
+const krillc = (line: string): string => krill.krillc(...line.split(' '));
+const roa = (verb: 'add' | 'remove', as: number) =>
+  krillc(`roas update --ca benchmark-0 --${verb} 10.0.0.0/24=>${as}`);
+
+beforeAll(async () => {
+  const dir = temporaryDirectory();
+  node = await startLocalNode(dir, { cas: 2, roas: 1 }, ends);
+  krill = node.krill;
+  const records = {
+    clock: `${dir}/clock`,
+    reissue: `${dir}/reissue`,
+    reissueOrder: `${dir}/order`,
+  };
+  places = { ...placesBelow(dir), ...records, data: krill.data };
+  validators = (['rpki-client', 'routinator'] as const).map(
+    (name) => new RelyingParty(name, 'rrdp', node.repository),
+  );
+  for (const each of validators) ends.defer(() => each.remove());
+  await validatorsAgree();
+});
+afterAll(() => ends.disposeAsync());
+
+async function restart(variables: Record<string, string> = {}, meanwhile = (): unknown => null) {
+  await krill.stop();
+  meanwhile();
+  await prepareData(krill.data, { publishes: true, suspends: false }, never);
+  krill = await node.startKrill(variables);
+}
+
+async function configured(): Promise<readonly string[]> {
+  const roas = await Promise.all((await krill.api.cas()).map((ca) => krill.api.roas(ca)));
+  return roas
+    .flat()
+    .map((each) => `${Object(each).prefix} => AS${Object(each).asn}`)
+    .sort();
+}
+
+async function validatorsAgree(): Promise<void> {
+  const wanted = String(await configured());
+  for (const each of validators)
+    await eventually(
+      () => each.run(),
+      ({ vrps }) => String(vrps) === wanted,
+      minuteMs,
+    );
+}
+
+/** @param aheadMs of Krill's clock */
+async function awaitServed(aheadMs = 0): Promise<void> {
+  const isDue = (path: string) =>
+    Number(/\/(\d+)-[^/]+$/.exec(path)?.[1]) < Date.now() + aheadMs + 2000;
+  for (const _ of ['first look', 'second look']) {
+    await sleep(600);
+    await waitUntil(() => !globSync(`${krill.data}/tasks/*/*`).some(isDue));
+  }
+  const { session, serial } = await krill.api.repositoryStats();
+  const served = () => readFileSync(`${krill.data}/../../publish/rrdp/notification.xml`, 'utf8');
+  await waitUntil(() => served().includes(`${session}/${serial}/`));
+}
+
+const clockIs = (state: ClockState) =>
+  writeFileSync(places.clock, JSON.stringify({ state, offsetMs: clockOffsetMs() }));
+const newReissuer = () => new Reissuer({ places, api: krill.api, say: () => undefined }, never);
+
+test('after a revert, validators take the ROAs of the new history, in the same session', async () => {
+  const { data } = krill;
+  await restart({}, () => execFileSync('cp', ['-a', data, `${data}.snapshot`]));
+  const { session } = await krill.api.repositoryStats();
+  for (const as of [65101, 65102, 65103]) roa('add', as);
+  await validatorsAgree();
+  const { serial } = await krill.api.repositoryStats();
+  await restart({}, () => execFileSync('sh', ['-c', `rm -r ${data}; mv ${data}.snapshot ${data}`]));
+  roa('add', 65111);
+  // krillsync is not reverted here. Another CA brings the serial past the one that it has.
+  for (let as = 65120; (await krill.api.repositoryStats()).serial <= serial; as += 1) {
+    krillc(`roas update --ca benchmark-1 --add 10.0.1.0/24=>${as}`);
+    await sleep(1000);
+  }
+  await awaitServed();
+  for (const each of validators)
+    expect((await each.run()).vrps).toContain('10.0.0.0/24 => AS65101');
+
+  clockIs('synchronised');
+  await recordColdStart(places, never);
+  await newReissuer().look();
+  await validatorsAgree();
+  expect(await krill.api.repositoryStats()).toMatchObject({ session });
+});
+
+test.each([2, 48, 2400])(
+  'after a clock that was %i hours ahead, all objects become valid',
+  async (hours) => {
+    const [faketime] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
+    await restart({
+      LD_PRELOAD: `${process.env['LD_PRELOAD']} ${faketime}`,
+      FAKETIME: `+${hours}h`,
+      FAKETIME_DONT_FAKE_MONOTONIC: '1',
+    });
+    roa('add', 70_000 + hours);
+    krillc(`aspas add --ca testbed --aspa AS${hours}=>AS64496`);
+    krillc(
+      `bgpsec add --ca testbed --asn AS${hours} --csr ${routerRequest(`${krill.data}-router`)}`,
+    );
+    krillc(`children update --ca testbed --child benchmark-0 --asn AS${hours} --ipv4 10.0.0.0/24`);
+    krillc('bulk refresh');
+    await awaitServed(hours * hourMs);
+    for (const each of validators) expect((await each.run()).vrps).not.toEqual(await configured());
+
+    await restart();
+    roa('add', 80_000 + hours);
+    const reissuer = newReissuer();
+    clockIs('unsynchronised');
+    await reissuer.look();
+    expect(reissuer.findings.faults).toMatchObject([{ code: 'clock-behind' }]);
+    clockIs('synchronised');
+    await reissuer.look();
+    await validatorsAgree();
+    expect(reissuer.findings).toEqual({ faults: [], notes: [] });
+    expect(await readSchedulersTime(krill.data)).toBeLessThan(Date.now() + 1000);
+    await awaitServed();
+    const { log } = await validate('rpki-client', 'rrdp', node.repository);
+    expect(log).not.toMatch(/not yet valid|[1-9] (invalid|failed)/);
+  },
+);
+
+test('a restore does not name a deleted CA that it brings back', async () => {
+  const [{ data }, backup] = [krill, `${krill.data}.backup`];
+  await restart({}, () => execFileSync('cp', ['-a', data, backup]));
+  krillc('delete --ca benchmark-1');
+  await awaitServed();
+  const address = 'https://krill.lab/';
+  expect((await findOtherParties(data, address)).children).toEqual(['benchmark-1']);
+  expect(await findGone(backup, await findOtherParties(backup, address), data)).toEqual([]);
+  expect(await findLostCas(data, Date.now())).toEqual([]);
+});
+
+test('a CA without its directory is found, and the named commands finish its deletion', async () => {
+  rmSync(`${krill.data}/cas/benchmark-0`, { recursive: true });
+  expect(await findLostCas(krill.data, Date.now())).toEqual(['benchmark-0']);
+  krillc('add --ca benchmark-0');
+  krillc('delete --ca benchmark-0');
+  expect(await findLostCas(krill.data, Date.now())).toEqual([]);
+  krillc('children remove --ca testbed --child benchmark-0');
+  krillc('pubserver publishers remove --publisher benchmark-0');
+  await validatorsAgree();
+});
