@@ -21,6 +21,25 @@ interface ActiveKey {
   };
 }
 
+export interface RoaPayload {
+  readonly asn: number;
+  readonly prefix: string;
+  readonly max_length: number;
+}
+
+export interface RoaUpdate {
+  readonly added: readonly (RoaPayload & { readonly comment?: string })[];
+  readonly removed: readonly RoaPayload[];
+}
+
+/** A ROA or an announced route, in Krill's comparison with BGP. */
+export interface BgpEntry {
+  readonly asn: number;
+  readonly prefix: string;
+  /** Such as "roa_seen" or "announcement_invalid_asn". */
+  readonly state: string;
+}
+
 export interface Issue {
   readonly msg: string;
 }

@@ -1,4 +1,5 @@
 import type {
+  BgpEntry,
   CaInfo,
   CaIssues,
   Exchanges,
@@ -6,6 +7,7 @@ import type {
   ParentStatus,
   RepositoryDetails,
   RepositoryStats,
+  RoaUpdate,
 } from './answers.ts';
 import type { KrillTransport } from './transports.ts';
 
@@ -35,6 +37,10 @@ export function krillApi(send: KrillTransport) {
     addCa: (handle: string) => post('cas', { handle }),
     ca: (ca: string) => get<CaInfo>(`cas/${ca}`),
     roas: (ca: string) => get<readonly unknown[]>(`cas/${ca}/routes`),
+    updateRoas: (ca: string, update: RoaUpdate) => post(`cas/${ca}/routes`, update),
+    /** Changes nothing. It considers only ROAs and routes within the prefixes of the update. */
+    analyseRoas: async (ca: string, update: RoaUpdate): Promise<readonly BgpEntry[]> =>
+      JSON.parse(String(await post(`cas/${ca}/routes/analysis/dryrun`, update))),
     /** XML of RFC 8183. */
     request: (ca: string, as: 'child' | 'publisher') =>
       send(`/api/v1/cas/${ca}/id/${as}_request.xml`, 'GET'),

@@ -44,3 +44,4 @@ export {
   readPendingPublishing,
   readSchedulersTime,
 } from './tasks.ts';
+export { byVersion } from './version.ts';

@@ -35,6 +35,8 @@ export interface CaConfiguration {
   readonly routerKeys: ReadonlySet<string>;
   /** As Krill stores them: "192.0.2.0/24-24 => 64496". */
   readonly roas: ReadonlySet<string>;
+  /** Of those ROAs that have one. */
+  readonly comments: ReadonlyMap<string, string>;
   /** When each ROA, router key and ASPA ("AS64496") last changed, if that was since the given time. */
   readonly changedAtMs: ReadonlyMap<string, number>;
   /** The same for its keys, certificates and repository; 0 if they did not change since then. */
@@ -71,12 +73,13 @@ const snapshotFile = z.object({
   children: z.record(z.string(), child),
   aspas: z.object({ attestations: z.record(z.string(), aspa) }).optional(),
   bgpsec_defs: names.optional(),
-  routes: z.object({ map: names }),
+  routes: z.object({ map: z.record(z.string(), z.object({ comment: z.string().nullish() })) }),
 });
 
 const event = z.object({
   type: z.string(),
   auth: z.string().optional(),
+  comment: z.string().nullish(),
   child: z.string().optional(),
   id: identity.optional(),
   ki: z.string().optional(),
@@ -146,6 +149,7 @@ export async function readCaConfiguration(
   for (const { atMs, events } of commands) {
     for (const each of events) {
       applyToIdentities(found, each);
+      applyToComments(found, each);
       const changed = applyToPayloads(found, each);
       if (atMs < sinceMs) continue;
       if (changed !== null) found.changedAtMs.set(changed, atMs);
@@ -172,6 +176,11 @@ function storedState(stored: z.infer<typeof snapshotFile> | null) {
       ),
     ),
     roas: new Set(Object.keys(stored?.routes.map ?? {})),
+    comments: new Map(
+      Object.entries(stored?.routes.map ?? {}).flatMap(([roa, { comment }]) =>
+        comment ? [[roa, comment]] : [],
+      ),
+    ),
     aspas: new Map(aspas.map(({ customer, providers }) => [customer, new Set(providers)])),
     routerKeys: new Set(Object.keys(stored?.bgpsec_defs ?? {})),
     changedAtMs: new Map<string, number>(),
@@ -186,6 +195,12 @@ function applyToIdentities(found: State, { type, id, child = '', ki = '' }: Even
   if (type === 'child_certificate_issued') found.childByKey.set(ki, child);
   if (type === 'child_suspended') found.suspended.add(child);
   if (type === 'child_unsuspended' || type === 'child_removed') found.suspended.delete(child);
+}
+
+function applyToComments({ comments }: State, { type, auth = '', comment }: Event): void {
+  if (!type.startsWith('route_authorization_')) return;
+  if (comment) comments.set(auth, comment);
+  else comments.delete(auth);
 }
 
 /** @returns what it has changed. A new comment changes nothing that is published. */
