@@ -1,4 +1,7 @@
+export { isShare } from '@krillmanager/krillsync/objects';
 export { type Audited, auditCas } from './audit-cas.ts';
 export { isPlainUri } from './published-files.ts';
 export { reviewHold } from './review-hold.ts';
+export { configuredRoa, publishedRoa } from './roa-text.ts';
 export { makeDirectory, type Shell } from './shell.ts';
+export { readSnapshot } from './snapshot-payloads.ts';

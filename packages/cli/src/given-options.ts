@@ -16,6 +16,8 @@ type Text =
   | 'tail'
   | 'since'
   | 'until'
+  | 'ca'
+  | 'from'
   | 'caFile'
   | 'rsync'
   | 'textfile'
@@ -34,6 +36,7 @@ type Flag =
   | 'follow'
   | 'rollback'
   | 'lastCopy'
+  | 'allowRemoval'
   | 'local';
 
 /** The options of all commands. Each command reads its own. `input` is false with --no-input. */
@@ -89,7 +92,7 @@ function refuseUnknown(above: Command, command: Command): void {
 }
 
 /** e.g. "config show". */
-const nameOf = (command: Command): string =>
+export const nameOf = (command: Command): string =>
   [command, ...ancestorsOf(command)]
     .slice(0, -1)
     .map((each) => each.name())

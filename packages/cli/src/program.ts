@@ -21,11 +21,12 @@ import { renewCommand } from './commands/renew.ts';
 import { replaceKeysCommand } from './commands/replace-keys.ts';
 import { reportCommand } from './commands/report.ts';
 import { restoreCommand } from './commands/restore.ts';
+import { roasApply, roasExport } from './commands/roas.ts';
 import { restartCommand, startCommand, stopCommand } from './commands/running.ts';
 import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { versionCommand } from './commands/version.ts';
-import { givenOptions, spellSlave, takeValuesOnce } from './given-options.ts';
+import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { asksForJson } from './render/report-error.ts';
@@ -123,13 +124,14 @@ export async function runProgram(
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
     return command.action(async () => {
-      requireRole(machine, roles, name);
+      requireRole(machine, roles, nameOf(command));
       code = await run(contextOf(machine, givenOptions(command)), ...command.args);
     });
   };
   addCommands(program, add);
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
+  addRoas(program, add);
   // It checks the role itself, because `config user` needs no Krill.
   add(program, 'krillc', allRoles, [], krillcCommand)
     .description("Krill's own command line, connected to the Krill of this cluster")
@@ -278,6 +280,24 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
   )
     .description('fetch the repository as relying parties do, from every address of its name')
     .argument('[url]', "the notification's URL (default: that of this cluster)");
+}
+
+function addRoas(program: Command, add: Add): void {
+  const roas = program.command('roas').description('export the ROAs as CSV, or apply such a file');
+  const ofExport = [
+    new Option('--ca <name>', 'only this CA'),
+    new Option('--from <backup>', 'read an archive of "backup" instead of the cluster'),
+  ];
+  add(roas, 'export', membersOnly, [...ofExport, json], roasExport).description(
+    'print the configured ROAs as sorted CSV',
+  );
+  const ofApply = [
+    new Option('--ca <name>', 'only this CA; needed if the file has no column "ca"'),
+    new Option('--allow-removal', "with --yes: also confirm a removal above the hold's limits"),
+  ];
+  add(roas, 'apply', membersOnly, [...ofApply, dryRun, yes, noInput, json], roasApply)
+    .description('make the CAs that the file names equal to it')
+    .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV");
 }
 
 function addConfig(program: Command, add: Add): void {

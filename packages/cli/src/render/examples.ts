@@ -36,6 +36,16 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager probe --textfile=/var/lib/prometheus/node-exporter/probe.prom',
     'krillmanager probe --json --ca-file=authority.pem https://rrdp.example.net/rrdp/notification.xml',
   ],
+  roas: ['krillmanager roas export >roas.csv', 'krillmanager roas apply roas.csv'],
+  export: [
+    'krillmanager roas export >roas.csv',
+    'krillmanager roas export --ca example --from /mnt/backups/krill.tgz --json',
+  ],
+  apply: [
+    'krillmanager roas apply roas.csv --dry-run',
+    'krillmanager roas apply roas.csv --yes --json',
+    'krillmanager roas apply vrps.csv --ca example',
+  ],
   accept: [
     'krillmanager accept --dry-run',
     'krillmanager accept',

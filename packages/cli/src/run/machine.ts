@@ -123,6 +123,12 @@ function openParts(machine: Machine) {
       },
     },
 
+    /** Krill's API and data directory, and the RRDP directory that this node serves. */
+    roaSources: () => ({
+      api: krillApi(throughNginx(machine.files, 5 * minuteMs)),
+      data: join(paths.volume, onVolume.krillData),
+      served: join(paths.publish, 'rrdp'),
+    }),
     copies: clusterCopies(machine),
     auditCas: auditHere(machine.containers),
     krillData: openKrillData(paths.volume, machine.files),

@@ -191,6 +191,7 @@ const notSimulated = {
   uploadLogs: refuse,
   compareCopies: refuse,
   audit: refuse,
+  roaSources: refuse,
   copies: { list: refuse, replaceFile: refuse },
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };

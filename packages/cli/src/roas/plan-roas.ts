@@ -1,0 +1,85 @@
+import { NodeErrors, printable, UserError } from '@krillmanager/core';
+import type { RoaUpdate } from '@krillmanager/krill-api';
+import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
+import type { RoaFile } from './roa-csv.ts';
+
+export interface ObservedCa {
+  readonly present: readonly Roa[];
+  /** Whether its certificates have this prefix. */
+  readonly holds: (prefix: string) => boolean;
+}
+
+/** Those of the file's CAs that exist. */
+export type ObservedCas = ReadonlyMap<string, ObservedCa>;
+
+/** One call of Krill, which applies all of it or nothing. */
+export interface RoaStep {
+  readonly kind: 'roas.update';
+  readonly ca: string;
+  readonly added: readonly Roa[];
+  readonly removed: readonly Roa[];
+  /** They stay, and get this comment. */
+  readonly commented: readonly Roa[];
+}
+
+/** @throws NodeErrors (usage) with all wrong rows, also those that only Krill would refuse */
+export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep[] {
+  const wrong = [...file.wrong];
+  const steps: RoaStep[] = [];
+  for (const [ca, rows] of Map.groupBy(file.rows, (row) => row.ca)) {
+    const found = observed.get(ca);
+    if (found === undefined) {
+      const why = `Krill has no CA ${printable(ca)}: see "krillc list"`;
+      for (const { line } of rows) wrong.push({ line, why });
+      continue;
+    }
+    const left = new Map(found.present.map((roa) => [roaText(roa), roa]));
+    const [added, commented]: [Roa[], Roa[]] = [[], []];
+    for (const { line, ...roa } of rows) {
+      const present = left.get(roaText(roa));
+      left.delete(roaText(roa));
+      if (present && (!file.hasComments || present.comment === roa.comment)) continue;
+      if (found.holds(roa.prefix)) (present ? commented : added).push(roa);
+      else
+        wrong.push({
+          line,
+          why: `CA ${ca} does not hold ${roa.prefix}: see "krillc show --ca ${ca}"`,
+        });
+    }
+    if (added.length + left.size + commented.length === 0) continue;
+    steps.push({
+      kind: 'roas.update',
+      ca,
+      added,
+      removed: sortRoas([...left.values()]),
+      commented,
+    });
+  }
+  // A ROA that moves to another CA should appear there before it vanishes here.
+  if (wrong.length === 0) return steps.sort((a, b) => a.removed.length - b.removed.length);
+  throw new NodeErrors(
+    'nothing was changed; correct these rows, and run the command again',
+    wrong
+      .sort((a, b) => a.line - b.line)
+      .map(({ line, why }) => new UserError(`line ${line}: ${why}`, { exitCode: 2 })),
+  );
+}
+
+/** Krill changes the comment of a ROA that is added again. */
+export const updateOf = ({ added, removed, commented }: RoaStep): RoaUpdate => ({
+  added: [...added, ...commented].map((roa) => ({
+    ...payloadOf(roa),
+    ...(roa.comment && { comment: roa.comment }),
+  })),
+  removed: removed.map(payloadOf),
+});
+
+export const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
+  `CA ${ca}: ${added.length} to add, ${removed.length} to remove, ${commented.length} with another comment`;
+
+export const describeStep = (step: RoaStep): readonly string[] => [
+  stepTitle(step),
+  ...step.added.map((roa) => `  + ${describeRoa(roa)}`),
+  ...step.removed.map((roa) => `  - ${describeRoa(roa)}`),
+  ...step.commented.map((roa) => `  ~ ${describeRoa(roa)}`),
+];

@@ -1,0 +1,49 @@
+/** IPv6 as in RFC 5952. */
+export const canonicalAddress = (address: string): string =>
+  address.includes(':') ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
+
+/**
+ * The family and the bits of a prefix or an address: "400001010" for 10.0.0.0/8. These texts sort as
+ * prefixes do, and each begins with those that cover it.
+ */
+export function prefixBits(prefix: string): string {
+  const [address = '', length = 128] = prefix.split('/');
+  return addressBits(address).slice(0, 1 + Number(length));
+}
+
+function addressBits(address: string): string {
+  const bits = (groups: readonly string[], radix: number, width: number): string =>
+    groups.map((group) => Number.parseInt(group, radix).toString(2).padStart(width, '0')).join('');
+  if (!address.includes(':')) return `4${bits(address.split('.'), 10, 8)}`;
+  const [head = '', tail = ''] = canonicalAddress(address)
+    .split('::')
+    .map((half) => bits(half.split(':').filter(Boolean), 16, 16));
+  return `6${head.padEnd(128 - tail.length, '0')}${tail}`;
+}
+
+/** Finds those of the given prefixes that equal or contain another one. */
+export function coveringPrefixes(given: readonly { readonly prefix: string }[]) {
+  const byBits = new Map(given.map(({ prefix }) => [prefixBits(prefix), prefix]));
+  const lengths = [...new Set([...byBits.keys()].map(({ length }) => length))];
+  return (prefix: string): readonly string[] => {
+    const bits = prefixBits(prefix);
+    return lengths.flatMap((length) => byBits.get(bits.slice(0, length)) ?? []);
+  };
+}
+
+/** @param resources as Krill lists them: "192.0.2.0/24, 10.0.0.0-10.0.2.255" */
+export function withinResources(resources: string): (prefix: string) => boolean {
+  const ranges = resources
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .map(rangeOf);
+  return (prefix) => {
+    const { first, last } = rangeOf(prefix);
+    return ranges.some((range) => range.first <= first && last <= range.last);
+  };
+}
+
+function rangeOf(block: string) {
+  const [from = '', to = from] = block.split('-').map(prefixBits);
+  return { first: from.padEnd(129, '0'), last: to.padEnd(129, '1') };
+}

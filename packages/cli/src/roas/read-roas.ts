@@ -1,0 +1,35 @@
+import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import { configuredRoa } from '@krillmanager/audit';
+import { mebibyte, messageOf, UserError, usageError } from '@krillmanager/core';
+import { errorCode } from '@krillmanager/host';
+import { readCaConfiguration } from '@krillmanager/krill-data';
+import { parseRoaText, type Roa } from './roa.ts';
+import { parseCsv, type RoaFile } from './roa-csv.ts';
+
+/** The configured ROAs of a CA. Krill need not run. @param data Krill's data directory */
+export async function readRoas(data: string, ca: string): Promise<readonly Roa[]> {
+  const { roas, comments } = await readCaConfiguration(data, ca).catch((cause: unknown) => {
+    throw new UserError(`cannot read the ROAs of CA ${ca}: ${messageOf(cause)}`, {
+      hint: 'see "krillmanager status", or export them from an earlier backup',
+      cause,
+    });
+  });
+  return [...roas].map((stored) => ({
+    ca,
+    ...parseRoaText(configuredRoa(stored)),
+    comment: comments.get(stored) ?? '',
+  }));
+}
+
+const largestMiB = 16;
+
+/** It may be a pipe. @throws UserError (usage) */
+export async function readRoaFile(file: string, ca: string | undefined): Promise<RoaFile> {
+  const end = largestMiB * mebibyte;
+  const bytes = await buffer(createReadStream(file, { end })).catch((cause: unknown) => {
+    throw usageError(`cannot read ${file}: ${errorCode(cause)}`, 'name a CSV file', cause);
+  });
+  if (bytes.length <= end) return parseCsv(bytes, ca);
+  throw usageError(`${file} is larger than ${largestMiB} MiB`, 'use one file for each CA');
+}

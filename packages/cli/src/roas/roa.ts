@@ -1,0 +1,44 @@
+import { printable } from '@krillmanager/core';
+import type { RoaPayload } from '@krillmanager/krill-api';
+import { prefixBits } from './prefixes.ts';
+
+/** One row of the file. */
+export interface Roa extends RoaPayload {
+  readonly ca: string;
+  /** Empty if it has none. */
+  readonly comment: string;
+}
+
+/** As krillc and the audit write it. Equal VRPs have equal texts. */
+export const roaText = ({ asn, prefix, max_length }: RoaPayload): string =>
+  `${prefix}${prefix.endsWith(`/${max_length}`) ? '' : `-${max_length}`} => ${asn}`;
+
+export function parseRoaText(text: string): RoaPayload {
+  const [range = '', asn] = text.split(' => ');
+  const [prefix = '', longest = prefix.split('/')[1]] = range.split('-');
+  return { asn: Number(asn), prefix, max_length: Number(longest) };
+}
+
+export const describeRoa = (roa: Roa): string =>
+  `${roaText(roa)}${roa.comment && `  # ${printable(roa.comment)}`}`;
+
+export const payloadOf = ({ asn, prefix, max_length }: RoaPayload): RoaPayload => ({
+  asn,
+  prefix,
+  max_length,
+});
+
+/** The order does not depend on the locale, so a file in git changes only with the ROAs. */
+export function sortRoas(roas: readonly Roa[]): readonly Roa[] {
+  const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
+  return roas
+    .map((roa) => [roa, prefixBits(roa.prefix)] as const)
+    .sort(
+      ([a, aBits], [b, bBits]) =>
+        compare(a.ca, b.ca) ||
+        a.asn - b.asn ||
+        compare(aBits, bBits) ||
+        a.max_length - b.max_length,
+    )
+    .map(([roa]) => roa);
+}
