@@ -10,6 +10,7 @@ import { everyValidation } from './every-validation.ts';
 import { describeHarmlessUpdate } from './harmless-update.ts';
 import { describeHeldUpdate } from './held-update.ts';
 import { describeMixing } from './mixing-proof.ts';
+import { describeRoasFromFile } from './roas-from-file.ts';
 import { describeRotatedLogs } from './rotated-logs.ts';
 import { describeServing } from './serving-proof.ts';
 import { describeSurvival } from './survival-proof.ts';
@@ -76,6 +77,8 @@ describe('what Krill was told', () => {
     for (const host of hosts)
       await seen(host, (vrps) => !vrps.includes(added) && vrps.length === 100);
   });
+
+  describeRoasFromFile(cluster);
 
   test('the notification has the same Last-Modified and ETag on all hosts', async () => {
     const dateOn = async (host: LabHost): Promise<string> => {
