@@ -7,7 +7,7 @@ call() {
 
 # The commands of krillmanager that have options of their own.
 commands() {
-  call krillmanager --help | sed -n '/^Commands:/,/^$/s/^  \([a-z]\{1,\}\) .*/\1/p'
+  call krillmanager --help | sed -n '/^Commands.*:$/,/^$/s/^  \([a-z]\{1,\}\) .*/\1/p'
 }
 
 # manual NAME: prints its page.

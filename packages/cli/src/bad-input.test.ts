@@ -125,7 +125,7 @@ test.each(['krillsync', 'open-cluster-ports'])('help %s is that of the command i
 });
 
 test('each command has examples in its help', async () => {
-  const [, commands = ''] = (await said(['help'])).split('Commands:');
+  const commands = await said(['help']);
   const names = [...commands.matchAll(/^ {2}([a-z]+) [[ ]/gm)].map(([, name = '']) => name);
   expect(names).toEqual(expect.arrayContaining(['init', 'status', 'help', 'version']));
   for (const name of names) expect(await said(['help', name])).toContain('Examples:\n');
@@ -222,4 +222,16 @@ describe('whoever is not root is told so, but first what is wrong with the quest
     expect(await said(argv)).toMatchSnapshot();
     uid.mockRestore();
   });
+});
+
+test('the help groups all commands, and lists the options of init at init', async () => {
+  const [all, init] = [await said(['--help']), await said(['help', 'init'])];
+  expect(all).toMatch(/^Commands for backup and recovery:\n {2}backup /m);
+  expect(all).not.toContain('Commands:');
+  for (const option of ['--slave-ips', '--wizard', '--config']) {
+    expect(all).not.toContain(`\n  ${option} `);
+    expect(init).toContain(`\n  ${option} `);
+  }
+  expect(await said(['--slave=2', 'init'])).toBe(await said(['init', '--slave=2']));
+  expect(await said(['--wizrd', 'init'])).toContain('--wizard');
 });

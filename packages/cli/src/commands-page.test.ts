@@ -22,7 +22,7 @@ async function helpOf(words: readonly string[]): Promise<string> {
 /** The section of a command, and those of the commands below it. */
 async function sectionsOf(words: readonly string[]): Promise<readonly string[]> {
   const help = await helpOf(words);
-  const listed = /^Commands:\n((?:.+\n)+)/m.exec(help)?.[1] ?? '';
+  const listed = help.match(/^Commands.*:\n(?:.+\n)+/gm)?.join('') ?? '';
   const sections = [`## ${words.join(' ') || 'krillmanager'}\n\n\`\`\`\n${help.trim()}\n\`\`\`\n`];
   for (const name of listed.match(/(?<=^ {2})[a-z-]+/gm) ?? []) {
     if (name !== 'help') sections.push(...(await sectionsOf([...words, name])));

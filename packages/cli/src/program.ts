@@ -29,6 +29,7 @@ import { versionCommand } from './commands/version.ts';
 import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
+import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
 import { type Context, contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
@@ -59,7 +60,7 @@ const slave = new Option('--slave <1>', 'make this server a slave, which waits f
 slave.flags = '--slave[=1]';
 
 /** They can stand before or after the command. The original Krill Manager had `--slave=1 init`. */
-const ofCluster = [
+const ofInit = [
   ...ofConfiguration,
   new Option('--slave-ips <ips>', 'addresses of the other nodes, separated by commas, or "none"'),
   slave,
@@ -78,11 +79,8 @@ const ofCluster = [
     'how long to wait for slaves that are not ready (default: 600)',
   ),
   new Option('--wizard', 'ask for everything; without a configuration this is the default'),
-  dryRun,
-  yes,
-  noInput,
-  json,
 ];
+const ofCluster = [...ofInit, dryRun, yes, noInput, json];
 
 type Run = (context: Context, ...words: string[]) => Promise<number>;
 
@@ -153,6 +151,7 @@ export async function runProgram(
     takeValuesOnce(command);
   }
   takeValuesOnce(program);
+  groupHelp(program, ofInit);
   return parse(program, argv, machine, () => code);
 }
 

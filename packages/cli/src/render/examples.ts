@@ -1,4 +1,6 @@
 export const examples = `
+"krillmanager help init" lists the options of init. They also work before the command.
+
 Examples:
   open-cluster-ports --peers 10.0.0.1,10.0.0.3             on each server, naming the others
   krillmanager init                                        on a terminal: asks for everything

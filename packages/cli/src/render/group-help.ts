@@ -1,0 +1,30 @@
+import { type Command, Help, type Option } from 'commander';
+
+const groups = {
+  'for setup': ['init', 'edit', 'config', 'upgrade', 'leave'],
+  'for monitoring': ['status', 'probe', 'logs', 'report'],
+  'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain'],
+  'for ROAs and CAs': ['roas', 'krillc', 'audit', 'accept'],
+  'for backup and recovery': ['backup', 'restore', 'recover', 'compare-copies'],
+  'for TLS and keys': ['certs', 'renew', 'replace-keys'],
+  'about this program': ['help', 'version'],
+};
+
+/**
+ * Groups the commands in the program's help. The package's manual page finds them by "Commands".
+ * @param unlisted hidden options would not do, because commander does not suggest those after a typo
+ */
+export function groupHelp(program: Command, unlisted: readonly Option[]): void {
+  for (const [purpose, names] of Object.entries(groups)) {
+    for (const command of program.commands) {
+      if (names.includes(command.name())) command.helpGroup(`Commands ${purpose}:`);
+    }
+  }
+  program.configureHelp({
+    formatHelp: (command, help) => {
+      const listed = help.visibleOptions(command).filter((option) => !unlisted.includes(option));
+      help.visibleOptions = () => listed;
+      return Help.prototype.formatHelp.call(help, command, help);
+    },
+  });
+}
