@@ -40,6 +40,7 @@ import {
 } from './bring-settings.ts';
 import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
 import { describeOthers, originalMustBeOff } from './describe-others.ts';
+import { saveRoas } from './save-roas.ts';
 import { settingsChange, started } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
@@ -81,6 +82,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
       planFields: { ...result, others },
       confirm: async () => {
         await context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' });
+        await saveRoas(context, data);
         await brought?.begin();
       },
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
