@@ -38,8 +38,6 @@ async function one(entry: string, version: string): Promise<string> {
     platform: 'node',
     format: 'cjs',
     target: 'node24',
-    // V8 keeps the whole text in memory. Each character takes two bytes if a single one is outside
-    // Latin-1, e.g. in a dependency's comment.
     minifyWhitespace: true,
     define: { 'process.env.KRILLMANAGER_VERSION': JSON.stringify(version) },
     plugins: [withoutUnused],
@@ -47,7 +45,12 @@ async function one(entry: string, version: string): Promise<string> {
     // Used only unbuilt, where a worker is a file beside the module that starts it.
     logOverride: { 'empty-import-meta': 'silent' },
   });
-  return outputFiles[0]?.text ?? '';
+  // V8 keeps the whole text in memory, with two bytes for each character if a single one is outside
+  // Latin-1. esbuild escapes those in strings, but not in regular expressions.
+  return (outputFiles[0]?.text ?? '').replaceAll(
+    /[\u0080-\uffff]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }
 
 // dockerode loads the first ones for BuildKit sessions and for Docker over ssh. inquirer loads the

@@ -2,7 +2,7 @@
 
 all_checks=(format lint types unused scripts)
 # These run on loopback, as any user.
-without_hosts=(unit audit ca-life review-hold local-node)
+without_hosts=(unit audit ca-life review-hold local-node roas)
 # The product's trials of Krill admit only root and the user krill.
 [[ $EUID -ne 0 ]] || without_hosts+=(real-krill older-data)
 checks=() suites=()

@@ -5,8 +5,8 @@ export NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWar
 # These may be slow, so the second lane runs them at a lower priority. The first lane has the suites
 # in which a cluster must keep its deadlines, and then takes these from the end.
 # Those without a cluster come first: a cluster that gets little time spends most of it on its polls.
-patient=(unit interrupted-krill initialise real-krill older-data audit ca-life review-hold local-node reissue release lab host
-  serving contracts wizard bad-servers third-party backup mirror)
+patient=(unit interrupted-krill initialise real-krill older-data audit ca-life review-hold local-node reissue roas
+  release lab host serving contracts wizard bad-servers third-party backup mirror)
 
 # Logs and results stay until the next run with the same options.
 open_results() {

@@ -5,7 +5,7 @@ const groups = {
   'for monitoring': ['status', 'probe', 'logs', 'report'],
   'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain'],
   'for ROAs and CAs': ['roas', 'krillc', 'audit', 'accept'],
-  'for backup and recovery': ['backup', 'restore', 'recover', 'compare-copies'],
+  'for backup and recovery': ['backup', 'restore', 'reissue', 'recover', 'compare-copies'],
   'for TLS and keys': ['certs', 'renew', 'replace-keys'],
   'about this program': ['help', 'version'],
 };

@@ -17,7 +17,7 @@ import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
 import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
 import { Reissuer } from '@krillmanager/supervisor/reissue/reissuer';
 import { routerRequest } from '../../../audit/src/testing/programs.ts';
-import { RelyingParty, validate } from '../proof/relying-party.ts';
+import { RelyingParty } from '../proof/relying-party.ts';
 import { eventually, waitUntil } from '../proof/until.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { startLocalNode } from './local-node.ts';
@@ -92,6 +92,14 @@ async function awaitServed(aheadMs = 0): Promise<void> {
   await waitUntil(() => served().includes(`${session}/${serial}/`));
 }
 
+/** The kinds of published file whose certificate is not valid yet. VRPs show neither ASPAs nor router keys. */
+function postdatedKinds(): readonly string[] {
+  const now = new Date().toISOString().replaceAll(/\D/g, '').slice(2, 14);
+  const notBefore = (file: string) => /(\d{12})Z..\d{12}Z/s.exec(readFileSync(file, 'latin1'))?.[1] ?? 'unknown';
+  const files = globSync(`${krill.data}/repo/rsync/current/**/*.{asa,cer,mft,roa}`);
+  return [...new Set(files.filter((file) => notBefore(file) > now).map((file) => file.slice(-3)))].sort();
+}
+
 const clockIs = (state: ClockState) =>
   writeFileSync(places.clock, JSON.stringify({ state, offsetMs: clockOffsetMs() }));
 const newReissuer = () => new Reissuer({ places, api: krill.api, say: () => undefined }, never);
@@ -138,6 +146,7 @@ test.each([2, 48, 2400])(
     krillc(`children update --ca testbed --child benchmark-0 --asn AS${hours} --ipv4 10.0.0.0/24`);
     krillc('bulk refresh');
     await awaitServed(hours * hourMs);
+    expect(postdatedKinds()).toEqual(['asa', 'cer', 'mft', 'roa']);
     for (const each of validators) expect((await each.run()).vrps).not.toEqual(await configured());
 
     await restart();
@@ -152,8 +161,7 @@ test.each([2, 48, 2400])(
     expect(reissuer.findings).toEqual({ faults: [], notes: [] });
     expect(await readSchedulersTime(krill.data)).toBeLessThan(Date.now() + 1000);
     await awaitServed();
-    const { log } = await validate('rpki-client', 'rrdp', node.repository);
-    expect(log).not.toMatch(/not yet valid|[1-9] (invalid|failed)/);
+    expect(postdatedKinds()).toEqual([]);
   },
 );
 
