@@ -1,5 +1,6 @@
 import type { Fault } from '@krillmanager/core';
 import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
+import { seenWithinMs } from '../cluster/peer-table.ts';
 import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -8,15 +9,20 @@ export const revertTasks = ({
   checkReverts,
   served,
   local,
-}: Pick<TaskPorts, 'checkReverts' | 'served' | 'local'>): readonly Task[] => [
+  link,
+}: Pick<TaskPorts, 'checkReverts' | 'served' | 'local' | 'link'>): readonly Task[] => [
   {
     name: 'brick-stamps',
     roles: membersOnly,
     everyMs: minuteMs,
     deadlineMs: 15 * minuteMs,
     isNeeded: (view) => hasSettings(view) && settingsOf(view).nodes.length > 1,
-    // A revert is found only if the stamps have risen since the snapshot.
-    dependsOn: async () => JSON.stringify(await served.rrdp()),
+    // A revert is found only if the stamps have risen since the snapshot. A node that returns may be reverted.
+    dependsOn: async () =>
+      JSON.stringify([
+        await served.rrdp(),
+        Object.values(link.seen().nodes).map((node) => node && node.seenMs < seenWithinMs),
+      ]),
     run: async () => void (await checkReverts()),
   },
   {

@@ -4,7 +4,7 @@ import type { LabHost } from '../lab.ts';
 /** What happened in a drill, or what was seen. */
 export type Happening = Readonly<
   | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[] }
-  | { kind: 'snapshot' }
+  | { kind: 'snapshot'; hosts: readonly LabHost[] }
   /** These hosts have their disks of the last snapshot again. */
   | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }
   /** An operator's command. `isCure`: `status` has named it. */

@@ -1,5 +1,16 @@
 import { minuteMs } from '@krillmanager/core';
+import type { LabHost } from '../lab.ts';
 import type { Fault } from './faults.ts';
+import type { History } from './history.ts';
+
+/** Reverts in a row share a snapshot. Another fault may have replaced a server since. */
+function hasSnapshot(hosts: readonly LabHost[], { entries }: History): boolean {
+  const last = entries.findLast(
+    (each) =>
+      each.kind === 'snapshot' || (each.kind === 'struck' && !each.fault.startsWith('revert')),
+  );
+  return last?.kind === 'snapshot' && hosts.every((host) => last.hosts.includes(host));
+}
 
 const revert = (name: string, strikes: number | 'all', more: Partial<Fault>): Fault => ({
   name,
@@ -15,9 +26,11 @@ const revert = (name: string, strikes: number | 'all', more: Partial<Fault>): Fa
       await cluster.wellAgain('h1', 8 * minuteMs);
       await change();
     };
-    await lab.copyDisks('snapshot', struck);
-    history.record({ kind: 'snapshot' });
-    await restart();
+    if (!hasSnapshot(struck, history)) {
+      await lab.copyDisks('snapshot', struck);
+      history.record({ kind: 'snapshot', hosts: struck });
+      await restart();
+    }
     await lab.copyDisks('revert', struck);
     history.record({ kind: 'reverted', hosts: struck, isAll: strikes === 'all' });
     return restart;

@@ -172,6 +172,11 @@ describe('a new cluster', () => {
     // New connections use the new keys.
     await lab.reboot('h2');
     await cluster.wellAgain();
+    // systemd drops a unit if its order has a cycle.
+    await lab.sh(
+      'h2',
+      'systemctl is-active krillmanager-brick; systemd-analyze verify multi-user.target 2>&1 | (! grep cycle)',
+    );
     await cluster.trust('h1');
     const { vrps } = await cluster.validate('h2', 'rpki-client', 'rrdp');
     expect(vrps).toHaveLength(smallTestbed.cas * smallTestbed.roas);

@@ -1,4 +1,4 @@
-import { clusterPort, ownAddress } from '@krillmanager/core';
+import { clusterPort, ownAddress, waitAWhile } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/node/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/node/cluster-port/identity';
@@ -6,8 +6,9 @@ import { localStore } from '@krillmanager/node/local-store';
 import type { Machine } from '@krillmanager/node/machine';
 import { revertWatch } from './revert-watch.ts';
 
-/** If no other node runs, they may be booting, too. */
-const silentMs = 10_000;
+/** If no other node runs, they may be booting, too. dockerd, and so serving, waits meanwhile. */
+const silentMs = 5000;
+const addressMs = 20_000;
 /** For the newer bricks to set their marks. */
 const revertedMs = 60_000;
 const everyMs = 250;
@@ -23,8 +24,11 @@ export async function checkBrickAtBoot(
   const { local, clock, units } = machine;
   const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
   const nodes = settings?.nodes ?? [];
-  const self = ownAddress(nodes, machine.addresses());
-  if (identity === null || self === null || (await units.isActive('glusterd.service'))) return;
+  if (identity === null || (await units.isActive('glusterd.service'))) return;
+  const findSelf = () => ownAddress(nodes, machine.addresses());
+  await waitAWhile(async () => findSelf() !== null, { clock, withinMs: addressMs, everyMs });
+  const self = findSelf();
+  if (self === null) return;
   const { check, routes } = revertWatch(machine, true, say);
   const server = await openClusterPort({
     self,

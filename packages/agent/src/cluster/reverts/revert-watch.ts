@@ -32,10 +32,10 @@ const stampsPath = '/brick-stamps';
 /** On the brick's own disk, which may be reverted without the rest of the server. */
 const stampsFile = `${recordsOf(paths.brick)}/krillmanager-stamps.json`;
 
+type StampsByNode = Readonly<Record<string, Stamps>>;
+
 const stampFields = { own: field.number, seen: field.number };
-const stampsSchema = schemaOf<Readonly<Record<string, Stamps>>>(() =>
-  field.map(field.object(stampFields)),
-);
+const stampsSchema = schemaOf<StampsByNode>(() => field.map(field.object(stampFields)));
 const answerSchema = recordOf<StampAnswer>(() => ({
   ...stampFields,
   isBooting: field.flag,
@@ -45,10 +45,19 @@ const answerSchema = recordOf<StampAnswer>(() => ({
 /** GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones. */
 export function revertWatch(machine: Machine, isBooting: boolean, say: (line: string) => void) {
   const { local, brick, clock } = machine;
-  const readStamps = async () =>
-    (await recallRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
-
-  let written: Promise<void> | null = null;
+  let queue: Promise<unknown> = Promise.resolve();
+  /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
+  const update = (change: (stored: StampsByNode) => StampsByNode): Promise<StampsByNode> => {
+    const updated = queue.then(async () => {
+      const stored = (await recallRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
+      const all = { ...stored, ...change(stored) };
+      const text = JSON.stringify(all);
+      if (text !== JSON.stringify(stored)) await local.write(stampsFile, text, rootOnly);
+      return all;
+    });
+    queue = updated.catch(() => undefined);
+    return updated;
+  };
 
   const meet = async (self: Ip, ip: Ip, ours: Stamps): Promise<Meeting> => {
     const query = new URLSearchParams({ for: self, own: String(ours.own) });
@@ -56,7 +65,7 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
     const theirs = await json(answer).catch(() => null);
     if (answerSchema(theirs)) return { ip, ours, theirs };
     if (answer.statusCode !== 404) throw new Error(`${ip} has status ${answer.statusCode}`);
-    // It has an earlier release.
+    // It has an earlier release, or an empty disk.
     return { ip, ours, theirs: { ...noStamps, isBooting: false, isAhead: false } };
   };
 
@@ -65,7 +74,7 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
     const self = ownAddress(settings?.nodes ?? [], machine.addresses());
     const ids = await orWhenMissing(new Map<Ip, string>(), readBrickIds());
     if (self === null || report === null || !ids.has(self)) return null;
-    const stored = await readStamps();
+    const stored = await update(() => ({}));
     const others = [...ids.keys()].filter((ip) => ip !== self);
     const asked = others.map((ip) => meet(self, ip, stored[ip] ?? noStamps).catch(() => []));
     const meetings = (await Promise.all(asked)).flat();
@@ -78,9 +87,10 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
     }
     if (toHeal.length > 0 || isReverted)
       await recordComparison(local, { atMs: 0, awaitsHeal: true });
-    const text = JSON.stringify({ ...stored, ...stamps });
-    written = text === JSON.stringify(stored) ? null : local.write(stampsFile, text, rootOnly);
-    await written;
+    await update((now) => mergeStamps(stored, stamps, now));
+    // Until the others have the new stamps, they would not find a revert to a moment ago.
+    const changed = meetings.filter(({ ip, ours }) => stamps[ip]?.own !== ours.own);
+    await Promise.allSettled(changed.map(({ ip, ours }) => meet(self, ip, stamps[ip] ?? ours)));
     const booting = meetings.filter(({ theirs }) => theirs.isBooting).length;
     return {
       isReverted,
@@ -101,13 +111,17 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
 
   const route: Route = async (query, to) => {
     const caller = parseIp(query.get('for') ?? '');
-    const stamps = (await readStamps())[caller] ?? noStamps;
-    // A stamp that a power cut takes back would look like a revert.
-    await written;
-    const isAhead = (await brick.report())?.aheadOf?.includes(caller) ?? false;
+    const report = await brick.report();
+    if (report === null) return void to.writeHead(404).end();
+    const told = Number(query.get('own')) || 0;
+    const all = await update(({ [caller]: { own, seen } = noStamps }) => ({
+      [caller]: { own, seen: Math.max(seen, told) },
+    }));
+    const stamps = all[caller] ?? noStamps;
+    const isAhead = report.aheadOf?.includes(caller) ?? false;
     to.end(JSON.stringify({ ...stamps, isBooting, isAhead } satisfies StampAnswer));
     // The caller's glusterd waits for the marks. The regular check reports a failure.
-    if (Number(query.get('own')) < stamps.seen) await check().catch(() => undefined);
+    if (told > 0 && told < stamps.seen) await check().catch(() => undefined);
   };
   return { check, routes: { [stampsPath]: route } };
 }
@@ -121,3 +135,12 @@ async function saveOutvoted({ local, clock }: Machine): Promise<void> {
   });
   await local.sync(copy);
 }
+
+/** A stamp that another brick has told during the check stays. */
+const mergeStamps = (before: StampsByNode, judged: StampsByNode, now: StampsByNode): StampsByNode =>
+  Object.fromEntries(
+    Object.entries(judged).map(([ip, stamps]) => [
+      ip,
+      now[ip]?.seen === before[ip]?.seen ? stamps : { ...stamps, seen: now[ip]?.seen ?? 0 },
+    ]),
+  );
