@@ -76,7 +76,8 @@ export const readSchedulersTime = async (data: string): Promise<number> =>
 
 /**
  * Brings the tasks forward that a wrong clock has scheduled. They keep their distances, so that many
- * CAs do not ask their parents at once. Krill may run, because it takes only tasks that are due.
+ * CAs do not ask their parents at once. If Krill replaces a task at the same moment, it does it twice, or
+ * at worst restarts.
  */
 export async function advanceTasks(data: string, byMs: number, nowMs: number): Promise<void> {
   const path = (name: string): string => join(data, layout.pendingTasks, name);

@@ -48,7 +48,8 @@ export async function runKrill(
   const over = endOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
-  const reissuer = new Reissuer(supervision, over);
+  const publishes = task.settings.krill.mode !== 'third-party';
+  const reissuer = new Reissuer({ ...supervision, publishes }, over);
   const watched = watchKrill(supervision, task, over, async () => {
     const { faults, notes } = reissuer.findings;
     return { faults, notes: [...notes, ...(await dump.notes())] };

@@ -100,7 +100,7 @@ test('the last backup from before a hold stays until the hold ends', async () =>
 });
 
 test('the last backup with a CA stays while its directory is missing, and backups go on', async () => {
-  const { after, state } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  const { after, state, kept } = keeper(nodes[1], { everyHours: 1, keep: 1 });
   await after(1);
   state.cas = ['a'];
   await after(1);
@@ -109,6 +109,7 @@ test('the last backup with a CA stays while its directory is missing, and backup
     'backup-20261223-010000.tgz',
     'backup-20261223-030000.tgz',
   ]);
+  expect(kept.notes).toEqual(['the last backup with CA b is backup-20261223-010000.tgz']);
   state.objects = ['a.json'];
   expect(await after(1)).toMatchObject({ made: 1 });
 });

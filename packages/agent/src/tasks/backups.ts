@@ -72,9 +72,10 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       settingsOf(view).backup.everyHours * hourMs;
 
   /** If the volume does not answer, the former one stays. */
-  const keepIfGood = async (backup: MadeBackup | undefined): Promise<void> => {
-    if (backup === undefined || ['awaited', 'unsynchronised'].includes(shared.clock.state)) return;
-    await keepBackup(backup.name, ports).catch(() => undefined);
+  const keepIfGood = async (backup: MadeBackup | undefined): Promise<readonly string[]> => {
+    if (backup === undefined || ['awaited', 'unsynchronised'].includes(shared.clock.state))
+      return [];
+    return keepBackup(backup.name, ports).catch(() => []);
   };
 
   const list: Task = {
@@ -88,9 +89,8 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       const { directory } = settingsOf(view).backup;
       made = await backupsIn(ports, directory);
       const last = made.at(-1);
-      await keepIfGood(last);
       const file = last && { lastBackupFile: join(directory, last.name) };
-      return { status: { lastBackup: lastAt(), ...file } };
+      return { notes: await keepIfGood(last), status: { lastBackup: lastAt(), ...file } };
     },
     explain: ({ error }, view) => backupFails(messageOf(error), view),
   };

@@ -10,23 +10,40 @@ import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
-/** Lets Krill's supervisor tell a failover from a start after all nodes were down. */
-export function recordKrillSeen({ answers, local }: Pick<TaskPorts, 'answers' | 'local'>): Task {
+/** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */
+const lostAfterMs = 20_000;
+const file = `${paths.heartbeats}/${agentReports.krillSeen}`;
+
+/** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
+export function recordKrillSeen({
+  answers,
+  local,
+}: Pick<TaskPorts, 'answers' | 'local'>): readonly Task[] {
   let isSeen = false;
-  return {
+  const usual = { roles: membersOnly, everyMs: 1000, deadlineMs: minuteMs };
+  const find: Task = {
+    ...usual,
     name: 'krill-seen',
-    roles: membersOnly,
-    everyMs: 1000,
-    deadlineMs: minuteMs,
-    isNeeded: (view) => !isSeen && hasSettings(view),
+    isNeeded: (view) => !isSeen && hasSettings(view) && view.volume !== null,
     run: async (view) => {
       const settings = settingsOf(view);
       const found = await Promise.all(
         settings.nodes.map((ip) => answers(ip, krillPortOf(settings))),
       );
       if (!found.includes(true)) return;
-      await local.write(`${paths.heartbeats}/${agentReports.krillSeen}`, '', readableToAll);
+      await local.write(file, '', readableToAll);
       isSeen = true;
     },
   };
+  const forget: Task = {
+    ...usual,
+    name: 'krill-lost',
+    isNeeded: ({ volume }) => volume === null,
+    firstAfterMs: lostAfterMs,
+    run: async () => {
+      await local.remove(file);
+      isSeen = false;
+    },
+  };
+  return [find, forget];
 }

@@ -31,7 +31,7 @@ function krillWith(count: number) {
     if (path.endsWith('session_reset')) state.serialAtMs = Date.now();
     return Buffer.from(JSON.stringify({ cas: state.cas, last_update: new Date(state.serialAtMs) }));
   });
-  const start = () => new Reissuer({ places, api, say: () => undefined }, never);
+  const start = () => new Reissuer({ places, api, publishes: true, say: () => undefined }, never);
   let reissuer = start();
   const clockIs = (state: ClockState, jumpedMs = 0) =>
     put(places.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });
@@ -138,8 +138,9 @@ test('a CA that fails holds up no other, and is a fault until it is gone', async
   expect(findings().faults).toMatchObject([
     { code: 'reissue-fails', what: expect.stringContaining('c0') },
   ]);
+  expect(await at(7)).toEqual(['ta/reissue', 'c1/reissue']);
   state.cas.shift();
-  await at(5);
+  await at(8);
   expect(findings()).toEqual({ faults: [], notes: [] });
 });
 

@@ -11,7 +11,6 @@ import {
   reissueOrderSchema,
   reissuePace,
 } from '@krillmanager/core';
-import { ifAnswered } from '@krillmanager/krill-api';
 import { advanceTasks, readSchedulersTime } from '@krillmanager/krill-data';
 import { lateLooks } from '../policy.ts';
 import { readGuarded } from '../records.ts';
@@ -30,6 +29,13 @@ const repeatAfterMs = 5 * minuteMs + 10_000;
 /** An older order says nothing about the clock. */
 const confirmsForMs = 5 * minuteMs;
 
+const retriesPerLook = 5;
+
+interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
+  /** It has its own repository. */
+  readonly publishes: boolean;
+}
+
 interface Round {
   readonly left: Set<string>;
   readonly isRepeat: boolean;
@@ -42,19 +48,21 @@ interface Round {
  * nothing while the clock is in doubt. The next Krill begins an interrupted reissue again.
  */
 export class Reissuer {
-  readonly #krill: Pick<Supervision, 'places' | 'api' | 'say'>;
+  readonly #krill: Krill;
   readonly #over: AbortSignal;
   #record: ReissueRecord = { because: null, order: null };
   #isLoaded = false;
   #round: Round | null = null;
   /** The last order that was seen, and the clock that it has confirmed. */
   #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
+  /** These are tried at each look, beside the round. */
+  readonly #failed = new Set<string>();
   #aheadMs = 0;
   #isInDoubt = false;
   #failure: { readonly why: string; readonly times: number } | null = null;
 
   /** @param over aborts when Krill has ended */
-  constructor(krill: Pick<Supervision, 'places' | 'api' | 'say'>, over: AbortSignal) {
+  constructor(krill: Krill, over: AbortSignal) {
     this.#krill = krill;
     this.#over = over;
   }
@@ -90,11 +98,10 @@ export class Reissuer {
   }
 
   async #advance(nowMs: number): Promise<void> {
-    const { places, api, say } = this.#krill;
+    const { places, api, say, publishes } = this.#krill;
     if (!this.#isLoaded) [this.#record, this.#isLoaded] = [await readReissue(places), true];
     await this.#takeOrder();
-    // Without an own repository, there is no answer.
-    const stats = await ifAnswered(api.repositoryStats());
+    const stats = publishes ? await api.repositoryStats() : null;
     const serialAheadMs = stats === null ? 0 : Date.parse(stats.last_update) - Date.now();
     this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(places.data)) - Date.now());
     if (this.#aheadMs > toleratedMs) await this.#demand('clock');
@@ -104,11 +111,11 @@ export class Reissuer {
       say(`reissuing all manifests: ${reasons[this.#record.because]}`);
       const isOrdered = this.#order !== null && this.#order.id !== this.#record.order;
       // Krill makes no serial before the time of its last one, except in a new session.
-      if (serialAheadMs > toleratedMs || (isOrdered && stats !== null)) await api.resetSession();
+      if (serialAheadMs > toleratedMs || (isOrdered && publishes)) await api.resetSession();
       if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
       this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
-    if (nowMs >= this.#round.dueMs) await this.#continueRound(this.#round, nowMs);
+    await this.#continueRound(this.#round, nowMs);
   }
 
   async #takeOrder(): Promise<void> {
@@ -134,32 +141,39 @@ export class Reissuer {
   }
 
   async #continueRound(round: Round, nowMs: number): Promise<void> {
-    const { api, say } = this.#krill;
-    const [present, errors, beganMs] = [await this.#listCas(), [] as unknown[], performance.now()];
-    const asksParents = this.#record.because !== 'boot' && !round.isRepeat;
-    round.dueMs = nowMs;
-    for (const ca of [...round.left].slice(0, reissuePace.cas)) {
+    const [present, beganMs] = [await this.#listCas(), performance.now()];
+    const due = nowMs < round.dueMs ? [] : [...round.left].slice(0, reissuePace.cas);
+    const errors: unknown[] = [];
+    for (const ca of new Set([...due, ...[...this.#failed].slice(0, retriesPerLook)])) {
       if (this.#over.aborted || !(await this.#trustsClock())) return;
-      round.left.delete(ca);
+      if (due.includes(ca)) round.left.delete(ca);
+      this.#failed.delete(ca);
       if (!present.has(ca)) continue;
-      try {
-        await api.reissue(ca);
-        if (asksParents && ca !== anchor) await api.sync(ca, 'parents');
-        round.dueMs += reissuePace.everyMs / reissuePace.cas;
-      } catch (error) {
-        // It goes to the end, so that it holds up no other CA.
-        round.left.add(ca);
+      await this.#reissue(ca, round).catch((error: unknown) => {
+        this.#failed.add(ca);
         errors.push(error);
-      }
+      });
+    }
+    if (due.length > 0) round.dueMs = nowMs + reissuePace.everyMs;
+    if (this.#order !== null) await this.#store({ order: this.#order.id });
+    if (round.left.size === 0 && !round.isRepeat) {
+      const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
+      this.#round = { left: present, isRepeat: true, dueMs };
+    } else if (round.left.size + this.#failed.size === 0) {
+      await this.#store({ because: null });
+      this.#round = null;
+      this.#krill.say('all manifests are reissued');
     }
     if (errors.length > 0) throw errors[0];
     this.#failure = null;
-    if (this.#order !== null) await this.#store({ order: this.#order.id });
-    if (round.left.size > 0) return;
-    say(`all manifests are reissued${round.isRepeat ? ' again' : ''}`);
-    if (round.isRepeat) await this.#store({ because: null });
-    const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
-    this.#round = round.isRepeat ? null : { left: present, isRepeat: true, dueMs };
+  }
+
+  async #reissue(ca: string, { isRepeat }: Round): Promise<void> {
+    const { api } = this.#krill;
+    await api.reissue(ca);
+    // Its own certificate may be postdated, too.
+    if (this.#record.because !== 'boot' && !isRepeat && ca !== anchor)
+      await api.sync(ca, 'parents');
   }
 
   async #listCas(): Promise<Set<string>> {
@@ -193,7 +207,7 @@ function describeDoubt(because: Reason, aheadMs: number): Reissuer['findings'] {
       : reasons[because];
   const what = `a reissue of all manifests is due, because ${why}. It waits for a synchronised clock`;
   const todo = 'see "timedatectl". If the clock is right, run "krillmanager reissue"';
-  return because === 'clock'
+  return because !== 'boot'
     ? { faults: [fault('clock-behind', what, todo)], notes: [] }
     : { faults: [], notes: [`${what}; ${todo}`] };
 }

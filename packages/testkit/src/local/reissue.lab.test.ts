@@ -95,14 +95,18 @@ async function awaitServed(aheadMs = 0): Promise<void> {
 /** The kinds of published file whose certificate is not valid yet. VRPs show neither ASPAs nor router keys. */
 function postdatedKinds(): readonly string[] {
   const now = new Date().toISOString().replaceAll(/\D/g, '').slice(2, 14);
-  const notBefore = (file: string) => /(\d{12})Z..\d{12}Z/s.exec(readFileSync(file, 'latin1'))?.[1] ?? 'unknown';
+  const notBefore = (file: string) =>
+    /(\d{12})Z..\d{12}Z/s.exec(readFileSync(file, 'latin1'))?.[1] ?? 'unknown';
   const files = globSync(`${krill.data}/repo/rsync/current/**/*.{asa,cer,mft,roa}`);
-  return [...new Set(files.filter((file) => notBefore(file) > now).map((file) => file.slice(-3)))].sort();
+  return [
+    ...new Set(files.filter((file) => notBefore(file) > now).map((file) => file.slice(-3))),
+  ].sort();
 }
 
 const clockIs = (state: ClockState) =>
   writeFileSync(places.clock, JSON.stringify({ state, offsetMs: clockOffsetMs() }));
-const newReissuer = () => new Reissuer({ places, api: krill.api, say: () => undefined }, never);
+const newReissuer = () =>
+  new Reissuer({ places, api: krill.api, publishes: true, say: () => undefined }, never);
 
 test('after a revert, validators take the ROAs of the new history, in the same session', async () => {
   const { data } = krill;

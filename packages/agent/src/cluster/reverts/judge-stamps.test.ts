@@ -9,8 +9,14 @@ const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip)) 
 
 function threeBricks() {
   const disks = new Map<Ip, Record<string, Stamps>>();
-  const state = { nowMs: 1000, up: [a, b, c], ahead: [] as Ip[] };
-  const check = (self: Ip, hasData = true) => {
+  const state = {
+    nowMs: 1000,
+    up: [a, b, c],
+    ahead: [] as Ip[],
+    isBooting: false,
+    arbiter: null as Ip | null,
+  };
+  const check = (self: Ip) => {
     const meetings = state.up
       .filter((ip) => ip !== self)
       .map((ip) => ({
@@ -18,11 +24,17 @@ function threeBricks() {
         ours: disks.get(self)?.[ip] ?? noStamps,
         theirs: {
           ...(disks.get(ip)?.[self] ?? noStamps),
-          isBooting: false,
+          isBooting: state.isBooting,
+          hasData: ip !== state.arbiter,
           isAhead: self === a && state.ahead.includes(ip),
         },
       }));
-    const { stamps, ...verdict } = judgeStamps(meetings, hasData, state.nowMs++);
+    const { stamps, ...verdict } = judgeStamps(meetings, {
+      hasData: self !== state.arbiter,
+      isBooting: state.isBooting,
+      lacksAnswer: meetings.length < 2,
+      nowMs: state.nowMs++,
+    });
     disks.set(self, { ...disks.get(self), ...stamps });
     return verdict;
   };
@@ -50,7 +62,7 @@ test('no order of checks, downtime, new disk or clock looks like a revert', () =
     expect(check(random.pick([a, b, c]))).toEqual({
       toHeal: [],
       isReverted: false,
-      isOutvoted: false,
+      isAtRisk: false,
     });
   }
 });
@@ -70,14 +82,18 @@ test('a reverted brick waits until both others have marked it, each time', () =>
 });
 
 test('one newer brick heals two reverted ones, unless it has no data', () => {
-  const { snapshot, check, run } = threeBricks();
+  const { snapshot, state, run } = threeBricks();
   snapshot(b, c)();
   expect(run()).toEqual([
     [a, b],
     [a, c],
   ]);
   snapshot(b, c)();
-  expect(check(a, false)).toMatchObject({ toHeal: [], isOutvoted: true });
+  state.arbiter = a;
+  expect(run()).toEqual([
+    [b, a],
+    [c, a],
+  ]);
 });
 
 test('of snapshots from different times, the latest counts', () => {
@@ -113,14 +129,27 @@ test.each([
     ],
   ],
   ['one was reverted and healed, nothing happens', [c], false, []],
-])('if a brick was down while %s', (_, reverted, isOutvoted, heals) => {
+])('if a brick was down while %s', (_, reverted, isAtRisk, heals) => {
   const { snapshot, state, check, run } = threeBricks();
   snapshot(...reverted)();
   state.up = [b, c];
   run();
   Object.assign(state, { up: [a, c], ahead: [b, c] });
-  expect(check(a)).toMatchObject({ toHeal: [], isOutvoted: false });
+  expect(check(a)).toMatchObject({ toHeal: [], isAtRisk: true });
   state.up = [a, b, c];
-  expect(check(a)).toMatchObject({ toHeal: [], isOutvoted });
+  expect(check(a)).toMatchObject({ toHeal: [], isAtRisk });
   expect(run()).toEqual(heals);
 });
+
+test.each([
+  ['all boot together', { isBooting: true }, [b, c]],
+  ['the third is an arbiter', { arbiter: c }, [b]],
+])(
+  'the newest brick saves its data if reverted ones have gone on, and %s',
+  (_, change, reverted) => {
+    const { snapshot, state, check } = threeBricks();
+    snapshot(...reverted)();
+    Object.assign(state, { ahead: [b, c], ...change });
+    expect(check(a)).toEqual({ toHeal: [], isAtRisk: true, isReverted: true });
+  },
+);

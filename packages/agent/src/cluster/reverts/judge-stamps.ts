@@ -12,9 +12,14 @@ export interface Stamps {
 /** Of a brick that has not met the other one yet. */
 export const noStamps: Stamps = { own: 0, seen: 0 };
 
-export interface StampAnswer extends Stamps {
+interface Brick {
   /** Its glusterd has not started yet. */
   readonly isBooting: boolean;
+  /** It is complete, and no arbiter. */
+  readonly hasData: boolean;
+}
+
+export interface StampAnswer extends Stamps, Brick {
   /** It has changes that the asking brick lacks. */
   readonly isAhead: boolean;
 }
@@ -27,32 +32,45 @@ export interface Meeting {
 
 const wentBack = ({ own }: Stamps, { seen }: Stamps): boolean => own > 0 && own < seen;
 
-/** @param hasData this brick is complete, and no arbiter */
-export function judgeStamps(meetings: readonly Meeting[], hasData: boolean, nowMs: number) {
+interface Judge extends Brick {
+  /** Some brick has not answered. */
+  readonly lacksAnswer: boolean;
+  readonly nowMs: number;
+}
+
+export function judgeStamps(
+  meetings: readonly Meeting[],
+  { hasData, isBooting, lacksAnswer, nowMs }: Judge,
+) {
   const newer = meetings.filter(({ ours, theirs }) => wentBack(ours, theirs));
   const older = meetings.filter(
     (each) => wentBack(each.theirs, each.ours) && !newer.includes(each),
   );
+  const isAlone = meetings.every((each) => older.includes(each) || !each.theirs.hasData);
+  // If a brick boots beside a running one, its changes are from the time of its snapshot.
+  const wentOn = older.filter(
+    ({ theirs }) => theirs.isAhead && (!theirs.isBooting || (isBooting && isAlone)),
+  );
   // Two histories cannot be merged. So a brick gives way if the others have gone on without it.
-  const wentOn = older.filter(({ theirs }) => theirs.isAhead && !theirs.isBooting);
-  const isOutvoted =
-    older.length > 1 && older.length === meetings.length && (!hasData || wentOn.length > 0);
+  const isAtRisk = isAlone && (hasData ? wentOn : older).length > 0;
+  const isOutvoted = isAtRisk && !lacksAnswer;
   const next = (meeting: Meeting): Stamps => {
     const { ours, theirs } = meeting;
     // It looks reverted, so the others heal it.
     if (isOutvoted) return { own: 1, seen: theirs.own };
     // Whether it was outvoted is not known until the third brick answers.
-    if (meetings.length === 1 && wentOn.includes(meeting)) return ours;
+    if (isAtRisk) return ours;
     const rises = ours.own === 0 || ours.own === theirs.seen;
     return { own: rises ? Math.max(theirs.seen + 1, nowMs) : ours.own, seen: theirs.own };
   };
-  const toHeal = hasData && !isOutvoted ? older.filter((each) => !wentOn.includes(each)) : [];
+  const toHeal = hasData && !isAtRisk ? older.filter((each) => !wentOn.includes(each)) : [];
   return {
     /** The bricks that have to be healed from this one. */
     toHeal: toHeal.map(({ ip }) => ip),
     /** Another brick has yet to mark this one. */
     isReverted: isOutvoted || newer.length > 0,
-    isOutvoted,
+    /** The others may overwrite data that only this brick has. */
+    isAtRisk: isAtRisk && hasData,
     stamps: Object.fromEntries(meetings.map((each) => [each.ip, next(each)])),
   };
 }

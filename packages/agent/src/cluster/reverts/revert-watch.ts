@@ -1,3 +1,4 @@
+import { rename } from 'node:fs/promises';
 import { json } from 'node:stream/consumers';
 import type { Ip } from '@krillmanager/core';
 import {
@@ -39,6 +40,7 @@ const stampsSchema = schemaOf<StampsByNode>(() => field.map(field.object(stampFi
 const answerSchema = recordOf<StampAnswer>(() => ({
   ...stampFields,
   isBooting: field.flag,
+  hasData: field.flag,
   isAhead: field.flag,
 }));
 
@@ -66,21 +68,34 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
     if (answerSchema(theirs)) return { ip, ours, theirs };
     if (answer.statusCode !== 404) throw new Error(`${ip} has status ${answer.statusCode}`);
     // It has an earlier release, or an empty disk.
-    return { ip, ours, theirs: { ...noStamps, isBooting: false, isAhead: false } };
+    return { ip, ours, theirs: { ...noStamps, isBooting: false, hasData: false, isAhead: false } };
+  };
+
+  /** Null if this node has no brick. */
+  const readOwn = async () => {
+    const [{ settings }, report] = [await localStore(local).recall(), await brick.report()];
+    const self = ownAddress(settings?.nodes ?? [], machine.addresses());
+    if (self === null || report === null) return null;
+    return {
+      self,
+      aheadOf: report.aheadOf ?? [],
+      hasData: report.complete && settings?.storage.arbiter !== self,
+    };
   };
 
   const checkNow = async () => {
-    const [{ settings }, report] = [await localStore(local).recall(), await brick.report()];
-    const self = ownAddress(settings?.nodes ?? [], machine.addresses());
+    const here = await readOwn();
     const ids = await orWhenMissing(new Map<Ip, string>(), readBrickIds());
-    if (self === null || report === null || !ids.has(self)) return null;
+    if (here === null || !ids.has(here.self)) return null;
+    const { self, hasData } = here;
     const stored = await update(() => ({}));
     const others = [...ids.keys()].filter((ip) => ip !== self);
     const asked = others.map((ip) => meet(self, ip, stored[ip] ?? noStamps).catch(() => []));
     const meetings = (await Promise.all(asked)).flat();
-    const hasData = report.complete && settings?.storage.arbiter !== self;
-    const { toHeal, isReverted, isOutvoted, stamps } = judgeStamps(meetings, hasData, clock.now());
-    if (isOutvoted && hasData) await saveOutvoted(machine);
+    const silent = others.length - meetings.length;
+    const judge = { hasData, isBooting, lacksAnswer: silent > 0, nowMs: clock.now() };
+    const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(meetings, judge);
+    if (isAtRisk) await saveOutvoted(machine);
     if (toHeal.length > 0) {
       say(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
       await markForHeal(toHeal.flatMap((ip) => ids.get(ip) ?? []));
@@ -96,7 +111,7 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
       isReverted,
       booting,
       running: meetings.length - booting,
-      silent: others.length - meetings.length,
+      silent,
     };
   };
 
@@ -111,15 +126,22 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
 
   const route: Route = async (query, to) => {
     const caller = parseIp(query.get('for') ?? '');
-    const report = await brick.report();
-    if (report === null) return void to.writeHead(404).end();
+    const here = await readOwn();
+    if (here === null) return void to.writeHead(404).end();
     const told = Number(query.get('own')) || 0;
     const all = await update(({ [caller]: { own, seen } = noStamps }) => ({
       [caller]: { own, seen: Math.max(seen, told) },
     }));
     const stamps = all[caller] ?? noStamps;
-    const isAhead = report.aheadOf?.includes(caller) ?? false;
-    to.end(JSON.stringify({ ...stamps, isBooting, isAhead } satisfies StampAnswer));
+    const isAhead = here.aheadOf.includes(caller);
+    to.end(
+      JSON.stringify({
+        ...stamps,
+        isBooting,
+        isAhead,
+        hasData: here.hasData,
+      } satisfies StampAnswer),
+    );
     // The caller's glusterd waits for the marks. The regular check reports a failure.
     if (told > 0 && told < stamps.seen) await check().catch(() => undefined);
   };
@@ -128,12 +150,18 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
 
 /** Only this brick has the changes that came after the others' snapshot. */
 async function saveOutvoted({ local, clock }: Machine): Promise<void> {
-  await local.directory(paths.outvoted, { ...rootOnly, mode: 0o700 });
-  const copy = `${paths.outvoted}/data-${timeInName(new Date(clock.now()))}`;
+  // A second copy could be of a brick that the others have begun to overwrite.
+  if ((await local.list(paths.outvoted)).length > 0) return;
+  const partial = `${paths.outvoted}.partial`;
+  await local.remove(partial);
+  await local.directory(partial, { ...rootOnly, mode: 0o700 });
+  const copy = `${partial}/data-${timeInName(new Date(clock.now()))}`;
   await runCommand(['cp', '-rp', `${paths.brick}/${onVolume.krillData}`, copy], {
     deadlineMs: 5 * minuteMs,
   });
   await local.sync(copy);
+  await rename(partial, paths.outvoted);
+  await local.sync(paths.outvoted);
 }
 
 /** A stamp that another brick has told during the check stays. */

@@ -1,0 +1,26 @@
+import { expect, test } from '@jest/globals';
+import { recordKrillSeen } from './krill-seen.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+test('a node that stays up forgets Krill after a long loss of the volume, but not at a failover', async () => {
+  const files = new Set<string>();
+  let answers = false;
+  const { after } = tryTasks(recordKrillSeen, {
+    answers: async () => answers,
+    local: {
+      write: async (path) => void files.add(path),
+      remove: async (path) => void files.delete(path),
+    },
+  });
+  const isSeen = (seconds: number, view = {}) =>
+    after(seconds * 1000, view).then(() => files.size > 0);
+  expect(await isSeen(0)).toBe(false);
+  answers = true;
+  expect(await isSeen(1)).toBe(true);
+  const lost = { volume: null };
+  expect([await isSeen(1, lost), await isSeen(10, lost), await isSeen(10, lost)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
