@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { repairSwarmState } from './swarm-state.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
+const memory = { settings: { nodes: ['a', 'b', 'c'] } };
 const manager = { manager: true, volume: true, majority: true, seenMs: 100, skewMs: 0 };
 
 test.each([
@@ -20,11 +21,30 @@ test.each([
       },
       link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
     });
-    const { faults } = await after(0, {
-      containers: null,
-      memory: { settings: { nodes: ['a', 'b', 'c'] } },
-    });
+    await after(0, { containers: null, memory });
+    const { faults } = await after(3000, { containers: null, memory });
     expect(discarded).toEqual(expected);
     expect(faults).toHaveLength(Number(discarded[0] === false));
+  },
+);
+
+test.each([true, false])(
+  'a manager without a leader leaves only if the others have one: %s',
+  async (haveLeader) => {
+    let hasLeft = false;
+    const other = { ...manager, manager: haveLeader };
+    const { after } = tryTasks(repairSwarmState, {
+      swarm: {
+        leave: async () => {
+          hasLeft = true;
+        },
+      },
+      link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
+    });
+    const view = { memory, swarm: { state: 'active', manager: true, problem: 'no leader' } };
+    for (const ms of [0, 60_000]) await after(ms, view);
+    expect(hasLeft).toBe(false);
+    await after(30_000, view);
+    expect(hasLeft).toBe(haveLeader);
   },
 );

@@ -1,5 +1,6 @@
 import { fault, managersFor, membersOnly, minuteMs } from '@krillmanager/core';
 import { seenWithinMs } from '../cluster/peer-table.ts';
+import type { View } from '../reconcile/view.ts';
 import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import { backOff, failsAs } from './task.ts';
@@ -11,32 +12,59 @@ const outdated = fault(
   'start the other managers: this node rejoins the Swarm by itself once they have a quorum',
 );
 
-/** The dockerd of a reverted manager crashes at each start. Without its state, the loop rejoins the Swarm. */
-export const repairSwarmState = ({
-  raftState,
-  link,
-  say,
-}: Pick<TaskPorts, 'raftState' | 'link' | 'say'>): Task => ({
-  name: 'swarm-state',
-  roles: membersOnly,
-  everyMs: 5000,
-  deadlineMs: 10 * minuteMs,
-  isNeeded: (view) => hasSettings(view) && view.containers === null,
-  retryMs: backOff(5000, minuteMs),
-  run: async (view) => {
-    if (!(await raftState.hasCrashed())) return;
-    // A manager says so only while it has a leader. One alone may not have noticed the crash yet.
+type SwarmPorts = Pick<TaskPorts, 'raftState' | 'swarm' | 'link' | 'say'>;
+
+/** Longer than an election. */
+const leftOutMs = 90_000;
+
+/** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
+export function repairSwarmState({ raftState, swarm, link, say }: SwarmPorts): readonly Task[] {
+  const othersHaveQuorum = (view: View): boolean => {
+    // A manager says so only while it has a leader. One alone may not have noticed a change yet.
     const managers = Object.values(link.seen().nodes).filter(
       (node) => node?.manager && node.seenMs < seenWithinMs,
     );
     const settings = settingsOf(view);
-    const hasQuorum = managers.length > managersFor(settings, settings.nodes.length) / 2;
-    say(
-      `dockerd has crashed on its Raft log: starting it ${hasQuorum ? 'without' : 'with'} its Swarm state`,
-    );
-    await raftState.restart(hasQuorum);
-    return hasQuorum ? {} : { faults: [outdated] };
-  },
-  explain: (failure) =>
-    failsAs('swarm-state-outdated', `${outdated.what}: `, outdated.todo)(failure),
-});
+    return managers.length > managersFor(settings, settings.nodes.length) / 2;
+  };
+
+  const afterCrash: Task = {
+    name: 'swarm-state',
+    roles: membersOnly,
+    everyMs: 5000,
+    deadlineMs: 10 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers === null,
+    // After a boot, the heartbeats have to begin.
+    firstAfterMs: 3000,
+    retryMs: backOff(5000, minuteMs),
+    run: async (view) => {
+      if (!(await raftState.hasCrashed())) return;
+      const hasQuorum = othersHaveQuorum(view);
+      say(
+        `dockerd has crashed on its Raft log: starting it ${hasQuorum ? 'without' : 'with'} its Swarm state`,
+      );
+      await raftState.restart(hasQuorum);
+      return hasQuorum ? {} : { faults: [outdated] };
+    },
+    explain: failsAs('swarm-state-outdated', `${outdated.what}: `, outdated.todo),
+  };
+
+  // The others know this manager by an earlier or a later id.
+  const leftOut: Task = {
+    name: 'swarm-left-out',
+    roles: membersOnly,
+    everyMs: leftOutMs,
+    deadlineMs: 10 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && lacksLeader(view) && othersHaveQuorum(view),
+    firstAfterMs: leftOutMs,
+    run: async () => {
+      say('only this node has no Swarm leader: leaving the Swarm, to rejoin it');
+      await swarm.leave();
+    },
+  };
+  return [afterCrash, leftOut];
+}
+
+const lacksLeader = ({ swarm }: View): boolean =>
+  swarm?.state === 'pending' ||
+  (swarm?.state === 'active' && swarm.manager && swarm.problem !== null);

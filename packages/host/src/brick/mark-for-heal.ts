@@ -1,54 +1,46 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { minuteMs, paths } from '@krillmanager/core';
+import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { syncFileSystem } from '../files/host-files.ts';
 import { runCommand } from '../run.ts';
 import { indexOf, recordsOf } from './own-brick.ts';
 
-/** Pending changes of data, metadata and entries. On a directory, the first demands a heal of all names. */
-const pending = '0x000000010000000000000001';
+/** Each mark counts pending changes of data, metadata and entries. */
+const marks = [
+  // On a directory, the first count demands a heal of all its names.
+  { of: ['-type', 'd'], pending: '0x000000010000000000000001' },
+  // Krill replaces its many files, so their directories cover them. Locks are changed in place.
+  {
+    of: ['-type', 'f', '!', '-empty', '!', '-path', `*/${onVolume.krillData}*`],
+    pending: '0x000000010000000000000000',
+  },
+];
 
 /**
- * Marks all directories of this brick as GlusterFS would have, had the other bricks been down since their
- * snapshot. Clients then trust only this brick, and the others are healed from it. Files need no mark,
- * because they are replaced, never changed.
+ * Sets the marks that GlusterFS would have set, had the other bricks been down since their snapshot.
+ * Clients then trust only this brick, and the others are healed from it.
  * @param ids from `readBrickIds`
  */
 export async function markForHeal(
   ids: readonly string[],
   brick: string = paths.brick,
 ): Promise<void> {
-  // 1: a directory is gone meanwhile.
-  const onDirectories = (...argv: readonly string[]) =>
-    runCommand(
-      [
-        'find',
-        brick,
-        '-path',
-        `${recordsOf(brick)}*`,
-        '-prune',
-        '-o',
-        '-type',
-        'd',
-        '-exec',
-        ...argv,
-        '{}',
-        '+',
-      ],
-      { accept: [1], deadlineMs: 5 * minuteMs },
+  for (const { of, pending } of marks) {
+    const find = ['find', brick, '-path', `${recordsOf(brick)}*`, '-prune', '-o', ...of] as const;
+    // 1: a file is gone meanwhile.
+    const onEach = (...argv: readonly string[]) =>
+      runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], deadlineMs: 5 * minuteMs });
+    for (const id of ids) await onEach('setfattr', '-n', `trusted.afr.${id}`, '-v', pending);
+    const { stdout } = await onEach(
+      'getfattr',
+      '--absolute-names',
+      '--name=trusted.gfid',
+      '--encoding=hex',
     );
-  for (const id of ids) await onDirectories('setfattr', '-n', `trusted.afr.${id}`, '-v', pending);
-  const { stdout } = await onDirectories(
-    'getfattr',
-    '--absolute-names',
-    '-n',
-    'trusted.gfid',
-    '-e',
-    'hex',
-  );
-  const gfids = [...stdout.matchAll(/^trusted\.gfid=0x(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/gm)];
-  if (gfids.length === 0) throw new Error(`the attributes of ${brick} cannot be read`);
-  for (const [, ...parts] of gfids)
-    await writeFile(join(indexOf(brick, 'xattrop'), parts.join('-')), '');
+    const gfids = [...stdout.matchAll(/^trusted\.gfid=0x(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/gm)];
+    if (gfids.length === 0) throw new Error(`the attributes of ${brick} cannot be read`);
+    for (const [, ...parts] of gfids)
+      await writeFile(join(indexOf(brick, 'xattrop'), parts.join('-')), '');
+  }
   await syncFileSystem(brick);
 }

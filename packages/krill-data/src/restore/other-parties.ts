@@ -40,7 +40,7 @@ export async function findGone(
 }
 
 /** It reads few files, so it suits the volume, too. */
-export async function findDependents(data: string): Promise<Omit<OtherParties, 'withParents'>> {
+async function findDependents(data: string): Promise<Omit<OtherParties, 'withParents'>> {
   const cas = await listCas(data);
   const [children, manifests] = [[], []] as [string[], string[]];
   for (const ca of cas) {
