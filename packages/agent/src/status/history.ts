@@ -19,7 +19,7 @@ export interface HistoryEvent {
   readonly toMs: number | null;
 }
 
-/** What this node saw of itself, and which other nodes did not answer it. */
+/** What this node saw of itself, and which other nodes did not answer it or were behind. */
 export interface History {
   readonly cluster: string;
   readonly sinceMs: number;
@@ -103,7 +103,7 @@ function statesOf(
   { status, heartbeats, nowMs }: Look,
   known: History['events'],
 ): readonly State[] {
-  const { krillRefusal, storage, parts } = status;
+  const { krillRefusal, parts } = status;
   const state = (kind: State['kind'], text = '', fromMs = nowMs): State => ({
     node: ip,
     kind,
@@ -117,13 +117,19 @@ function statesOf(
   return [
     ...faultsOf(status).flatMap(({ what }) => (what === expected ? [] : [state('problem', what)])),
     ...(status.stopped === true ? [state('stopped')] : []),
-    ...(storage === 'healing' ? [state('healing')] : []),
+    ...bricksBehind(ip, status).map((node) => ({ ...state('healing'), node })),
     ...(krill ? [startOfKrill(krill.startedAt)] : []),
     ...awayFrom(heartbeats, known).map(([node, awayMs]) => ({
       ...state('away', '', nowMs - awayMs),
       node,
     })),
   ];
+}
+
+/** `storage` is `healing` on all nodes with a brick. Only the other bricks know that one is behind. */
+function bricksBehind(self: Ip, { storage, brick }: NodeStatus): readonly Ip[] {
+  if (storage !== 'healing') return [];
+  return brick?.complete ? (brick.aheadOf ?? []) : [self];
 }
 
 /** A node that is cut off from most others does not blame them. */

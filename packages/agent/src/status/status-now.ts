@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type ClusterSettings,
@@ -101,6 +102,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
   const { ca } = judged;
   return {
     ...status,
+    hostname: hostname(),
     rsync,
     ...(ca && { ca }),
     ...(troubles.damage !== undefined && { krillDamage: troubles.damage }),

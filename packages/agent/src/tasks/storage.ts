@@ -21,8 +21,11 @@ const noWrites = (failure: string): Fault =>
     'see whether most copies are up, and whether their disks have room',
   );
 
+/** Every node with a brick has this note, whichever brick heals. */
+export const healingNote = 'a copy of the volume is being filled';
+
 const healingText = (entries: number): string =>
-  `a copy of the volume is being filled: ${count(entries, 'known file')} to go`;
+  `${healingNote}: ${count(entries, 'known file')} to go`;
 
 /** While there is a fault, the agent asks more often. */
 const faultyMs = storagePollMs / 6;

@@ -19,6 +19,8 @@ export interface RepositoryVersion {
 /** What the agent reports about its node over HTTP. No secrets. */
 export interface NodeStatus {
   readonly ip: Ip | null;
+  /** Absent if the agent is of an earlier release. */
+  readonly hostname?: string;
   readonly release: string;
   /** Absent if the agent's release cannot install another one. */
   readonly installation?: Installation;

@@ -23,6 +23,7 @@ export const statusSchema = recordOf<NodeStatus>(() => ({
   parts: list({ name: text, running: flag, healthy: flag }),
   problems: texts,
   doing: text,
+  hostname: text.optional(),
   faults: list({ code: text, what: text, todo: text }).optional(),
   notes: texts.optional(),
   copies: texts.optional(),

@@ -1,7 +1,17 @@
 import { expect, test } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
+import { record } from '../../status/history.ts';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
-import { event, first, historyOf, nowMs, second, third } from './testing/example-cluster.ts';
+import {
+  event,
+  first,
+  historyOf,
+  ips,
+  nowMs,
+  second,
+  statusOf,
+  third,
+} from './testing/example-cluster.ts';
 
 test('what two nodes saw of a third one is shown once', () => {
   const histories = [
@@ -37,4 +47,13 @@ test('the cluster is well since the last fault or move, and not well since the f
   expect(hoursAgo(true, over, event(second, 'krill', [3, null]))).toBe(3);
   expect(hoursAgo(false, over, lasting, event(third, 'away', [1, null]))).toBe(2);
   expect(hoursAgo(false, over)).toBeNull();
+});
+
+test('one brick that is behind is one event, although all nodes report a heal', () => {
+  const histories = ips.flatMap((ip) => {
+    const brick = { complete: true, aheadOf: ip === third ? [] : [third] };
+    const status = statusOf(ip, { storage: 'healing', brick, parts: [] });
+    return record(null, { status, heartbeats: { majority: true, nodes: {} }, nowMs }) ?? [];
+  });
+  expect(mergeEvents(histories)).toEqual([event(third, 'healing', [0, null])]);
 });

@@ -16,10 +16,10 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
   return endOldKrills(merged).toReversed();
 }
 
-/** Only a node's absence is seen by other nodes. It reports all other events itself. */
+/** Other nodes see that a node is away, or that its brick is behind. It reports the rest itself. */
 const isSame = (a: HistoryEvent, b: HistoryEvent): boolean =>
-  a.kind === 'away' &&
-  b.kind === 'away' &&
+  (a.kind === 'away' || a.kind === 'healing') &&
+  a.kind === b.kind &&
   a.node === b.node &&
   a.fromMs - (b.toMs ?? Number.POSITIVE_INFINITY) < sameWithinMs;
 

@@ -81,3 +81,51 @@ test('without any answer it shows what the agent does', () => {
   const alone = pageView({ ...usual, self: null, answers: new Map(), doing: 'starting' });
   expect(alone).toMatchObject({ tone: 'note', serving: 'Its agent: starting' });
 });
+
+test('events that are over are in the past tense', () => {
+  const events = [
+    event(first, 'problem', [1, null], 'nginx does not run'),
+    event(first, 'problem', [3, 2], 'Docker does not answer'),
+    event(first, 'certificate', [4, 4], '2027-02-19T10:00:00Z'),
+    event(first, 'release', [5, 5], '1.1.0'),
+  ];
+  const histories = new Map([[first, historyOf(events)]]);
+  expect(pageView({ ...usual, histories, answers: all() }).events.map(({ text }) => text)).toEqual([
+    'nginx does not run',
+    'had a problem: “Docker does not answer”',
+    'got a new certificate, valid until 2027-02-19',
+    'changed to release 1.1.0',
+  ]);
+});
+
+test("if the agent of Krill's node is slow, the page does not claim that Krill is down", () => {
+  const view = pageView({ ...usual, answers: all({ [second]: null }) });
+  expect(JSON.stringify(view)).not.toContain('runs on no node');
+  expect(view.facts).toContainEqual({ name: 'Krill', text: 'unknown: it may run on 10.0.0.2' });
+});
+
+test.each<Partial<NodeStatus>>([
+  { drainedNodes: [second] },
+  { stopped: true },
+  { lacksKrillService: true },
+  { krillStart: 'reading its CAs' },
+])('with %j, Krill does not run on a silent node either', (own) => {
+  const view = pageView({ ...usual, answers: all({ [first]: own, [second]: null }) });
+  expect(view.facts).toContainEqual({ name: 'Krill', text: 'runs on no node' });
+});
+
+test('only the brick that is behind is shown as healing', () => {
+  const aheadOf = (...nodes: readonly Ip[]): Partial<NodeStatus> => ({
+    storage: 'healing',
+    brick: { complete: true, aheadOf: nodes },
+    notes: ['a copy of the volume is being filled: 7 known files to go'],
+  });
+  const answers = all({ [first]: aheadOf(third), [second]: aheadOf(third), [third]: aheadOf() });
+  const { nodes, notes } = pageView({ ...usual, answers });
+  expect(nodes.map(({ cells }) => cells[0]?.text)).toEqual([
+    'complete copy',
+    'complete copy',
+    'copy is healing',
+  ]);
+  expect(notes.map(({ where }) => where)).toEqual(['', '']);
+});

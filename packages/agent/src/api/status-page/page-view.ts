@@ -16,9 +16,10 @@ import {
   summarise,
   timeText,
 } from '@krillmanager/core';
-import type { History, HistoryEvent } from '../../status/history.ts';
+import { type History, type HistoryEvent, slotMs } from '../../status/history.ts';
+import { healingNote } from '../../tasks/storage.ts';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
-import { serialPlots } from './serial-plot.ts';
+import { plottedMs, serialPlots } from './serial-plot.ts';
 
 export interface PageSources {
   /** The node that makes the page. */
@@ -44,9 +45,18 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     return { ...made, ...unknown(doing, self !== null) };
   const status = summarise(own, answers, self);
   const events = mergeEvents(histories.values());
-  const problems = status.faults.filter((fault) => !isInHeadline(fault)).map(problemView);
+  const candidates = mayRunKrill(status, own, answers);
+  const problems = status.faults
+    .filter((fault) => !isInHeadline(fault))
+    .map((fault) =>
+      fault.code === 'krill-not-running' && candidates.length > 0
+        ? { ...fault, what: 'Krill was not found on the nodes that answer' }
+        : fault,
+    )
+    .map(problemView);
   const since = sinceWhen(status.ok, events, histories.values());
   const plots = serialPlots(histories, nowMs);
+  const plotMs = plottedMs(histories, nowMs);
   return {
     ...made,
     ...headlineOf(status, problems.length),
@@ -55,13 +65,29 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     serving: servingText(status, answers),
     problems,
     notes: notesOf(status),
+    serialTitle: plotMs === 0 ? 'Serial' : `Serial, last ${durationText(plotMs + slotMs)}`,
     nodes: status.nodes.map((node) =>
       nodeView(node, answers.get(node.ip), { status, plots, nowMs }),
     ),
-    facts: factsOf(status, own, { events, nowMs }),
+    facts: factsOf(status, own, { events, candidates, nowMs }),
     next: status.ca === null ? [] : nextSteps(status.ca).map(([what, how]) => ({ what, how })),
     events: events.slice(0, eventsShown).map((event) => eventView(event, nowMs)),
   };
+}
+
+/** The silent nodes on which Krill may still run: their agent may only be slow. */
+function mayRunKrill(
+  { stopped, faults }: ClusterSummary,
+  own: NodeStatus,
+  answers: Answers,
+): readonly Ip[] {
+  const isDown =
+    stopped ||
+    faults.some(({ code }) => code === 'volume-no-quorum') ||
+    [...answers.values()].some((each) => each.lacksKrillService || each.krillStart !== undefined);
+  return isDown
+    ? []
+    : own.nodes.filter((ip) => !answers.has(ip) && !own.drainedNodes?.includes(ip));
 }
 
 /** On a server that is in no cluster, and while all nodes are too slow. */
@@ -116,7 +142,7 @@ function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
   return [
     ...(copiesWhole || stopped || !ok ? [] : [{ where: '', text: healing }]),
     ...notes.map((text) => ({ where: '', text })),
-    ...[...all].map((text) => ({ where: where(text), text })),
+    ...[...all].map((text) => ({ where: text.startsWith(healingNote) ? '' : where(text), text })),
   ];
 }
 
@@ -127,22 +153,25 @@ interface Beside {
 }
 
 function nodeView(
-  { ip, online, storage, swarm, serial, problems }: ClusterSummary['nodes'][number],
+  { ip, online, storage, copy, swarm, serial, problems }: ClusterSummary['nodes'][number],
   answer: NodeStatus | undefined,
   { status, plots, nowMs }: Beside,
 ) {
   const cell = (text: string, tone: Tone = 'ok') => ({ text, tone });
   const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
   const silent = cell('unknown', 'quiet');
+  // `storage` is `healing` on the sources of a heal, too.
+  const brick = storage === 'healing' && copy === 'good' ? 'ok' : storage;
   return {
     ip,
+    hostname: answer?.hostname ?? '',
     tone,
     online,
     plot: plots.get(ip) ?? '',
     runsKrill: status.krill.node === ip,
     serial: serial === null ? (online ? 'none' : 'unknown') : String(serial),
     cells: [
-      { name: 'Volume', ...(online ? cell(copyTexts[storage], copyTones[storage]) : silent) },
+      { name: 'Volume', ...(online ? cell(copyTexts[brick], copyTones[brick]) : silent) },
       { name: 'Swarm', ...(online ? cell(swarm, swarm === 'down' ? 'bad' : 'ok') : silent) },
       { name: 'Services', ...(answer ? servicesOf(answer) : silent) },
       { name: 'Certificate', ...(answer ? certificateOf(answer, nowMs) : silent) },
@@ -184,16 +213,27 @@ function certificateOf({ certificate }: NodeStatus, nowMs: number) {
   return { text: `until ${certificate.notAfter.slice(0, 10)}`, tone };
 }
 
+interface FactSources {
+  readonly events: readonly HistoryEvent[];
+  /** See {@link mayRunKrill}. */
+  readonly candidates: readonly Ip[];
+  readonly nowMs: number;
+}
+
 /** Each as a name and a text. */
 function factsOf(
   { krill, audit, backup, ca, uris, cluster }: ClusterSummary,
   { release }: NodeStatus,
-  { events, nowMs }: { readonly events: readonly HistoryEvent[]; readonly nowMs: number },
+  { events, candidates, nowMs }: FactSources,
 ) {
   const start = events.find(({ kind, toMs }) => kind === 'krill' && toMs === null);
   const since = start === undefined ? '' : ` since ${timeText(start.fromMs)}`;
+  const notFound =
+    candidates.length === 0
+      ? 'runs on no node'
+      : `unknown: it may run on ${candidates.join(' or ')}`;
   const facts: readonly (readonly [name: string, text: string | null])[] = [
-    ['Krill', krill.node === null ? 'runs on no node' : `on ${krill.node}${since}`],
+    ['Krill', krill.node === null ? notFound : `on ${krill.node}${since}`],
     ['CA', ca?.handle ?? null],
     ['Audit', describeAudit(audit, nowMs)],
     ['Last backup', backup === null ? 'none' : backupText(backup, nowMs)],
@@ -229,20 +269,22 @@ function eventView({ node, kind, text, fromMs, toMs }: HistoryEvent, nowMs: numb
 
 function eventText(kind: HistoryEvent['kind'], text: string, lasts: boolean): string {
   switch (kind) {
-    case 'problem':
+    case 'problem': {
       // An event is one short line. Earlier releases have also stored what to do.
-      return text.replace(/; .*/s, '');
+      const what = text.replace(/; .*/s, '');
+      return lasts ? what : `had a problem: “${what}”`;
+    }
     case 'away':
       return lasts ? 'does not answer' : 'did not answer';
     case 'stopped':
       return lasts ? 'is stopped' : 'was stopped';
     case 'healing':
-      return lasts ? 'completes its copy of the volume' : 'completed its copy of the volume';
+      return lasts ? 'lacks files of the volume' : 'lacked files of the volume';
     case 'krill':
       return lasts ? 'runs Krill' : 'ran Krill';
     case 'certificate':
-      return `has a new certificate, valid until ${text.slice(0, 10)}`;
+      return `got a new certificate, valid until ${text.slice(0, 10)}`;
     case 'release':
-      return `has a new release, ${text}`;
+      return `changed to release ${text}`;
   }
 }

@@ -32,7 +32,7 @@ test('all nodes have the same scale, and the newest serial is at the right', () 
         [0, 150],
       ],
     ),
-  ).toEqual(['M142 20h0L143 0', 'M142 20h0L143 10']);
+  ).toEqual(['M0 20h0L143 0', 'M0 20h0L143 10']);
 });
 
 test('the line is broken where a node was off, and at a new session', () => {
@@ -43,9 +43,20 @@ test('the line is broken where a node was off, and at a new session', () => {
       [10, 8],
       [0, 4],
     ]),
-  ).toEqual(['M139 0h0L140 0M142 0h0M143 20h0']);
+  ).toEqual(['M0 0h0L35.8 0M107.3 0h0M143 20h0']);
 });
 
 test('what is older than a day is not shown, and a node without serials has no line', () => {
   expect(plots([[1440, 1]])).toEqual(['']);
+});
+
+test('a short history fills the width, and a single moment has no line', () => {
+  expect(
+    plots([
+      [20, 1],
+      [10, 9],
+      [0, 9],
+    ]),
+  ).toEqual(['M0 20h0L71.5 0L143 0']);
+  expect(plots([[0, 1]])).toEqual(['']);
 });

@@ -3,16 +3,28 @@ import { daySlots, type History, slotMs } from '../../status/history.ts';
 
 const height = 20;
 
+/** The time that the plots cover: since the oldest serial, and a day at most. */
+export function plottedMs(histories: ReadonlyMap<Ip, History>, nowMs: number): number {
+  const now = Math.floor(nowMs / slotMs);
+  const ages = [...histories.values()].flatMap(({ serials }) =>
+    serials.map(([slot]) => now - slot),
+  );
+  return Math.max(0, ...ages.filter((age) => age < daySlots)) * slotMs;
+}
+
 /**
  * Draws each node's serials of the last day as an SVG path, `daySlots` wide. All nodes have the same
  * scale, so a node that stays behind shows. The line is broken where the node has no serial, and
- * where a new session begins.
+ * where a new session begins. A shorter history is stretched, or it would look like a "!".
  */
 export function serialPlots(
   histories: ReadonlyMap<Ip, History>,
   nowMs: number,
 ): ReadonlyMap<Ip, string> {
-  const first = Math.floor(nowMs / slotMs) - daySlots + 1;
+  const slots = plottedMs(histories, nowMs) / slotMs;
+  if (slots === 0) return new Map([...histories.keys()].map((ip) => [ip, '']));
+  const first = Math.floor(nowMs / slotMs) - slots;
+  const x = (slot: number): number => round(((slot - first) / slots) * (daySlots - 1));
   const today = new Map(
     [...histories].map(([ip, { serials }]) => [ip, serials.filter(([slot]) => slot >= first)]),
   );
@@ -26,7 +38,7 @@ export function serialPlots(
         const before = points[at - 1];
         const goesOn = before !== undefined && before[0] === slot - 1 && before[1] <= serial;
         // "h0" makes a dot of a single point.
-        const place = `${slot - first} ${y(serial)}`;
+        const place = `${x(slot)} ${y(serial)}`;
         return goesOn ? `L${place}` : `M${place}h0`;
       });
       return [ip, steps.join('')];

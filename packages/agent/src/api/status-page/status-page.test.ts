@@ -108,6 +108,7 @@ test('nothing that a name or a log line contains becomes markup', async () => {
     problems: [`${attack}; see ${attack}`],
     notes: [attack],
     release: attack,
+    hostname: attack,
     domains: { krill: attack, rrdp: attack, rsync: attack },
   });
   answers.set(ips[1] as Ip, { ...statusOf(ips[1] as Ip), ca: { handle: attack, lacks: 'roas' } });
@@ -127,8 +128,20 @@ test.each([
   ['a laptop', 1200],
   ['a wall', 3840],
 ])('nothing is cut off on %s', async (_what, width) => {
+  answers.set(first, statusOf(first, { hostname: 'a'.repeat(64) }));
   answers.set(third, null);
   const { page } = await open({ viewport: { width, height: 800 } });
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+  await page.close();
+});
+
+test('a node has its host name, if its release sends one', async () => {
+  answers.set(first, statusOf(first, { hostname: 'rpki-a' }));
+  const { page } = await open();
+  expect(await page.locator('tbody th').allTextContents()).toEqual([
+    '10.0.0.1 rpki-a',
+    '10.0.0.2 Krill',
+    '10.0.0.3',
+  ]);
   await page.close();
 });
