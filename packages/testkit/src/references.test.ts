@@ -23,12 +23,17 @@ const anchor = (heading: string): string =>
     .toLowerCase()
     .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
+/** A renamed heading keeps its former anchor, because alerts and fault codes link to it. */
+const anchors = (page: string): readonly string[] => [
+  ...headings(page).map(anchor),
+  ...[...read(page).matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id = '']) => id),
+];
 
 test.each(pages)('the links of %s lead to files and headings', (page) => {
   const links = [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g)];
   const broken = links.filter(([, path = '', to = '']) => {
     const file = path === '' ? page : normalize(join(dirname(page), path));
-    return !files.includes(file) || (to !== '' && !headings(file).map(anchor).includes(to));
+    return !files.includes(file) || (to !== '' && !anchors(file).includes(to));
   });
   expect(broken.map(([link]) => link)).toEqual([]);
 });
@@ -37,7 +42,7 @@ test('each alert leads to a heading of the manual', () => {
   const alerts = read('docs/monitoring/alerts.yml').split('- alert: ').slice(1);
   const broken = alerts.filter((alert) => {
     const [, page = '', to = ''] = / manual: "([^#]*)#([^"]*)"/.exec(alert) ?? [];
-    return !pages.includes(page) || !headings(page).map(anchor).includes(to);
+    return !pages.includes(page) || !anchors(page).includes(to);
   });
   expect(broken).toEqual([]);
 });
