@@ -5,7 +5,7 @@ import { checkAddress } from './address.ts';
 import { auditTasks } from './audit.ts';
 import { backupTasks } from './backups.ts';
 import { renewCertificates } from './certificates.ts';
-import { checkClock, reportClock } from './clock.ts';
+import { checkClock, doubtClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { comparisonTasks } from './compare-bricks.ts';
 import { checkDisks } from './disks.ts';
@@ -85,7 +85,7 @@ export async function startTasks(ports: TaskPorts) {
   // These come before the agent answers: a master may call at once, and a release that is being
   // tried must not look like a good one. Their tasks report a failure.
   const before =
-    ports.role === 'member' ? [reportClock, prepareGluster, readInstallation] : [readInstallation];
+    ports.role === 'member' ? [doubtClock, prepareGluster, readInstallation] : [readInstallation];
   for (const step of [...before, recallHistory]) await step(ports).catch(() => undefined);
   const { look, findings, metrics } = scheduler(
     allTasks.flatMap((make) => make(ports)),

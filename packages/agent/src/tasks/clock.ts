@@ -1,4 +1,4 @@
-import type { ClockReport, ClockState } from '@krillmanager/core';
+import type { ClockState } from '@krillmanager/core';
 import {
   agentReports,
   clockAwaitedMs,
@@ -14,8 +14,20 @@ import type { TaskPorts } from './task-ports.ts';
 
 type ClockPorts = Pick<TaskPorts, 'readTimeSync' | 'local' | 'clock' | 'monotonicMs' | 'shared'>;
 
+const file = `${paths.heartbeats}/${agentReports.clock}`;
+
+const untilSynchronised = (upMs: number): ClockState =>
+  upMs < clockAwaitedMs ? 'awaited' : 'unsynchronised';
+
+/** Krill may start before the time service has been asked. Until then, the clock is in doubt. */
+export async function doubtClock({ local, monotonicMs, shared }: ClockPorts): Promise<void> {
+  shared.clock = { state: untilSynchronised(monotonicMs()), offsetMs: 0 };
+  if ((await local.read(file)) === null)
+    await local.write(file, JSON.stringify(shared.clock), readableToAll);
+}
+
 /** Tells Krill's supervisor whether it can trust the clock. */
-export async function reportClock({
+async function reportClock({
   readTimeSync,
   local,
   clock,
@@ -24,15 +36,9 @@ export async function reportClock({
 }: ClockPorts): Promise<void> {
   const offsetMs = clock.now() - monotonicMs();
   const { hasService, isSynchronised } = await readTimeSync();
-  const lacking = monotonicMs() < clockAwaitedMs ? 'awaited' : 'unsynchronised';
-  const state = isSynchronised ? 'synchronised' : hasService ? lacking : 'unmanaged';
-  const report: ClockReport = { state, offsetMs };
-  await local.write(
-    `${paths.heartbeats}/${agentReports.clock}`,
-    JSON.stringify(report),
-    readableToAll,
-  );
-  shared.clock = report;
+  const otherwise = hasService ? untilSynchronised(monotonicMs()) : 'unmanaged';
+  shared.clock = { state: isSynchronised ? 'synchronised' : otherwise, offsetMs };
+  await local.write(file, JSON.stringify(shared.clock), readableToAll);
 }
 
 /** Each question starts systemd-timedated, which logs that. */
