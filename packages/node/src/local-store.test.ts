@@ -27,6 +27,7 @@ test.each([1, 2, 3, 4])(
     await store.remember({ id: 'c1', epoch: 1 }, {} as ClusterSettings);
     await store.loaded('h');
     found.set(`${paths.local}/history.json`, '{}');
+    found.set(`${paths.local}/kept-backup.json`, '{}');
     await expect(store.leave({ cluster: 'c1' })).rejects.toThrow('killed');
     expect(await store.recall()).toEqual({ ...nothing, left: 'c1' });
     await store.forget();

@@ -46,7 +46,8 @@ export function localStore(files: HostFiles) {
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
-    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'history', 'compared']) {
+    const ofTasks = ['history', 'compared', 'kept-backup'];
+    for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
     await files.remove(paths.identity);

@@ -65,6 +65,6 @@ const volumeScript = `cd /var/lib/krillmanager/volume
   cat krill/guard/state.json`;
 
 /** The status page's history comes after some time. */
-const hostScript = `grep -c ' km-' /etc/hosts; ls -I history.json /var/lib/krillmanager/local /run/krillmanager
+const hostScript = `grep -c ' km-' /etc/hosts; ls -I history.json -I kept-backup.json /var/lib/krillmanager/local /run/krillmanager
   systemctl is-active krillmanager-agent var-lib-krillmanager-volume.mount
   docker ps -f name=krillmanager --format '{{.Names}}' | grep -v '^krillmanager-krill\\.' | sort`;
