@@ -26,7 +26,7 @@ jq_tests='
   def tests($status): .assertionResults[] | select(.status | test($status));
   def faults: select(.status == "failed") | [tests("failed") | { name: .fullName, why: .failureMessages[0] }] as $all
     | if $all == [] then { name, why: .message } else $all[] end;
-  def is_late: [faults] | length > 0 and all(.why // "" | test("Exceeded timeout of|i/o timeout|Error: not within"));'
+  def is_late: [faults] | length > 0 and all(.why // "" | test("Exceeded timeout of|i/o timeout|Error: not within|Error: no answer in [0-9]+ ms"));'
 
 # count_jest NAME FILE: adds Jest's results for a suite. A suite without results has failed.
 count_jest() {
