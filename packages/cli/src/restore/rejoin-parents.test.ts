@@ -45,6 +45,6 @@ test('a short failure of the parent does not leave a CA without it', async () =>
 test('after a long one, the error says that the CA has no parent', async () => {
   await expect(rejoin(Number.POSITIVE_INFINITY)).rejects.toMatchObject({
     message: expect.stringContaining('status 503'),
-    hint: expect.stringMatching(/has left this parent.*restore again/),
+    hint: expect.stringMatching(/has left this parent.*"krillmanager restore"/),
   });
 });
