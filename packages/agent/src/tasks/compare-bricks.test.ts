@@ -22,6 +22,7 @@ function keeperOf(result = {}) {
     local,
     clock: { now: () => now },
     compareCopies,
+    brick: { report: async () => null },
     link: { polls: () => polls },
   });
   keeper.shared.storage.copyCount = 3;
@@ -29,7 +30,7 @@ function keeperOf(result = {}) {
     polls = isChosen;
     for (const end = now + ms; now < end; now += stepMs) await keeper.look();
   };
-  return { keeper, comparedAfter, pass };
+  return { keeper, comparedAfter, pass, local };
 }
 
 test.each([
@@ -39,6 +40,15 @@ test.each([
   const { comparedAfter, pass } = keeperOf();
   await pass(2.5 * dayMs, isChosen);
   expect(comparedAfter).toEqual(at);
+});
+
+test('a revert is compared at once, even if its heal ends between two looks', async () => {
+  const { keeper, comparedAfter, pass, local } = keeperOf();
+  keeper.shared.storage.copies = { healPending: 0 } as never;
+  await pass(dayMs + hourMs, true);
+  await recordComparison(local, { atMs: 0, awaitsHeal: true });
+  await pass(10 * minuteMs, true);
+  expect(comparedAfter).toHaveLength(2);
 });
 
 test('a symptom lets any agent compare soon, and then less and less often', async () => {

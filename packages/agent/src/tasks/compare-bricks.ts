@@ -74,7 +74,7 @@ export function comparisonTasks({
   const daily: Task = {
     name: 'comparison',
     roles: membersOnly,
-    everyMs: dayMs,
+    everyMs: () => (last?.awaitsHeal ? 0 : dayMs),
     deadlineMs: 2 * hourMs,
     isNeeded: async (view) =>
       hasReplicas(view) &&

@@ -16,6 +16,8 @@ const marks = [
   },
 ];
 
+const isGone = /No such file or directory$/;
+
 /**
  * Sets the marks that GlusterFS would have set, had the other bricks been down since their snapshot.
  * Clients then trust only this brick, and the others are healed from it.
@@ -30,7 +32,11 @@ export async function markForHeal(
     // 1: a file is gone meanwhile.
     const onEach = (...argv: readonly string[]) =>
       runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], deadlineMs: 5 * minuteMs });
-    for (const id of ids) await onEach('setfattr', '-n', `trusted.afr.${id}`, '-v', pending);
+    for (const id of ids) {
+      const { stderr } = await onEach('setfattr', '-n', `trusted.afr.${id}`, '-v', pending);
+      const failure = stderr.split('\n').find((line) => line !== '' && !isGone.test(line));
+      if (failure !== undefined) throw new Error(`the heal cannot be ordered: ${failure}`);
+    }
     const { stdout } = await onEach(
       'getfattr',
       '--absolute-names',
