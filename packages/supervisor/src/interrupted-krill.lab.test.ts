@@ -54,8 +54,11 @@ async function publishesWhatItLists(): Promise<readonly number[]> {
 }
 
 /** Lets the kernel answer a system call of the running Krill as strace's `inject` says. */
-async function withFault<T>(fault: string, work: () => Promise<T>): Promise<T> {
-  const argv = ['-f', '-o', '/dev/null', '-e', `inject=${fault}`, '-p', String(krill.process.pid)];
+const withFault = <T>(fault: string, work: () => Promise<T>): Promise<T> =>
+  whileTraced(['-o', '/dev/null', '-e', `inject=${fault}`], work);
+
+async function whileTraced<T>(options: readonly string[], work: () => Promise<T>): Promise<T> {
+  const argv = ['-f', ...options, '-p', String(krill.process.pid)];
   const strace = spawn('strace', argv, { stdio: ['ignore', 'ignore', 'pipe'] });
   const over = once(strace, 'exit');
   await once(strace.stderr, 'data');
@@ -95,7 +98,7 @@ async function expectWholeAfter(during: (add: () => Promise<Finished>) => Promis
   await expectNextChange();
 }
 
-// A command renames four files, and its publication some ten more.
+// A command renames four files, and its publication five more.
 test.each([
   ...upTo(isFull ? 16 : 6).map((call) => `${renames}:signal=KILL:when=${call}`),
   ...(isFull ? upTo(16) : [3]).map((call) => `${renames}:error=ENOENT:when=${call}`),
@@ -139,6 +142,62 @@ test('a pending command that cannot be read does not stop the start', async () =
   await writeFile(join(krill.data, `cas/pending-${ca}`), '{"half');
   await krill.restart();
   await expectNextChange();
+});
+
+describe('only real state waits for the storage:', () => {
+  const inodeOf = async (file: string) => (await stat(join(krill.data, file))).ino;
+  const contact = `status/${ca}/repos-main.json`;
+
+  test('a ROA is published after one task, and its last contact is saved afterwards', async () => {
+    const trace = join(krill.root, 'trace');
+    const before = await inodeOf(contact);
+    await whileTraced(['-o', trace, '-e', `trace=${renames},mkdir,rmdir`], async () => {
+      await succeeds(newRoa(65_001));
+      await krill.process.reaches(async () => (await inodeOf(contact)) !== before);
+    });
+    const calls = /^\d+ +(rename|mkdir|rmdir).*"\S*data\/+(\w+)[^"]*/gm;
+    // The directories of a serial, the rsync tree, and what the start has left to do.
+    const others = /dir.*repo\/rrdp|repo\/rsync|all_cas|status\/(?!benchmark-0\/repos)/;
+    const made = [...(await readFile(trace, 'utf8')).matchAll(calls)].filter(
+      ([call]) => !others.test(call),
+    );
+    const stores = 'cas ca_objects tasks cas tasks pubd_objects pubd_objects repo status';
+    expect(made.map(([, call, store]) => `${call} ${store}`).toSorted()).toEqual(
+      stores
+        .split(' ')
+        .map((store) => `rename ${store}`)
+        .toSorted(),
+    );
+    expect(made.at(-1)?.[2]).toBe('status');
+    const known = await krill.read(`cas/${ca}/repo/status`);
+    await krill.restart();
+    expect(await krill.read(`cas/${ca}/repo/status`)).toEqual(known);
+  });
+
+  test('regular tasks rewrite only what has changed', async () => {
+    const runRegularTasks = async () => {
+      await krill.process.kill();
+      await rm(join(krill.data, 'tasks'), { recursive: true });
+      await krill.restart();
+      const files = [`ca_objects/${ca}.json`, `cas/${ca}/snapshot.json`];
+      return Promise.all(files.map(async (file) => (await stat(join(krill.data, file))).mtimeMs));
+    };
+    const before = await runRegularTasks();
+    expect(await runRegularTasks()).toEqual(before);
+    await expectNextChange();
+    expect((await runRegularTasks())[1]).not.toBe(before[1]);
+  });
+
+  test('a change that was staged before a kill gets its serial', async () => {
+    const notification = () => readFile(join(krill.data, 'repo/rrdp/notification.xml'), 'utf8');
+    const before = await notification();
+    await killAt(krill.root, [1, '/pubd_objects/']);
+    await krill.krillc(newRoa(65_001));
+    expect([await krill.rests(), await notification()]).toEqual([false, before]);
+    await krill.restart();
+    expect(await notification()).not.toBe(before);
+    expect(await publishesWhatItLists()).toContain(65_001);
+  });
 });
 
 describe('names', () => {
