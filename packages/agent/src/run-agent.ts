@@ -58,7 +58,12 @@ export async function runAgent(
   const ports = agentPorts(machine, release, known, shared);
   await prepareHost(machine, log);
   const reverts = revertWatch(machine, false, (line) => log.warn(line));
-  const link = clusterLink(ports, { ...clusterRoutes(machine, release), ...reverts.routes }, log);
+  const link = clusterLink(
+    ports,
+    { ...clusterRoutes(machine, release), ...reverts.routes },
+    log,
+    () => wakeUp.request(),
+  );
   const [probes, contextOf] = [openProbes(machine, reverts.check), keptContext()];
   const status = (): Promise<NodeStatus | null> =>
     agentStatus(known, { machine, release: release.release, tasks, link, contextOf });

@@ -44,6 +44,7 @@ export function clusterLink(
   ports: LinkPorts,
   routes: Readonly<Record<string, Route>>,
   log: Logger,
+  lookSoon: () => void = () => undefined,
 ) {
   const say = (line: string) => log.info(line);
   const warn = (line: string) => log.warn(line);
@@ -131,7 +132,11 @@ export function clusterLink(
       way: (peer) =>
         dial({ self: own, peer, port: clusterPort, identity: identity ?? current }, contextOf),
       monotonicMs,
-      majority: tellSupervisor,
+      majority: (record) => {
+        tellSupervisor(record);
+        // A failover may wait for the new leader's agent.
+        if (heartbeats?.sight.expectsElection(monotonicMs())) lookSoon();
+      },
       say,
     });
     heartbeats.setOthers(nodes.filter((ip) => ip !== own));

@@ -12,6 +12,7 @@ class Swarm {
   krillOn: number | null = null;
   desired = 1;
   leader: number | null = null;
+  notReady: number | null = null;
   asked = 0;
   /** A change by another process between the read and the write. */
   beforeChange = (): void => undefined;
@@ -30,7 +31,7 @@ class Swarm {
       address: ip,
       hostname: '',
       role: 'manager',
-      ready: true,
+      ready: at !== this.notReady,
       availability: 'active',
       labels: this.labels.has(`n-${ip}`) ? { krill: this.labels.get(`n-${ip}`) ?? '' } : {},
       leader: at === this.leader,
@@ -78,6 +79,20 @@ test.each<[string, Labels, readonly number[], Labels]>([
   for (let second = 0; second <= 40; second += 2) await keeper(nodes, second * 1000);
   expect(ips.map((ip) => swarm.labels.get(`n-${ip}`) ?? null)).toEqual(after);
   expect(swarm.asked).toBeLessThan(8);
+});
+
+test.each([
+  ['neither the Swarm nor the agents hear', 0, false, 'lost-quorum'],
+  ['only lacks its agent', null, false, 'ok'],
+  ['has not found the new leader yet', 0, true, 'ok'],
+])('a new leader, and a node that %s', async (_, notReady, isSeen, label) => {
+  const swarm = new Swarm(['ok', 'ok', 'ok']);
+  const keeper = labelKeeper({ swarm, volume }, () => undefined);
+  const nodes = seen([]).map((node, at) => ({ ...node, seen: at > 0 || isSeen }));
+  await keeper(nodes, 0);
+  swarm.notReady = notReady;
+  await keeper(nodes, 500);
+  expect(swarm.labels.get(`n-${ips[0]}`)).toBe(label);
 });
 
 test('a label that init removes during the look is not set again', async () => {

@@ -52,11 +52,23 @@ export function labelKeeper(
     return member.swarmNodeId;
   };
 
+  /**
+   * A new leader waits up to 30 s for a node before it starts Krill elsewhere. If neither it nor the
+   * agents hear of that node, its label goes at once, and with it Krill's task.
+   */
+  const lostToSwarm = async (unseen: readonly SeenNode[], known: readonly SwarmNode[]) => {
+    const silent = known.filter(({ ready }) => !ready).map(({ id }) => id);
+    const found = await Promise.all(unseen.map(({ ip }) => idOf(ip, known)));
+    return unseen.filter((_, at) => silent.includes(found[at] ?? '')).map(({ ip }) => ip);
+  };
+
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
-    const lasting = lastingFitness(fitnessNow(nodes), nowMs);
+    const lasting = new Map(lastingFitness(fitnessNow(nodes), nowMs));
+    const justLost = nodes.filter(({ ip, seen }) => !seen && !lasting.has(ip));
     const text = JSON.stringify([...lasting]);
-    if (text === told && nowMs < dueAt && !isAnyDrained) return;
+    if (text === told && nowMs < dueAt && !isAnyDrained && justLost.length === 0) return;
     const known = await swarm.nodes();
+    for (const ip of await lostToSwarm(justLost, known)) lasting.set(ip, 'lost-quorum');
     const unavailable = known
       .filter(({ availability }) => availability !== 'active')
       .map(({ id }) => id);

@@ -12,6 +12,9 @@ interface Sighting {
 /** A node that was not seen for this long does not count. */
 export const seenWithinMs = 2000;
 
+/** A Swarm elects its next leader this long after it has lost one. */
+const electionMs = { from: 9000, to: 30_000 };
+
 /** Those of 15 seconds. */
 const roundTripsKept = 30;
 
@@ -56,6 +59,14 @@ export class Sight {
   isSeen(ip: Ip, at: number): boolean {
     const seen = this.#seen.get(ip);
     return seen !== undefined && at - seen.at <= seenWithinMs;
+  }
+
+  /** Whether a manager was lost so long ago that the Swarm may have a new leader any moment. */
+  expectsElection(nowMs: number): boolean {
+    return [...this.#seen.values()].some(
+      ({ at, state }) =>
+        state.manager && nowMs - at > electionMs.from && nowMs - at < electionMs.to,
+    );
   }
 
   /** The latest time at which a majority lived, with this node alive at `at`; null if never. */
