@@ -199,17 +199,21 @@ async function allWhole(
   bricks: number,
   { ports: { pool, clock }, progress }: StepContext,
 ): Promise<void> {
+  // Years of history take hours. Krill's writes make the count flicker, so only a new one is progress.
+  const counts = new Set<number>();
   const whole = async (): Promise<boolean> => {
     const online = (await pool.onlineBricks(volume)).length;
     if (online < bricks) throw new Error(`only ${online} of ${bricks} copies run`);
     const pending = await pool.healPending(volume);
     if (pending === null) throw new Error('a copy does not say what it lacks');
+    counts.add(pending);
     progress(pending === 0 ? undefined : `${pending} entries to heal`);
     return pending === 0;
   };
   await until(whole, {
     clock,
     withinMs: patienceMs.heal,
+    progress: () => counts.size,
     everyMs: 1000,
     longestPauseMs: 8000,
     what: `the copies of volume ${volume} to heal`,
