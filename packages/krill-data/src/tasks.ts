@@ -28,7 +28,7 @@ const isPublishing = (task: Task): boolean =>
 
 /** The tasks that publish and have not begun, also those that have failed and are due later. */
 export const readPendingPublishing = async (data: string): Promise<readonly Task[]> =>
-  parseTasks(await readdir(join(data, layout.pendingTasks)).catch(() => [])).filter(isPublishing);
+  (await readPending(data).catch(() => [])).filter(isPublishing);
 
 /** When Krill began to fetch the dump of BGP; undefined if it is not at it. */
 export const readDumpFetch = async (data: string): Promise<number | undefined> =>
@@ -64,7 +64,7 @@ const periodMs: Readonly<Record<string, number>> = {
   all_cas_renew_objects_if_needed: hourMs,
 };
 
-const readPending = async (data: string): Promise<readonly Task[]> =>
+export const readPending = async (data: string): Promise<readonly Task[]> =>
   parseTasks(await orWhenMissing([], readdir(join(data, layout.pendingTasks))));
 
 /** What the clock showed when Krill last did a regular task. */

@@ -44,6 +44,7 @@ import { fetchExport } from '@krillmanager/node/backup/fetch-export';
 import type { Machine } from '@krillmanager/node/machine';
 import { collectFacts, openMachine } from '@krillmanager/node/machine';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { listAgreedFiles } from '@krillmanager/node/storage/agreed-files';
 import { clusterCopies } from '@krillmanager/node/storage/copy-routes';
 import { tcpReaches } from '@krillmanager/node/tcp-answers';
 import { askForTrial } from '@krillmanager/node/trial/trial-route';
@@ -131,7 +132,9 @@ function openParts(machine: Machine) {
     }),
     copies: clusterCopies(machine),
     auditCas: auditHere(machine.containers),
-    krillData: openKrillData(paths.volume, machine.files),
+    krillData: openKrillData(paths.volume, machine.files, {
+      agreedFiles: () => listAgreedFiles(machine, httpAgents(), clusterCopies(machine).list),
+    }),
     checkData,
     otherParties: (address: string) =>
       findOtherParties(`${paths.volume}/${onVolume.krillData}`, address),

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { lstat, mkdir, rename, rm } from 'node:fs/promises';
+import { lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
@@ -63,7 +63,10 @@ export async function replaceFromOthers(
   }
   const file = join(brick, path);
   const found = await orWhenMissing(null, lstat(file));
+  const otherNames = found?.isFile() ? await findOtherNames(brick, path) : [];
   if (found?.isFile()) {
+    // GlusterFS would bring the wrong content back from there.
+    for (const other of otherNames) await rm(join(brick, other));
     const { stdout } = await runCommand(['getfattr', '-n', 'trusted.gfid', '-e', 'hex', file], {
       accept: [1],
     });
@@ -77,9 +80,21 @@ export async function replaceFromOthers(
     const name = `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`;
     await rename(file, join(damaged, name));
   }
+  const names = [path, ...otherNames].map((name) => join(volume, name));
   // A look at its name lets the volume's client find that it is missing. It remembers names for 1 s.
-  await runCommand(
-    ['sh', '-c', 'for _ in 1 2; do sleep 1.1; stat -- "$1"; done', 'sh', join(volume, path)],
-    { accept: [1] },
-  );
+  await runCommand(['sh', '-c', 'for _ in 1 2; do sleep 1.1; stat -- "$@"; done', 'sh', ...names], {
+    accept: [1],
+  });
+}
+
+/** After a restore, Krill's data shares files with its former data. */
+async function findOtherNames(brick: string, path: string): Promise<readonly string[]> {
+  const [, below] = /^krill\/data[^/]*\/(.+)$/.exec(path) ?? [];
+  if (below === undefined) return [];
+  const inodeOf = async (name: string) =>
+    (await lstat(join(brick, name), { bigint: true }).catch(() => null))?.ino;
+  const own = await inodeOf(path);
+  const names = (await readdir(join(brick, 'krill'))).map((data) => join('krill', data, below));
+  const inodes = await Promise.all(names.map(inodeOf));
+  return names.filter((name, at) => name !== path && inodes[at] === own);
 }

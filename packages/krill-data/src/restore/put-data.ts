@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { allEnded } from '@krillmanager/core';
 import { confinedFiles, copyDurably, filesBelow } from '@krillmanager/host';
 import { isRestored, layout } from '../layout.ts';
+import type { LinkUnchanged } from './link-unchanged.ts';
 
 /** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
 const filesAtATime = 32;
@@ -23,10 +24,11 @@ export async function putData(
   to: string,
   owner: Owner,
   progress: Progress,
+  link: LinkUnchanged = async () => false,
 ): Promise<void> {
   const remove = () => confinedFiles(dirname(to)).remove(basename(to));
   await remove();
-  await copyFiles(data, to, owner, progress).catch(async (error: unknown) => {
+  await copyFiles(data, to, owner, progress, link).catch(async (error: unknown) => {
     await remove();
     throw error;
   });
@@ -55,7 +57,13 @@ export async function copyForTrial(data: string, to: string): Promise<void> {
 
 const filesToRestore = async (data: string) => (await filesBelow(data)).filter(isRestored);
 
-async function copyFiles(data: string, to: string, owner: Owner, progress: Progress) {
+async function copyFiles(
+  data: string,
+  to: string,
+  owner: Owner,
+  progress: Progress,
+  link: LinkUnchanged,
+) {
   const files = await filesToRestore(data);
   // krillsync runs as another user. It must reach the repository and nothing else.
   await makeDirectory(to, owner);
@@ -69,7 +77,8 @@ async function copyFiles(data: string, to: string, owner: Owner, progress: Progr
   const work = async (): Promise<void> => {
     for (const file of left) {
       await haveDirectory(dirname(file));
-      await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
+      if (!(await link(file, join(to, file))))
+        await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
       done += 1;
       progress(done, files.length);
     }

@@ -6,7 +6,7 @@ import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
 import { UnknownData } from '../stored-json.ts';
-import { isIssuing, parseTasks } from '../tasks.ts';
+import { isIssuing, readPending } from '../tasks.ts';
 
 /** A CA issues one manifest for each change. Krill needs more than 100 ms for a change. */
 const mostPerSecond = 10;
@@ -66,7 +66,7 @@ export async function raiseManifests(
     raise(revisions, 0);
     await write(join(data, file), text());
   }
-  await askForManifests(join(data, layout.pendingTasks));
+  await askForManifests(data);
 }
 
 /** Reads all manifests, and changes nothing. @throws UnknownData */
@@ -128,7 +128,7 @@ async function* manifestsOfAnchor(data: string) {
 }
 
 /** Krill does these tasks at its start, unless a later time is recorded for them. */
-async function askForManifests(pending: string): Promise<void> {
-  const tasks = parseTasks(await orWhenMissing([], readdir(pending)));
-  for (const { name } of tasks.filter(isIssuing)) await rm(join(pending, name));
+async function askForManifests(data: string): Promise<void> {
+  for (const { name } of (await readPending(data)).filter(isIssuing))
+    await rm(join(data, layout.pendingTasks, name));
 }

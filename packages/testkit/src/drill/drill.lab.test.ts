@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { sessionAt } from '../proof/added-roas.ts';
@@ -71,6 +71,33 @@ test('drain moves Krill away, and undrain takes the server back', async () => {
 });
 
 const payloads = () => cluster.vrpsOn('h1');
+
+test('a restore shares only sound files with the former data, and these can be repaired', async () => {
+  const krill = `${paths.brick}/krill`;
+  const file = (number: number) => `cas/benchmark-1/command-${number}.json`;
+  const corrupt = (number: number) =>
+    lab.sh('h2', `dd if=/dev/zero of=${krill}/data/${file(number)} bs=64 count=1 conv=notrunc`);
+  const isWhole = async () => (await cluster.wellAgain()).copiesWhole;
+  await eventually(isWhole, Boolean, 2 * minuteMs);
+  const saved = await payloads();
+  await lab.sh('h1', 'krillmanager backup /root/shared.tgz');
+  await corrupt(1);
+  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { deadlineMs: 8 * minuteMs });
+  expect(await payloads()).toEqual(saved);
+  const hashes = (host: LabHost) =>
+    lab.sh(host, `cd ${krill}; sha256sum data/${file(1)} data*/${file(2)}`);
+  const right = await hashes('h1');
+  expect(await hashes('h2')).toBe(right);
+  const links = await lab.sh('h1', `stat -c %h ${paths.volume}/krill/data/${file(2)}`);
+  expect(Number(links)).toBeGreaterThan(1);
+  await corrupt(2);
+  await eventually(() => lab.sh('h1', 'krillmanager compare-copies'), Boolean, 2 * minuteMs);
+  await eventually(
+    () => hashes('h2'),
+    (found) => found === right,
+    2 * minuteMs,
+  );
+});
 
 const testIfFull = isFull ? test : test.skip;
 

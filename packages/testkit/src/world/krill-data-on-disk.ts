@@ -28,7 +28,7 @@ export function krillDataOn(tree: () => VolumeTree | null, files: VolumeFiles): 
     const volume = temporaryDirectory();
     try {
       await writeTree(tree(), volume);
-      return await use(openKrillData(volume, files, owner), volume);
+      return await use(openKrillData(volume, files, { owner }), volume);
     } finally {
       await rm(volume, { recursive: true });
     }
