@@ -1,8 +1,15 @@
-# Prints the seconds in which `restore` copies /root/backup.tar.gz to the volume. It ends the command there.
-krillmanager restore /root/backup.tar.gz --yes >/root/restore.log 2>&1 &
-until grep -qE '^Replacing the data|^\[.*stop Krill' /root/restore.log; do
-  kill -0 $! || { cat /root/restore.log >&2 && exit 1; }
-  sleep 0.1
-done
+# Prints the seconds in which `restore` checks /root/backup.tar.gz, and in which it copies it to the volume.
+# It ends the command there.
+began=$EPOCHREALTIME
+krillmanager restore /root/backup.tar.gz --yes --json >/root/restore.log 2>&1 &
+await_step() {
+  until grep -q "started.*\"$1\"" /root/restore.log; do
+    kill -0 $! || { cat /root/restore.log >&2 && exit 1; }
+    sleep 0.2
+  done
+}
+await_step data.stage
+checked=$EPOCHREALTIME
+await_step data.replace
 kill -KILL $!
-echo "$(date +%s.%N) $(stat -c %.3W "$BRICK/krill/data-restored")" | awk '{ print $1 - $2 }'
+echo "$began $checked $EPOCHREALTIME" | awk '{ print $2 - $1, $3 - $2 }'

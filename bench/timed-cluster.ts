@@ -1,0 +1,155 @@
+/** A cluster of three nodes in a lab of its own, and the seconds that its work takes. */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { minuteMs, paths } from '../packages/core/src/index.ts';
+import type { LabHost } from '../packages/testkit/src/lab.ts';
+import { Cluster, type StatusJson } from '../packages/testkit/src/proof/cluster.ts';
+import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
+import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
+import { eventually } from '../packages/testkit/src/proof/until.ts';
+import {
+  objectsOf,
+  putRegistry,
+  type RegistrySize,
+} from '../packages/testkit/src/registry/put-registry.ts';
+import { fetched } from '../packages/testkit/src/web/fetched.ts';
+import { percentile } from './formed-cluster.ts';
+import { timeOfRoa } from './time-of-roa.ts';
+
+export interface Case extends RegistrySize {
+  readonly roundTripMs: number;
+}
+
+const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
+const patient = { deadlineMs: 30 * minuteMs };
+/** Krill makes a test bed of this size within a minute. A larger one is put in its place. */
+const mostMade = 500;
+const cluster = new Cluster({
+  dir: '/var/tmp/krillmanager-lab-95',
+  net: '10.95.0',
+  net6: 'fd95::',
+});
+export const { lab } = cluster;
+
+/** Krill leaves a second between two serials for each 2 MB of the snapshot. */
+const pauseMs = (size: Case): number => 3000 + 1.5 * objectsOf(size);
+
+export async function form(release: string | null, size: Case): Promise<void> {
+  const isLarge = objectsOf(size) > mostMade;
+  const { cas, roas } = isLarge ? { cas: 1, roas: 1 } : size;
+  const configuration = {
+    domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
+    krill: { mode: 'testbed', cas, roas },
+    tls: { mode: 'private' },
+  };
+  cluster.release = release;
+  await cluster.prepare(hosts, JSON.stringify(configuration));
+  await cluster.init();
+  if (isLarge) await putRegistry(lab, size);
+  await cluster.wellAgain('h1', patient.deadlineMs);
+  await cluster.trust('h1');
+  // A round trip passes the links of two hosts.
+  for (const host of hosts) await lab.delay(host, size.roundTripMs / 2);
+}
+
+export async function medianOfRoas(size: Case): Promise<number> {
+  const [ips, ca] = [hosts.map((host) => cluster.ip(host)), readFileSync(cluster.authority)];
+  const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
+  const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 5 * minuteMs };
+  const times: number[] = [];
+  for (const isThere of [true, false, true, false, true]) {
+    await Promise.all([sleep(pauseMs(size)), script('await-rest', size)]);
+    times.push((await timeOfRoa(asked, isThere)).servedMs / 1000);
+  }
+  await publisher.withdraw();
+  publisher.close();
+  asked.fetcher.close();
+  return percentile(times, 50);
+}
+
+export async function timeOfBackup(): Promise<number> {
+  let beganMs = 0;
+  const backUp = () => {
+    beganMs = performance.now();
+    return lab.exec('h1', ['krillmanager', 'backup', '/root/backup.tar.gz'], patient);
+  };
+  // The cluster's first daily backup may be under way.
+  await eventually(backUp, Boolean, patient.deadlineMs);
+  return (performance.now() - beganMs) / 1000;
+}
+
+/** @returns the numbers that a script of distance.d prints on h1 */
+export async function script(name: string, size: Case, before: readonly string[] = []) {
+  const text = readFileSync(new URL(`distance.d/${name}.sh`, import.meta.url), 'utf8');
+  const variables = ['env', `BRICK=${paths.brick}`, `PAUSE=${pauseMs(size) / 4000}`];
+  const said = await lab.exec('h1', [...variables, ...before, 'bash', '-euc', text], patient);
+  return said.trim().split(' ').map(Number);
+}
+
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await work();
+  return (performance.now() - beganMs) / 1000;
+}
+
+export const timeOfComparison = (): Promise<number> =>
+  secondsOf(() => lab.exec('h1', ['krillmanager', 'compare-copies'], patient));
+
+async function krillsHost(): Promise<LabHost> {
+  const isReady = ({ ok, copiesWhole }: StatusJson): boolean => ok && copiesWhole;
+  const { krill } = await eventually(() => cluster.status('h1'), isReady, patient.deadlineMs);
+  return cluster.hostOf(krill.node ?? '');
+}
+
+/** Takes the label from the other nodes until Krill runs on the Swarm's leader. */
+export async function moveKrillToLeader(): Promise<void> {
+  await krillsHost();
+  await lab.sh(
+    'h1',
+    readFileSync(new URL('distance.d/krill-to-leader.sh', import.meta.url), 'utf8'),
+    patient,
+  );
+}
+
+/** From a power cut of Krill's host until Krill answers through another node. */
+export async function timeOfFailover(): Promise<number> {
+  const dead = await krillsHost();
+  const ip = cluster.ip(dead === 'h1' ? 'h2' : 'h1');
+  const asked = { ip, authority: cluster.authority, curl: ['--max-time', '3'] };
+  const over = new AbortController();
+  // A request may hang at the dead host, so the next one does not wait for it.
+  const ask = async (): Promise<void> => {
+    const answer = await fetched('https://krill.lab/health', asked).catch(() => null);
+    if (answer?.status === 200) over.abort();
+  };
+  await lab.kill(dead);
+  const seconds = await secondsOf(async () => {
+    const asking = setInterval(ask, 500);
+    await once(over.signal, 'abort', { signal: AbortSignal.timeout(patient.deadlineMs) });
+    clearInterval(asking);
+  });
+  await lab.boot(dead);
+  await krillsHost();
+  return seconds;
+}
+
+/**
+ * Replaces a server that does not run Krill, and lets its brick heal for some minutes.
+ * @returns the thousands of files on a brick, and the seconds for each thousand
+ */
+export async function paceOfReplacement(minutes: number): Promise<readonly number[]> {
+  const dead = (await cluster.status('h1')).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
+  await lab.kill(dead);
+  await lab.wipe(dead);
+  await lab.boot(dead);
+  await cluster.prepareSlave(dead);
+  await lab.sh(dead, `open-cluster-ports --peers=${hosts.map((host) => cluster.ip(host))}`);
+  const init = `timeout -s KILL ${minutes}m krillmanager --yes init || [ $? = 137 ]`;
+  const seconds = await secondsOf(() =>
+    lab.sh('h1', init, { deadlineMs: (minutes + 1) * minuteMs }),
+  );
+  const count = `find ${paths.brick}/krill -type f ! -empty -printf '%i\\n' | sort -u | wc -l`;
+  const healed = Number(await lab.sh(dead, count));
+  return [Number(await lab.sh('h1', count)) / 1000, (1000 * seconds) / healed];
+}
