@@ -208,7 +208,7 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
     notes.push(watch.notes[0] ?? null);
     now += storagePollMs;
   }
-  expect(notes).toEqual(['a copy of the volume is being filled: 12 known files to go', null]);
+  expect(notes).toEqual(['a brick is healing: 12 known files to go', null]);
   expect(lookUpUnhealed).toHaveBeenCalledTimes(1);
 });
 

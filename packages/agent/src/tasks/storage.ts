@@ -1,4 +1,12 @@
-import { count, type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager/core';
+import {
+  count,
+  type Fault,
+  fault,
+  healingNote,
+  type Ip,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
 import { volumeFault } from '../reconcile/explain-error.ts';
 import type { View } from '../reconcile/view.ts';
 import type { StoragePorts } from './poll-storage.ts';
@@ -20,9 +28,6 @@ const noWrites = (failure: string): Fault =>
     `the volume takes no writes: ${failure}`,
     'see whether most copies are up, and whether their disks have room',
   );
-
-/** Every node with a brick has this note, whichever brick heals. */
-export const healingNote = 'a copy of the volume is being filled';
 
 const healingText = (entries: number): string =>
   `${healingNote}: ${count(entries, 'known file')} to go`;

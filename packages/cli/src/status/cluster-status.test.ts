@@ -104,6 +104,28 @@ describe('the status of a cluster', () => {
     expect(summarise(own, all({ 1: { storage: 'client' } })).copiesWhole).toBe(true);
   });
 
+  test("does not claim that Krill is down if its node's agent is only slow", () => {
+    const text = statusText(summarise(own, all({ 1: null }), ips[1]));
+    expect(text).toContain('Krill was not found on the nodes that answer');
+    expect(text).not.toContain('runs on no node');
+    expect(statusText(summarise(own, all({ 1: null })))).not.toContain('runs on no node');
+    expect(statusText(summarise(own, all({ 1: { parts: stack } })))).toContain('runs on no node');
+  });
+
+  test('shows only the brick that is behind as healing', () => {
+    const healing = (aheadOf: readonly Ip[]): Partial<NodeStatus> => ({
+      storage: 'healing',
+      brick: { complete: true, aheadOf },
+      notes: ['a copy of the volume is being filled: 7 known files to go'],
+    });
+    const source = healing(ips.slice(2));
+    const status = summarise(own, all({ 0: source, 1: source, 2: healing([]) }));
+    const text = statusText(status);
+    expect(text.match(/(?<=storage )\w+/g)).toEqual(['ok', 'ok', 'healing']);
+    expect(text).toMatch(/^ {2}! a .* 7 known files to go$/m);
+    expect(status.nodes.map(({ storage }) => storage)).toEqual(['healing', 'healing', 'healing']);
+  });
+
   describe('with a drained server', () => {
     const drainer = node(ips[0] as Ip, { drainedNodes: ips.slice(2) });
 

@@ -1,9 +1,11 @@
 import {
+  brickHealth,
   type CaProgress,
   type ClusterFault,
   describeAudit,
   describeFault,
   hourMs,
+  isHealingNote,
   isInHeadline,
   nextSteps,
   paths,
@@ -21,7 +23,7 @@ export function statusText(status: ClusterStatus): string {
     ...(origins
       ? []
       : [
-          `storage ${storage}${copy === 'behind' || copy === 'incomplete' ? ` (${copy})` : ''}`,
+          `storage ${brickHealth({ storage, copy })}${copy === 'behind' || copy === 'incomplete' ? ` (${copy})` : ''}`,
           swarm,
         ]),
     content(serial, status),
@@ -86,6 +88,7 @@ const drift = ({ file, keys }: ConfigurationDrift): string =>
 function nodeNotes(nodes: ClusterStatus['nodes']): readonly string[] {
   const all = new Set(nodes.flatMap(({ notes }) => notes));
   return [...all].map((note) => {
+    if (isHealingNote(note)) return `  ! ${note}`;
     const ips = nodes.filter(({ notes }) => notes.includes(note)).map(({ ip }) => ip);
     return `  ! ${ips.join(', ')}: ${note}`;
   });

@@ -141,7 +141,11 @@ interface Service {
 }
 
 /** A service that does not run as it should. Mostly another fault explains it. */
-export function serviceFaults(service: Service, answers: Answers): readonly FaultAt[] {
+export function serviceFaults(
+  service: Service,
+  answers: Answers,
+  mayRunKrill: readonly Ip[],
+): readonly FaultAt[] {
   const { name, running, desired } = service;
   const logs = `"krillmanager logs ${name}"`;
   if (running === desired) return [];
@@ -149,14 +153,14 @@ export function serviceFaults(service: Service, answers: Answers): readonly Faul
     const what = `${name} runs on ${count(running, 'node')}, and should run on ${desired}`;
     return [{ ...fault('service-surplus', what, `if it stays so, see ${logs}`), node: null }];
   }
-  if (name === 'krill') return [{ ...missingKrill(answers), node: null }];
+  if (name === 'krill') return [{ ...missingKrill(answers, mayRunKrill), node: null }];
   const todo = `if it stays so, see "krillmanager logs agent" and ${logs}`;
   return [...answers]
     .filter(([, status]) => !hasPart(status, name))
     .map(([node]) => ({ ...fault('service-missing', `${name} does not run`, todo), node }));
 }
 
-function missingKrill(answers: Answers): Fault {
+function missingKrill(answers: Answers, mayRunKrill: readonly Ip[]): Fault {
   const [starting] = [...answers].find(([, { krillStart }]) => krillStart !== undefined) ?? [];
   if (starting === undefined && [...answers.values()].some((each) => each.lacksKrillService)) {
     return fault(
@@ -167,7 +171,9 @@ function missingKrill(answers: Answers): Fault {
   }
   return fault(
     'krill-not-running',
-    'Krill runs on no node',
+    mayRunKrill.length > 0
+      ? 'Krill was not found on the nodes that answer'
+      : 'Krill runs on no node',
     starting === undefined
       ? 'if it stays so for more than a minute, see "krillmanager logs krill", and "docker service ps krillmanager-krill --no-trunc" on a manager. If a command was interrupted, run it again'
       : `wait: it is starting on ${starting}`,

@@ -58,7 +58,9 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ),
     ...faultsAt(null, ofCluster),
     ...rows.flatMap((row) => faultsAt(row.ip, row.faults)),
-    ...services.flatMap((service) => serviceFaults(service, answers)),
+    ...services.flatMap((service) =>
+      serviceFaults(service, answers, mayRunKrill(own, all, ofCluster)),
+    ),
   ]);
   // A node without a copy has nothing to heal.
   // An agent of an earlier release tells only `storage`.
@@ -97,6 +99,21 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     uris:
       own.domains && urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, own),
   };
+}
+
+/** The silent nodes on which Krill may still run: their agent may only be slow. */
+export function mayRunKrill(
+  own: NodeStatus,
+  answers: Answers,
+  faults: readonly Fault[],
+): readonly Ip[] {
+  const isDown =
+    own.stopped ||
+    faults.some(({ code }) => code === 'volume-no-quorum') ||
+    [...answers.values()].some((each) => each.lacksKrillService || each.krillStart !== undefined);
+  return isDown
+    ? []
+    : own.nodes.filter((ip) => !answers.has(ip) && !own.drainedNodes?.includes(ip));
 }
 
 const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'slave' =>

@@ -1,5 +1,5 @@
 import type { Ip } from './ip.ts';
-import type { NodeStatus } from './node-status.ts';
+import type { NodeStatus, StorageHealth } from './node-status.ts';
 
 /** What a node reads from its own copy of the volume, on its own disk. */
 export interface BrickReport {
@@ -31,3 +31,16 @@ export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyS
   // A change needs most copies. So if this one has missed it, any half of the others has a record.
   return others.length >= Math.floor(copyCount / 2) ? 'good' : 'unknown';
 }
+
+/** The state of a node's own brick. Its `storage` is `healing` on the sources of a heal, too. */
+export const brickHealth = (node: {
+  readonly storage: StorageHealth;
+  readonly copy: CopyState | null;
+}): StorageHealth => (node.storage === 'healing' && node.copy === 'good' ? 'ok' : node.storage);
+
+/** Every node with a brick has this note, whichever brick heals. */
+export const healingNote = 'a brick is healing';
+
+/** Agents of 1.0.0 send the second text. */
+export const isHealingNote = (note: string): boolean =>
+  note.startsWith(healingNote) || note.startsWith('a copy of the volume is being filled');

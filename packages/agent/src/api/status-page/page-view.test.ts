@@ -118,7 +118,7 @@ test('only the brick that is behind is shown as healing', () => {
   const aheadOf = (...nodes: readonly Ip[]): Partial<NodeStatus> => ({
     storage: 'healing',
     brick: { complete: true, aheadOf: nodes },
-    notes: ['a copy of the volume is being filled: 7 known files to go'],
+    notes: ['a brick is healing: 7 known files to go'],
   });
   const answers = all({ [first]: aheadOf(third), [second]: aheadOf(third), [third]: aheadOf() });
   const { nodes, notes } = pageView({ ...usual, answers });

@@ -1,5 +1,6 @@
 import {
   type Answers,
+  brickHealth,
   type ClusterFault,
   type ClusterSummary,
   count,
@@ -8,7 +9,9 @@ import {
   durationText,
   hasPart,
   type Ip,
+  isHealingNote,
   isInHeadline,
+  mayRunKrill,
   type NodeStatus,
   nextSteps,
   paths,
@@ -17,7 +20,6 @@ import {
   timeText,
 } from '@krillmanager/core';
 import { type History, type HistoryEvent, slotMs } from '../../status/history.ts';
-import { healingNote } from '../../tasks/storage.ts';
 import { mergeEvents, sinceWhen } from './merge-events.ts';
 import { plottedMs, serialPlots } from './serial-plot.ts';
 
@@ -45,15 +47,8 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     return { ...made, ...unknown(doing, self !== null) };
   const status = summarise(own, answers, self);
   const events = mergeEvents(histories.values());
-  const candidates = mayRunKrill(status, own, answers);
-  const problems = status.faults
-    .filter((fault) => !isInHeadline(fault))
-    .map((fault) =>
-      fault.code === 'krill-not-running' && candidates.length > 0
-        ? { ...fault, what: 'Krill was not found on the nodes that answer' }
-        : fault,
-    )
-    .map(problemView);
+  const candidates = mayRunKrill(own, answers, status.faults);
+  const problems = status.faults.filter((fault) => !isInHeadline(fault)).map(problemView);
   const since = sinceWhen(status.ok, events, histories.values());
   const plots = serialPlots(histories, nowMs);
   const plotMs = plottedMs(histories, nowMs);
@@ -73,21 +68,6 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     next: status.ca === null ? [] : nextSteps(status.ca).map(([what, how]) => ({ what, how })),
     events: events.slice(0, eventsShown).map((event) => eventView(event, nowMs)),
   };
-}
-
-/** The silent nodes on which Krill may still run: their agent may only be slow. */
-function mayRunKrill(
-  { stopped, faults }: ClusterSummary,
-  own: NodeStatus,
-  answers: Answers,
-): readonly Ip[] {
-  const isDown =
-    stopped ||
-    faults.some(({ code }) => code === 'volume-no-quorum') ||
-    [...answers.values()].some((each) => each.lacksKrillService || each.krillStart !== undefined);
-  return isDown
-    ? []
-    : own.nodes.filter((ip) => !answers.has(ip) && !own.drainedNodes?.includes(ip));
 }
 
 /** On a server that is in no cluster, and while all nodes are too slow. */
@@ -142,7 +122,7 @@ function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
   return [
     ...(copiesWhole || stopped || !ok ? [] : [{ where: '', text: healing }]),
     ...notes.map((text) => ({ where: '', text })),
-    ...[...all].map((text) => ({ where: text.startsWith(healingNote) ? '' : where(text), text })),
+    ...[...all].map((text) => ({ where: isHealingNote(text) ? '' : where(text), text })),
   ];
 }
 
@@ -160,8 +140,7 @@ function nodeView(
   const cell = (text: string, tone: Tone = 'ok') => ({ text, tone });
   const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
   const silent = cell('unknown', 'quiet');
-  // `storage` is `healing` on the sources of a heal, too.
-  const brick = storage === 'healing' && copy === 'good' ? 'ok' : storage;
+  const brick = brickHealth({ storage, copy });
   return {
     ip,
     hostname: answer?.hostname ?? '',
