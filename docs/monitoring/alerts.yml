@@ -23,7 +23,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Relying parties get a CA whose content ends in {{ humanizeDuration $value }}"
+          summary: "Relying parties get a CA whose content expires in {{ humanizeDuration $value }}"
           todo: 'See "krillc issues" for the CA that does not publish, or ask its publisher.'
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
       - alert: KrillManagerRoasInvalid
@@ -187,15 +187,15 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} copies of the volume are down. If another one fails, Krill stops"
-          todo: 'See the storage in "krillmanager status". "krillmanager init" starts a copy again.'
+          summary: "{{ $value }} bricks are down. If another one fails, Krill stops"
+          todo: 'See the storage in "krillmanager status". "krillmanager init" starts a brick again.'
           manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
       - alert: KrillManagerCopyIncomplete
         expr: max by (cluster) (krillmanager_volume_heal_pending) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "A copy of the volume still lacks {{ $value }} files after an hour"
+          summary: "A brick still lacks {{ $value }} files after an hour"
           todo: 'Take no other server away. See "gluster volume heal krillmanager info".'
           manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
       - alert: KrillManagerCertificateEnds
@@ -225,7 +225,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Only {{ humanizePercentage $value }} of the disk of {{ $labels.path }} on {{ $labels.instance }} is free"
-          todo: "Make room there. At 1 % the volume takes no writes."
+          todo: "Free disk space there. At 1 % the volume takes no writes."
           manual: "docs/troubleshooting.md#a-disk-fills-up"
       - alert: KrillManagerServiceNearLimit
         expr: >

@@ -22,7 +22,7 @@ end_hosts() {
     children+=($!)
   done
   for child in "${children[@]}"; do wait "$child" || failed=1; done
-  [[ $failed -eq 0 ]] || fail 'not every host could be ended'
+  [[ $failed -eq 0 ]] || fail 'not every host could be stopped'
 }
 
 # Ends the keepers before the hosts. Otherwise a keeper could restart a host that is rebooting.

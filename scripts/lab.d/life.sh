@@ -21,7 +21,7 @@ fail_boot() {
   if [[ $version -ge 258 ]] && ! has_cgroup_v2_only; then
     why="its systemd $version needs cgroup v2, and this machine has v1: use an older LAB_BASE, or boot with v2"
   fi
-  fail "$1 did not start" "${why:-its systemd $version has ended with code $(contents "$LAB_DIR/$1/ended")}"
+  fail "$1 did not start" "${why:-its systemd $version has exited with code $(contents "$LAB_DIR/$1/ended")}"
 }
 
 # The keeper outlives this command, so it gets its own session, without terminal and lock. It joins

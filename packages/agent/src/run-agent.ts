@@ -131,7 +131,7 @@ export async function runAgent(
       .catch((error: unknown) =>
         log.warn(
           { error: String(error) },
-          'could not end the client of a volume that does not answer',
+          'could not stop the client of a volume that does not answer',
         ),
       )
       .finally(() => wakeUp.request());

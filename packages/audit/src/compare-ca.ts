@@ -192,5 +192,5 @@ function whyNoSigning({ keys, identityKey }: Ca, judge: Judge): string | null {
     }),
   );
   if (endsMs >= judge.lateBeforeMs) return null;
-  return `its next manifest is late: the present one ends at ${iso(endsMs)}`;
+  return `its next manifest is late: the present one expires at ${iso(endsMs)}`;
 }

@@ -48,7 +48,7 @@ const ofConfiguration = [
     '--config <file>',
     'configuration file (default: /etc/krillmanager/krillmanager.yaml)',
   ),
-  new Option('--private', "certificates from the cluster's own authority (tls.mode: private)"),
+  new Option('--private', "certificates from the cluster's own TLS CA (tls.mode: private)"),
   new Option(
     '--use-lets-encrypt-staging',
     "certificates from Let's Encrypt's test server, which clients do not trust (tls.directory)",
@@ -72,7 +72,7 @@ const ofInit = [
   new Option('--wait <seconds>', 'on a slave: how long to wait until it is a member'),
   new Option(
     '--advertise <ip>',
-    'address of this server in the cluster (default: the one that leads to the slaves)',
+    'address of this server in the cluster (default: the one with the route to the slaves)',
   ),
   new Option(
     '--wait-slaves <seconds>',
@@ -163,7 +163,10 @@ function addCommands(program: Command, add: Add): void {
     'change the applied configuration in an editor, on any manager',
   );
   const watch = new Option('--watch', 'repeat it every two seconds');
-  const quiet = new Option('--quiet', 'print nothing if all is well, for cron').conflicts('watch');
+  const quiet = new Option(
+    '--quiet',
+    'print nothing if the cluster is healthy, for cron',
+  ).conflicts('watch');
   add(program, 'status', allRoles, [watch, quiet, json], statusCommand).description(
     'what runs where, and what is wrong',
   );
@@ -197,10 +200,10 @@ function addCommands(program: Command, add: Add): void {
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   const krillConf = new Option(
     '--krill-conf <file>',
-    'of a Krill that moves in, unless its archive has it',
+    'of a Krill that you migrate, unless its archive has it',
   );
   add(program, 'restore', membersOnly, [krillConf, dryRun, yes, noInput, json], restoreCommand)
-    .description("replace Krill's data by that of a backup, or of a Krill that moves in")
+    .description("replace Krill's data by that of a backup, or of a Krill that you migrate")
     .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
   add(program, 'reissue', membersOnly, [dryRun, yes, noInput, json], reissueCommand).description(
     'reissue all manifests and rejoin parents, after a revert to a snapshot or a wrong clock',
@@ -209,11 +212,11 @@ function addCommands(program: Command, add: Add): void {
     'check that relying parties get exactly the ROAs that are configured',
   );
   add(program, 'compare-copies', membersOnly, [dryRun, json], compareCopiesCommand).description(
-    'find files in which the copies of the volume differ, and let the majority replace them',
+    'find files in which the bricks differ, and repair them from the other replicas',
   );
   const lastCopy = new Option(
     '--last-copy',
-    'go on even if no copy that is left was ever complete',
+    'go on even if no brick that is left was ever complete',
   );
   add(
     program,
@@ -229,9 +232,9 @@ function addCommands(program: Command, add: Add): void {
     [dryRun, yes, noInput, json],
     replaceKeysCommand,
   ).description(
-    "replace the nodes' keys, the cluster's authority and Krill's token, after a stranger may have read them",
+    "replace the nodes' keys, the cluster's TLS CA and Krill's token, after a stranger may have read them",
   );
-  const rollback = new Option('--rollback', 'go back to the release before the present one');
+  const rollback = new Option('--rollback', 'roll back to the previous release');
   add(program, 'upgrade', allRoles, [rollback, dryRun, yes, noInput, json], upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
@@ -264,7 +267,7 @@ function addCommands(program: Command, add: Add): void {
 function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
   const caFile = new Option(
     '--ca-file <file>',
-    'further authorities to trust, in PEM, e.g. with tls.mode: private',
+    'further TLS CAs to trust, in PEM, e.g. with tls.mode: private',
   );
   const rsync = new Option(
     '--rsync <url>',

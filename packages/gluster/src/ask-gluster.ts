@@ -76,7 +76,7 @@ async function once(run: RunGluster, { what, argv, seconds }: Question): Promise
   const { stdout, exitCode } = await runXml(run, argv, seconds);
   const output = parseCliOutput(stdout);
   if (output) return output;
-  throw new UserError(`${what}: gluster has ended without an answer (exit ${exitCode})`, {
+  throw new UserError(`${what}: gluster has exited without an answer (exit ${exitCode})`, {
     hint: 'look at "systemctl status glusterd" here, and whether each peer can be reached',
     cause: stdout,
     exitCode: 5,

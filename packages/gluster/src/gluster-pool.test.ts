@@ -215,7 +215,7 @@ describe('a change', () => {
   test('fails with a hint when gluster gives no answer', async () => {
     const failing = saying('timed-out-10.3.txt').pool.probe('km-a');
     await expect(failing).rejects.toMatchObject({
-      message: expect.stringContaining('has ended without an answer'),
+      message: expect.stringContaining('has exited without an answer'),
       hint: expect.stringContaining('glusterd'),
       exitCode: 5,
     });

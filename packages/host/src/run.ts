@@ -25,7 +25,7 @@ export class DeadlineError extends UserError {
   readonly ended: Promise<void>;
 
   constructor(program: string, deadlineMs: number, ended: Promise<void>) {
-    super(`${program} did not end within ${deadlineMs / 1000} s`);
+    super(`${program} did not finish within ${deadlineMs / 1000} s`);
     this.ended = ended;
   }
 }
@@ -85,7 +85,7 @@ function failure([program]: Argv, result: Finished): UserError {
     });
   }
   const end =
-    result.exitCode === undefined ? `was ended by ${result.signal}` : `exit ${result.exitCode}`;
+    result.exitCode === undefined ? `was killed by ${result.signal}` : `exit ${result.exitCode}`;
   const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');
   return new UserError(`${program}: ${end}${said === '' ? '' : `: ${said}`}`, { cause: result });
 }

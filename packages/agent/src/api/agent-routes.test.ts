@@ -70,11 +70,11 @@ test('/ready fails on a drained node, and says why', async () => {
   });
 });
 
-const waits = new UserError('7 files are not on all copies yet', { hint: 'wait' });
+const waits = new UserError('7 files are not on all bricks yet', { hint: 'wait' });
 
 test.each<readonly [Spare | null, number, readonly string[]]>([
   [{ problems: [], losses: [] }, 200, []],
-  [{ problems: [waits], losses: [] }, 412, ['7 files are not on all copies yet; wait']],
+  [{ problems: [waits], losses: [] }, 412, ['7 files are not on all bricks yet; wait']],
   [
     { problems: [], losses: ['clients get no answers'] },
     412,

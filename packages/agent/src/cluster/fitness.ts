@@ -71,12 +71,12 @@ export function steadyFitness() {
 const because: Partial<Record<Fitness, Fault>> = {
   'wrong-clock': fault(
     'clock-wrong',
-    'the clock here differs by more than 30 s from that of other servers: Krill cannot move here',
+    'the clock here differs by more than 30 s from that of other servers: Krill cannot fail over to this node',
     'see whether the time is synchronised, with "timedatectl"',
   ),
   'lost-quorum': fault(
     'node-cut-off',
-    'most of the other agents do not answer here: Krill cannot move here',
+    'most of the other agents do not answer here: Krill cannot fail over to this node',
     'see whether those servers are up, and let this one reach their port 9654',
   ),
 };

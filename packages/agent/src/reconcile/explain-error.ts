@@ -16,15 +16,15 @@ export function volumeFault(error: unknown): Fault | null {
   if (message.includes('ENOTCONN: ')) {
     return fault(
       'volume-copies-missing',
-      'this node reaches too few complete copies of the volume (ENOTCONN)',
-      'see with "gluster volume status" which copies are down, and whether this node reaches the others',
+      'this node reaches too few complete bricks (ENOTCONN)',
+      'see with "gluster volume status" which bricks are down, and whether this node reaches the others',
     );
   }
   if (!/ESTALE: |Unknown system error -116\b/.test(message)) return damagedRecord(message);
   const [, path = 'a file'] = /, \w+ '([^']+)'/.exec(message) ?? [];
   return fault(
     'volume-file-stale',
-    `the copies of the volume disagree about ${basename(path)} (stale file handle)`,
+    `the bricks disagree about ${basename(path)} (stale file handle)`,
     'if it stays so, see "gluster volume heal krillmanager info"',
   );
 }
@@ -38,7 +38,7 @@ export function swarmFault(swarm: SwarmMembership | null): Fault | null {
   if (swarm.state === 'active' && swarm.manager && leaderless.test(swarm.problem)) {
     return fault(
       'swarm-no-leader',
-      'Docker Swarm: The swarm does not have a leader, so Krill cannot move',
+      'Docker Swarm: The swarm does not have a leader, so Krill cannot fail over',
       'an election takes up to a minute. If it stays so, see whether most managers are up and reach each other',
     );
   }

@@ -44,7 +44,7 @@ const dockerDown = fault(
 
 const copyDown = fault(
   'copy-down',
-  "this node's copy of the volume is down",
+  "this node's brick is down",
   'the agent starts it within a minute, unless glusterd was stopped. If its disk is new, run "krillmanager init"',
 );
 
@@ -91,11 +91,11 @@ function mountFault({ view: { mount, volumeProblem }, doing }: StatusSources): F
   }
   if (!mount.answering) {
     const todo =
-      'if it stays so, see whether most of the servers with a copy are up and reach each other';
+      'if it stays so, see whether most of the servers with a brick are up and reach each other';
     return fault('volume-silent', 'the volume does not answer', todo);
   }
   if (mount.holds !== undefined) {
-    const what = `${mount.holds} was killed, but does not end because the volume blocks it, ${doing}`;
+    const what = `${mount.holds} was killed, but does not exit because the volume blocks it, ${doing}`;
     return fault('volume-holds-process', what, 'if it stays so, restart this server');
   }
   if (volumeProblem === null) return null;

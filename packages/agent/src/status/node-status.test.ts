@@ -48,7 +48,7 @@ test.each([
 test('a volume that holds a process is a problem', () => {
   const mount = { mounted: true, answering: true, sinceMs: 1, holds: 'cat (7)' };
   expect(problems({ mount }, 'mounting the volume')).toEqual([
-    'cat (7) was killed, but does not end because the volume blocks it, mounting the volume',
+    'cat (7) was killed, but does not exit because the volume blocks it, mounting the volume',
   ]);
 });
 
@@ -99,10 +99,10 @@ test('each failure is a problem, and is reported once', () => {
 });
 
 test('earlier releases get each fault as a text, and one that two parts find only once', () => {
-  const full = fault('disk-full', 'the disk is full', 'make room there');
+  const full = fault('disk-full', 'the disk is full', 'free disk space there');
   expect(statusOf({}, { faults: [full, full] })).toMatchObject({
     faults: [full],
-    problems: ['the disk is full; make room there'],
+    problems: ['the disk is full; free disk space there'],
   });
 });
 

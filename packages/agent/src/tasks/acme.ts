@@ -61,7 +61,7 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
       const end = await obtainCertificate({ say: () => undefined, waitedMs, atOnce });
-      if (end === 'issued') say('renewed: certificate of the public authority');
+      if (end === 'issued') say('renewed: certificate from the ACME server');
       notReadySinceMs = null;
     } catch (error) {
       notReadySinceMs = error instanceof NotReady ? (notReadySinceMs ?? nowMs) : null;

@@ -147,7 +147,7 @@ describe('a private certificate', () => {
     const before = await certificatesAt(0).server(old, names, 90);
     put(before);
     await keep(tls);
-    expect(said).toEqual(["renewed: the cluster's authority"]);
+    expect(said).toEqual(["renewed: the cluster's TLS CA"]);
     const renewed = tree.get(onVolume.authority) ?? '';
     expect(renewed).not.toBe(old.certificate);
     for (const known of [old.certificate, renewed]) {
@@ -266,9 +266,9 @@ describe("the operator's own certificate", () => {
   });
 
   test.each([
-    ['ends earlier', () => issuedByOther(1, 30), /own\.pem ends at \S+, before the one in use/],
+    ['ends earlier', () => issuedByOther(1, 30), /own\.pem expires at \S+, before the one in use/],
     ['is for fewer names', () => issuedByOther(1, 90, [krill]), /own\.pem is not for rrdp\.lab/],
-    ['is a temporary one', () => issued(1), /is from an authority that fewer clients know/],
+    ['is a temporary one', () => issued(1), /is from a TLS CA that fewer clients know/],
   ])('that was renewed and %s is not used, and this is reported', async (_what, renew, problem) => {
     const before = await issuedByOther(10, 60);
     put(before);

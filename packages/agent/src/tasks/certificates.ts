@@ -77,7 +77,7 @@ async function dueRenewals(
   const due: Renewal[] = [];
   const { server, authority } = certificateDays;
   if (await isDue(ports, authorityPair, authority)) {
-    due.push({ what: "the cluster's authority", issue: () => renewAuthority(ports) });
+    due.push({ what: "the cluster's TLS CA", issue: () => renewAuthority(ports) });
   }
   const isPrivate = tls.mode === 'private' || (tls.mode === 'acme' && (await servesOwn(ports)));
   if (isPrivate && (await isDue(ports, serverPair, server))) {

@@ -55,7 +55,7 @@ test.each<[string, Case]>([
 test.each([
   [
     [agentPort, krillPort, 443],
-    /^b\.example leads clients to 10\.0\.0\.3, whose port 873 does not answer; that server is up.*\[port-closed\]$/,
+    /^b\.example points clients to 10\.0\.0\.3, whose port 873 does not answer; that server is up.*\[port-closed\]$/,
   ],
   [
     [agentPort, krillPort],

@@ -45,7 +45,7 @@ export function checkClosedPorts({
         const led: readonly string[] = await resolve(name).catch(() => []);
         const reached = others.filter((ip) => led.includes(ip));
         return (await closedAt(reached, port)).map(
-          (ip) => `${name} leads clients to ${ip}, whose port ${port} does not answer`,
+          (ip) => `${name} points clients to ${ip}, whose port ${port} does not answer`,
         );
       }),
       closedAt(others, krillPort).then((shut) => shut.map((ip) => withoutKrill(ip, krillPort))),
@@ -83,4 +83,4 @@ const withoutKrill = (ip: Ip, krillPort: number): string =>
   `port ${krillPort} of ${ip} does not answer: while Krill runs there, publishers and child CAs that come to this server get 503`;
 
 const todo =
-  'that server is up: open the port in the packet filter on it, or before it ("open-cluster-ports")';
+  'that server is up: open the port in the firewall on it, or in front of it ("open-cluster-ports")';

@@ -34,7 +34,7 @@ function watching(looks: readonly (readonly DiskRoom[])[], docker: () => Promise
 }
 
 const nearly = (path: string, percent: number, what: string): string =>
-  `the disk of ${path} is nearly full, ${percent} % of its ${what} are free; make room there [disk-full]`;
+  `the disk of ${path} is nearly full, ${percent} % of its ${what} are free; free disk space there [disk-full]`;
 
 test.each<[what: string, disks: readonly DiskRoom[], problem: string | null]>([
   ['have room', [disk('/a', { freeBytes: 3 }), disk('/b', { freeInodes: 3 })], null],

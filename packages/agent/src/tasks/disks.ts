@@ -47,6 +47,6 @@ function shortages(disk: DiskRoom): readonly Fault[] {
     .map(([what, free, total]) => {
       const percent = Math.floor((free * 100) / total);
       const full = `the disk of ${path} is nearly full, ${percent} % of its ${what} are free`;
-      return fault('disk-full', full, 'make room there');
+      return fault('disk-full', full, 'free disk space there');
     });
 }

@@ -54,7 +54,7 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
         await glusterd.writePeers(await askPeers(ports, others));
       }
       // Unlike "gluster volume start force", this starts no brick on another server, nor an empty one.
-      say('starting glusterd and its copy of the volume again');
+      say('starting glusterd and its brick again');
       await glusterd.restart();
     },
     explain: failsAs(

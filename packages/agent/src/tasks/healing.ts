@@ -7,7 +7,7 @@ const returnsWithinMs = 2 * minuteMs;
 
 const notHealing = fault(
   'copies-not-healing',
-  `all copies of the volume run, but their healing has stood still for ${patienceMs.heal / minuteMs} minutes`,
+  `all bricks run, but their healing has stood still for ${patienceMs.heal / minuteMs} minutes`,
   `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
 );
 
@@ -30,7 +30,7 @@ export function keepHealing({
       if (standstill.entries === found.healPending) standstill.seenMs = nowMs;
       // If glusterd is busy, the next look tries again.
       const hasStarted = await pool.startHealing(volumeName).catch(() => false);
-      if (hasStarted) say('started a self-heal daemon that had ended');
+      if (hasStarted) say('started a self-heal daemon that had exited');
     }
     return standstill !== null && standstill.seenMs - standstill.sinceMs >= patienceMs.heal
       ? { faults: [notHealing] }

@@ -11,7 +11,7 @@ export const checkKrillFiles = ({ missingFiles }: Pick<TaskPorts, 'missingFiles'
   run: async ({ memory: { settings } }) => {
     const missing = await missingFiles(settings?.krill.files ?? []);
     if (missing.length === 0) return {};
-    const what = `Krill cannot move here: this node lacks ${missing.join(', ')} of krill.files`;
+    const what = `Krill cannot fail over to this node: it lacks ${missing.join(', ')} of krill.files`;
     return { faults: [fault('krill-files-missing', what, 'put it there, as on the other nodes')] };
   },
 });

@@ -139,7 +139,7 @@ const hangs = ({ name, deadlineMs }: Task): Findings => ({
   faults: [
     fault(
       'task-hangs',
-      `the agent's task "${name}" has not ended within ${durationText(deadlineMs)}`,
+      `the agent's task "${name}" has not finished within ${durationText(deadlineMs)}`,
       `${seeLog}. If it stays so, run "systemctl restart krillmanager-agent" there`,
     ),
   ],

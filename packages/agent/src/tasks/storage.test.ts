@@ -213,9 +213,9 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
 });
 
 test.each([
-  ['all copies run, and nothing is left', 2, 0, true],
-  ['another copy is down', 1, 0, false],
-  ['a copy does not say what it lacks', 2, null, false],
+  ['all bricks run, and nothing is left', 2, 0, true],
+  ['another brick is down', 1, 0, false],
+  ['a brick does not say what it lacks', 2, null, false],
 ])(
   'a new copy and an older report that all is well: %s',
   async (_what, running, healPending, isMarked) => {

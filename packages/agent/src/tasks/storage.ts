@@ -26,7 +26,7 @@ const noWrites = (failure: string): Fault =>
   fault(
     'volume-no-writes',
     `the volume takes no writes: ${failure}`,
-    'see whether most copies are up, and whether their disks have room',
+    'see whether most bricks are up, and whether their disks have free space',
   );
 
 const healingText = (entries: number): string =>
@@ -96,7 +96,7 @@ function unfinishedInit({ volume }: View, admitted: readonly string[]): readonly
   return [
     fault(
       'init-unfinished',
-      `an "init" has begun to add or remove ${others.join(', ')}, and has not ended`,
+      `an "init" has begun to add or remove ${others.join(', ')}, and has not finished`,
       'unless it still runs, run the same command again. Without a list, "krillmanager init" removes them',
     ),
   ];

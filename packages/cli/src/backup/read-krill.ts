@@ -30,11 +30,12 @@ export async function readKrill<T>(
     hasData ? copyState(self, await look()) : null;
   const state = await stateNow();
   if (state === 'good') {
-    say("Copying Krill's data (from this server's copy of the volume) …");
+    say("Copying Krill's data (from this server's brick) …");
     const { krill, volume } = await machine.localBackupSource();
     const checked = async function* () {
       yield* krill;
-      if ((await stateNow()) !== 'good') throw new Error('this copy has missed a change meanwhile');
+      if ((await stateNow()) !== 'good')
+        throw new Error('this brick has missed a change meanwhile');
     };
     try {
       return await use({ krill: Readable.from(checked()), volume });
@@ -51,13 +52,13 @@ export async function readKrill<T>(
   }
   if (state === 'unknown' && (await machine.brick.report())?.complete) {
     say(
-      "! The volume cannot be read. This server's copy was complete, but it may lack the last changes.",
+      "! The volume cannot be read. This server's brick was complete, but it may lack the last changes.",
     );
     return use(await machine.localBackupSource());
   }
   const answers = await look();
   const good = settings.nodes.filter((ip) => ip !== self && copyState(ip, answers) === 'good');
-  throw new UserError('the volume cannot be read here, and this server has no good copy of it', {
+  throw new UserError('the volume cannot be read here, and this server has no good brick', {
     hint: good.length > 0 ? `run the command on ${good.join(' or ')}` : 'see "krillmanager status"',
   });
 }

@@ -40,7 +40,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
     new Map(
       await Promise.all(holders.map(async (ip) => [ip, await machine.copies.list(ip)] as const)),
     );
-  say(`Reading the copies on ${holders.join(', ')} …`);
+  say(`Reading the bricks on ${holders.join(', ')} …`);
   const first = await list();
   let found = findDifferences(first, first);
   if (found.length > 0) {
@@ -66,7 +66,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
     mended,
     differing: left.map(({ path, odd }) => ({ path, node: odd })),
   };
-  const end = left.length === 0 ? `The copies agree in ${count(files, 'file')}.\n` : '';
+  const end = left.length === 0 ? `The bricks agree in ${count(files, 'file')}.\n` : '';
   print(result, `${left.map(describe).join('')}${end}`);
   return result.ok ? 0 : 1;
 }
@@ -89,8 +89,8 @@ async function repair(context: Context, settings: ClusterSettings, steps: readon
 
 const describe = ({ path, odd }: Difference): string =>
   odd === null
-    ? `✗ ${path}: it is not clear which copy is right. See "The copies disagree about a file" in troubleshooting.md\n`
-    : `✗ ${path}: the copy on ${odd} differs from the others\n`;
+    ? `✗ ${path}: it is not clear which brick is right. See "The bricks disagree about a file" in troubleshooting.md\n`
+    : `✗ ${path}: the brick on ${odd} differs from the others\n`;
 
 /** The nodes whose copies have data. @throws UserError unless all of them answer, and are complete */
 async function findHolders({ machine }: Context, settings: ClusterSettings) {
@@ -104,10 +104,7 @@ async function findHolders({ machine }: Context, settings: ClusterSettings) {
     );
     return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), newest };
   }
-  throw new UserError(
-    `only ${complete.length} of ${wanted} copies of the volume are complete and answer`,
-    {
-      hint: 'nothing was compared; see "krillmanager status"',
-    },
-  );
+  throw new UserError(`only ${complete.length} of ${wanted} bricks are complete and answer`, {
+    hint: 'nothing was compared; see "krillmanager status"',
+  });
 }

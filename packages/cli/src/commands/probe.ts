@@ -97,7 +97,7 @@ async function readAuthority(file: string): Promise<string> {
     inspectCertificate(text);
     return text;
   } catch (error) {
-    const hint = 'name a file with the certificate of an authority, in PEM';
+    const hint = 'name a file with the certificate of a TLS CA, in PEM';
     throw usageError(`cannot read the CA file ${file}: ${messageOf(error)}`, hint, error);
   }
 }

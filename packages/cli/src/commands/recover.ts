@@ -90,7 +90,7 @@ function severity({ living, lost }: Survivors): SevereAct {
     what: `Recovering the cluster without ${ips}`,
     lost: [
       `${ips} must stay off for good, or be wiped before they start again: together, old servers may run a second Krill`,
-      `changes that only their copies of the volume had are lost. There are none if the copy on this server was good before`,
+      `changes that only their bricks had are lost. There are none if the brick on this server was good before`,
       swarm,
     ],
     word: `off ${lost.join(' ')}`,

@@ -4,7 +4,7 @@ import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 
-const done = `Replaced: the nodes' keys, the cluster's authority, and the token of Krill's administrator.
+const done = `Replaced: the nodes' keys, the cluster's TLS CA, and the token of Krill's administrator.
 The keys of Swarm, of a public certificate and of your CAs are next: see docs/after-a-theft.md.
 `;
 

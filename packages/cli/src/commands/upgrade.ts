@@ -156,7 +156,7 @@ async function confirmKrill({ confirm }: Context, present: string, krillVersion:
   if (krillVersion === present) return;
   const lost = [
     `Krill ${present} becomes ${krillVersion}`,
-    'an earlier Krill may not read the data of a later one: to go back, you may need a backup',
+    'an earlier Krill may not read the data of a later one: for a rollback, you may need a backup',
   ];
   await confirm({ what: 'Another version of Krill', lost, word: 'upgrade' });
 }

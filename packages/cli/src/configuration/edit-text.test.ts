@@ -12,8 +12,8 @@ test('an editor with options changes the text, in a file that only root can read
 });
 
 test.each([
-  ['false', 'the editor false ended with exit code 1'],
-  ['no-such-editor', 'the editor no-such-editor ended with exit code 127'],
+  ['false', 'the editor false failed with exit code 1'],
+  ['no-such-editor', 'the editor no-such-editor failed with exit code 127'],
 ])('an editor that fails is an error: %s', async (EDITOR, message) => {
   const opened = await openText('km.yaml', '');
   await expect(opened.edit({ EDITOR })).rejects.toMatchObject({ message, exitCode: 1 });

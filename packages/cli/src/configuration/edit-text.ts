@@ -40,7 +40,7 @@ async function runEditor(file: string, { VISUAL, EDITOR }: Environment): Promise
   process.on('SIGINT', ignore);
   const [code, signal] = await once(child, 'close').finally(() => process.off('SIGINT', ignore));
   if (code === 0) return;
-  throw new UserError(`the editor ${editor || ''} ended with ${signal ?? `exit code ${code}`}`, {
+  throw new UserError(`the editor ${editor || ''} failed with ${signal ?? `exit code ${code}`}`, {
     hint: 'nothing was changed; the variable EDITOR names another editor',
   });
 }

@@ -61,7 +61,7 @@ async function accountBinding(file: string): Promise<string> {
   if (/^[\w-]+=*$/.test(text)) return text;
   throw unfit(
     `tls.eabKeyFile: ${file} holds no HMAC key in base64url`,
-    'write the key that the certificate authority gave you, on one line',
+    'write the key that your ACME provider gave you, on one line',
   );
 }
 

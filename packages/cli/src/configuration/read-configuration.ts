@@ -116,7 +116,7 @@ export const noConfiguration = (name: string = paths.configuration): UserError =
       `write it; ${smallestOne}`,
       '',
       'or let "krillmanager init --wizard" ask for everything',
-      "or give --private, to use this server's name and certificates from the cluster's own authority",
+      "or give --private, to use this server's name and certificates from the cluster's own TLS CA",
     ].join('\n  '),
   );
 

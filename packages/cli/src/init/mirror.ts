@@ -45,7 +45,7 @@ export async function mirrorFiles(
     const found = await network.resolve(host).catch(() => []);
     if (port !== ports.https || found.length === 0 || !found.every(isHere)) continue;
     throw new UserError(`publication.origin: ${uri} is this server itself`, {
-      hint: 'name the publication server by its addresses, or by a name that leads to it',
+      hint: 'name the publication server by its addresses, or by a name that points to it',
       exitCode: 2,
     });
   }

@@ -102,7 +102,7 @@ const insteadOfTwo = ([first, ...others]: readonly Ip[]): string =>
   [
     `with only two nodes, Krill stops and nothing new is published if ${first} is down`,
     `add a third server: --slave-ips=${[...others, 'ADDRESS'].join(',')}`,
-    'a small server is enough with storage.arbiter: ADDRESS, because its copy of the volume has only names',
+    'a small server is enough with storage.arbiter: ADDRESS, because its brick has only names',
     'or allow two nodes with storage.allowTwo: true',
   ].join('\n  ');
 

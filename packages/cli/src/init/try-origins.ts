@@ -52,8 +52,8 @@ const wayOf = (settings: ClusterSettings) => [
 ];
 
 function cureOf(problem: string): string {
-  if (problem.includes('trusted authority')) {
-    return "copy the origin's authority to this server, and name that file in publication.originAuthority";
+  if (problem.includes('trusted TLS CA')) {
+    return "copy the certificate of the origin's TLS CA to this server, and name that file in publication.originAuthority";
   }
   if (problem.includes('altnames')) return 'correct domains.rrdp, or set publication.originName';
   return problem.includes("the source's notification")

@@ -109,7 +109,7 @@ export async function poolExit(
   const isUsed = peers.some(({ state, connected }) => state === 'member' && connected);
   if (held.length > 0 && isUsed && !isOutlived) {
     return stays(
-      `its copy of the volume stays in use by ${others}, until "krillmanager init" on a manager removes this server`,
+      `its brick stays in use by ${others}, until "krillmanager init" on a manager removes this server`,
     );
   }
   return {
@@ -146,4 +146,4 @@ export const severityOnMirror: SevereAct = {
 };
 
 /** Printed at the end if a copy of the volume is left. */
-export const copyLeft = `  Its copy of the volume is left in ${paths.brick}: move it away before this server joins another cluster.\n`;
+export const copyLeft = `  Its brick is left in ${paths.brick}: move it away before this server joins another cluster.\n`;

@@ -185,5 +185,5 @@ async function certificateProblem(
   // The judge knows wildcards that Node refuses.
   return certificateFault === ofNames
     ? null
-    : 'its certificate is from an authority that this machine does not know. If it is your own, give it with --ca-file';
+    : 'its certificate is from a TLS CA that this machine does not know. If it is your own, give it with --ca-file';
 }

@@ -20,7 +20,7 @@ export function probeText({
   return [
     `${ok ? '✓ all addresses serve the same' : '✗ not all is well'}  (${uri})`,
     ...(addresses.length > 0 ? ['', ...table(addresses.map(row))] : []),
-    ...(validUntil === null ? [] : ['', `  the first manifest ends at ${validUntil}`]),
+    ...(validUntil === null ? [] : ['', `  the first manifest expires at ${validUntil}`]),
     ...(told.length > 0 ? ['', ...told] : []),
     '',
   ].join('\n');

@@ -255,7 +255,7 @@ test('a node that DNS forgot is named, but not behind a balancer', async () => {
   const nodes = addresses.map(parseIp);
   expect(await run({ nodes }, [first, second])).toMatchObject({
     ok: false,
-    problems: [`DNS does not lead to 127.0.0.3: add this node's address to ${name}`],
+    problems: [`DNS does not point to 127.0.0.3: add this node's address to ${name}`],
   });
   expect(await run({ nodes: ['10.0.0.1'].map(parseIp) })).toMatchObject({ ok: true });
   expect(await run({}, [])).toMatchObject({ ok: false });

@@ -96,7 +96,7 @@ function missingNodes(
   const families = found.filter((ip) => nodes.includes(ip)).map(familyOf);
   return nodes
     .filter((node) => families.includes(familyOf(node)) && !found.includes(node))
-    .map((node) => `DNS does not lead to ${node}: add this node's address to ${name}`);
+    .map((node) => `DNS does not point to ${node}: add this node's address to ${name}`);
 }
 
 interface ContentResult {

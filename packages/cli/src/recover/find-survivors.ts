@@ -55,7 +55,7 @@ export async function findSurvivors(
   const { settings } = await presentSettings(machine);
   if (cluster === null || settings === null) {
     throw new UserError('this server is not a member of a cluster', {
-      hint: 'run the command on a server of the cluster that has a copy of the volume',
+      hint: 'run the command on a server of the cluster that has a brick',
     });
   }
   const recorded = await recallRecord(machine.local, file, recoverySchema);

@@ -17,19 +17,19 @@ test('the copy of a removed node needs no confirmation of its own', async () => 
 test.each<readonly [string, readonly Step[], string]>([
   ['a node', [dropped, evicted], 'Removing 10.55.0.2 from the cluster needs a confirmation'],
   [
-    'a copy whose node stays',
+    'a brick whose node stays',
     [{ ...dropped, destructive: true }],
-    'Removing copies of the volume needs a confirmation:\n  reduce volume v to 2 copies: remove the one on a:/b',
+    'Removing bricks needs a confirmation:\n  reduce volume v to 2 replicas: remove the one on a:/b',
   ],
   [
-    'a copy whose disk may only not be mounted',
+    'a brick whose disk may only not be mounted',
     [{ kind: 'volume.resetBrick', volume: 'v', brick, destructive: true }],
-    'Filling empty copies of the volume needs a confirmation:\n  fill the copy of volume v on a:/b again',
+    'Filling empty bricks needs a confirmation:\n  fill the brick of volume v on a:/b again',
   ],
   [
     'more than one thing',
     [{ ...dropped, destructive: true }, evicted, { kind: 'krill.startOver', destructive: true }],
-    "Removing copies of the volume; Removing 10.55.0.2 from the cluster; Starting Krill's initialisation over",
+    "Removing bricks; Removing 10.55.0.2 from the cluster; Starting Krill's initialisation over",
   ],
 ])('%s is not removed without a confirmation', async (_what, steps, message) => {
   await expect(ask(...steps)).rejects.toMatchObject({

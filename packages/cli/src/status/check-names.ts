@@ -32,7 +32,7 @@ export async function describeName(
   const where = isExpected
     ? ''
     : ', which is right only for a balancer, a CDN or a translated address';
-  return { isExpected, note: `${name} leads to ${found.join(', ')}${where}` };
+  return { isExpected, note: `${name} points to ${found.join(', ')}${where}` };
 }
 
 const unresolved = (name: string): string =>
@@ -45,5 +45,5 @@ function strangers(name: string, addresses: readonly string[], nodes: readonly I
     found.filter((ip) => familyOf(ip) === family && nodes.includes(ip) === isNode),
   );
   if (!ours?.length || !others?.length) return null;
-  return `${name} leads to servers of this cluster, but also to ${others.join(', ')} outside the cluster: clients may get old data there`;
+  return `${name} points to servers of this cluster, but also to ${others.join(', ')} outside the cluster: clients may get old data there`;
 }

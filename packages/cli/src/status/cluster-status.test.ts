@@ -160,7 +160,7 @@ describe('the status of a cluster', () => {
       const status = summarise(own, all({ 0: gone, 1: gone, 2: gone }));
       expect(status.ok).toBe(false);
       expect(statusText(status)).toMatch(
-        /✗ no server has \/le\/fullchain\.pem.* ends at 2030-01-01\S+ and.*put certificate and key/,
+        /✗ no server has \/le\/fullchain\.pem.* expires at 2030-01-01\S+ and.*put certificate and key/,
       );
     });
 
@@ -239,7 +239,7 @@ describe('the status of a cluster', () => {
 
 describe('the faults of a cluster', () => {
   const having = (...faults: readonly Fault[]) => ({ faults, problems: faults.map(describeFault) });
-  const full = fault('disk-full', 'the disk is full', 'make room there');
+  const full = fault('disk-full', 'the disk is full', 'free disk space there');
   const krillRefusal = { because: 'of this', todo: 'do that', startOver: false, atMs: 0 };
   const krill = { parts: [...stack, part('krill')] };
 
@@ -296,7 +296,7 @@ describe('the faults of a cluster', () => {
     const status = summarise(own, all({ 0: having(full), 2: having(full) }));
     expect(statusText(status).split('\n\n')).toContain(
       [
-        '  ✗ 10.0.0.1, 10.0.0.3: the disk is full; make room there',
+        '  ✗ 10.0.0.1, 10.0.0.3: the disk is full; free disk space there',
         '    [disk-full] /opt/krillmanager/current/docs/troubleshooting.md#a-disk-fills-up',
       ].join('\n'),
     );
@@ -362,7 +362,7 @@ describe('damaged data of Krill', () => {
     expect(summarise(own, answers)).toMatchObject({
       ok: false,
       problems: [
-        'Krill\'s data is damaged: cas/ca/command-7.json is empty, and deleting empty files is no cure; the newest backup is of 2026-12-24T03:00:00Z: on 10.0.0.3, run "krillmanager restore /b/backup-20261224-030000.tgz"',
+        'Krill\'s data is damaged: cas/ca/command-7.json is empty, and deleting empty files does not repair it; the newest backup is of 2026-12-24T03:00:00Z: on 10.0.0.3, run "krillmanager restore /b/backup-20261224-030000.tgz"',
       ],
     });
   });

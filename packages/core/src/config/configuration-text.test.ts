@@ -32,8 +32,8 @@ krill:
   ca: "64500"
 
 tls:
-  # private: certificates from the cluster's own authority; acme: from a
-  # public one, such as Let's Encrypt; own: your files
+  # private: certificates from the cluster's own TLS CA; acme: from a public
+  # one, such as Let's Encrypt; own: your files
   mode: private
 "
 `);

@@ -7,7 +7,7 @@ const reasons: readonly (readonly [keys: string, reason: string])[] = [
     'ip port https_mode tls_keys_dir',
     'NGINX finds and verifies Krill by it; see "ports" and "tls"',
   ],
-  ['storage_uri data_dir repo_dir', "Krill's data lies on the volume, so that it can move"],
+  ['storage_uri data_dir repo_dir', "Krill's data lies on the volume, so that it can fail over"],
   ['unix_socket unix_socket_enabled unix_users pid_file', "Krill's supervisor needs it"],
   ['service_uri', 'set domains.krill instead'],
   ['admin_token auth_token', 'set krill.adminTokenFile instead'],

@@ -75,7 +75,7 @@ const tls = z.discriminatedUnion('mode', [
     mode: z
       .literal('private')
       .describe(
-        "`private`: certificates from the cluster's own authority; `acme`: from a public one, such as Let's Encrypt; `own`: your files",
+        "`private`: certificates from the cluster's own TLS CA; `acme`: from a public one, such as Let's Encrypt; `own`: your files",
       ),
   }),
   z.strictObject({
@@ -84,7 +84,7 @@ const tls = z.discriminatedUnion('mode', [
     directory,
     authority: absolutePath
       .optional()
-      .describe("PEM file: the authority that signed the directory's own certificate, if private"),
+      .describe("PEM file: the TLS CA that signed the directory's own certificate, if private"),
     dnsHook: absolutePath
       .optional()
       .describe(
@@ -101,7 +101,7 @@ const tls = z.discriminatedUnion('mode', [
     dnsFollowCname: z
       .boolean()
       .optional()
-      .describe('`tls.dnsHook` gets the name to which a CNAME of the record leads'),
+      .describe('`tls.dnsHook` gets the name to which a CNAME of the record points'),
     eabKeyId: z
       .string()
       .regex(/^[\x21-\x7e]{1,256}$/)
@@ -109,7 +109,7 @@ const tls = z.discriminatedUnion('mode', [
       .meta({
         title: 'a key identifier',
         description:
-          'external account binding, for authorities that require it: the key identifier',
+          'external account binding, for ACME servers that require it: the key identifier',
       }),
     eabKeyFile: absolutePath
       .optional()
@@ -125,7 +125,7 @@ const tls = z.discriminatedUnion('mode', [
 ]);
 
 const originAuthority = plainPath(
-  "PEM file: the authorities that may sign the origin's certificate",
+  "PEM file: the TLS CAs that may sign the origin's certificate",
   paths.authorities,
 );
 
@@ -207,12 +207,12 @@ export const configurationSchema = z.strictObject({
       .literal([3, 5, 'all'])
       .default(3)
       .describe(
-        'copies of the volume, at most one on each node; 4 nodes get 3 copies, because an even number above 2 is not used',
+        'replicas of the volume, at most one brick on each node; 4 nodes get 3 replicas, because an even number above 2 is not used',
       ),
     arbiter: address
       .optional()
       .describe(
-        'the node whose copy has file names but no data, for a small third server; permanent once the cluster is formed',
+        'the node whose brick has file names but no data, for a small third server; permanent once the cluster is formed',
       ),
     allowTwo: z
       .boolean()

@@ -123,7 +123,7 @@ export const email = z
   .regex(/^[\x21-\x2b\x2d-\x3e\x40-\x7e]+@[A-Za-z0-9.-]+$/)
   .meta({
     title: 'an e-mail address',
-    description: 'where the certificate authority may write to you',
+    description: 'where the ACME provider may write to you',
   });
 
 export const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
@@ -133,7 +133,7 @@ export const directory = z
   .max(2000)
   .regex(/^https:\/\/[^\s/]+(\/\S*)?$/)
   .default(letsEncrypt)
-  .meta({ title: 'an https URI', description: 'ACME directory of the certificate authority' });
+  .meta({ title: 'an https URI', description: 'directory URL of the ACME server' });
 
 /** NGINX answers 404 for all that begins with /metrics or /stats/. */
 export const rrdpPath = z

@@ -46,13 +46,13 @@ function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): F
   const away =
     silent.length === 0 ? '' : `${names} ${silent.length === 1 ? 'does' : 'do'} not answer, and `;
   const what = [
-    `the volume lacks its quorum: ${away}too few complete copies are left`,
+    `the volume lacks its quorum: ${away}too few complete bricks are left`,
     'Krill cannot run',
     ...(own.mode === 'third-party' ? [] : [stillServed(all)]),
   ];
   const todo =
     silent.length === 0
-      ? 'see with "gluster volume status" which copies are down, and whether the nodes reach each other'
+      ? 'see with "gluster volume status" which bricks are down, and whether the nodes reach each other'
       : `start ${names} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(answers)}`;
   return fault('volume-no-quorum', what.join('. '), todo);
 }
@@ -61,8 +61,8 @@ function wayOut(answers: Answers): string {
   const complete = [...answers].filter(([, { brick }]) => brick?.complete).map(([ip]) => ip);
   if (complete.length > 0) return `run "krillmanager recover" on ${complete.join(' or ')}`;
   return [...answers.values()].every(({ brick }) => brick !== undefined)
-    ? 'restore a backup on a new cluster: no copy that is left is complete'
-    : 'run "krillmanager recover" on a node whose copy is complete';
+    ? 'restore a backup on a new cluster: no brick that is left is complete'
+    : 'run "krillmanager recover" on a node whose brick is complete';
 }
 
 /** What relying parties get without Krill, and until when. */
@@ -108,7 +108,7 @@ function damagedData(answers: Answers): Fault | null {
     .toSorted((a, b) => String(b.lastBackup).localeCompare(String(a.lastBackup)));
   return fault(
     'data-damaged',
-    `Krill's data is damaged: ${damage}, and deleting empty files is no cure`,
+    `Krill's data is damaged: ${damage}, and deleting empty files does not repair it`,
     newest === undefined
       ? 'no node has a backup: fetch your newest one, and run "krillmanager restore FILE"'
       : `the newest backup is of ${newest.lastBackup}: on ${newest.ip}, run "krillmanager restore ${newest.lastBackupFile}"`,
@@ -126,7 +126,7 @@ function lostCertificateFiles({ nodes }: NodeStatus, answers: Answers): Fault | 
   if (first === undefined || sources.some((source) => source?.present !== false)) return null;
   const { file, expiresAt } = first;
   const end =
-    expiresAt === undefined ? 'The one in use' : `The one in use ends at ${expiresAt} and`;
+    expiresAt === undefined ? 'The one in use' : `The one in use expires at ${expiresAt} and`;
   return fault(
     'certificate-files-lost',
     `no server has ${file}, from which the certificate is renewed. ${end} cannot be renewed`,

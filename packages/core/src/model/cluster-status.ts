@@ -120,10 +120,10 @@ const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'sla
   origins ? 'mirror' : at === 0 ? 'master' : 'slave';
 
 const storageIsPlain =
-  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to end this note';
+  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to silence this note';
 
 const bgpIsOff =
-  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to end this note';
+  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to silence this note';
 
 const faultsAt = (node: Ip | null, faults: readonly Fault[]): readonly FaultAt[] =>
   faults.map((each) => ({ ...each, node }));

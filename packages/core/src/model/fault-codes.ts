@@ -63,12 +63,12 @@ const table = {
     manual: 'troubleshooting.md#a-node-is-cut-off',
   },
   'node-unfinished': {
-    means: 'A server of the list has not joined to the end',
+    means: 'A server of the list has not finished joining',
     manual: 'troubleshooting.md#an-init-was-interrupted',
     explains: ['service-missing', 'init-unfinished'],
   },
   'init-unfinished': {
-    means: 'A command has begun to change the servers or their services, and has not ended',
+    means: 'A command has begun to change the servers or their services, and has not finished',
     manual: 'troubleshooting.md#an-init-was-interrupted',
     ofCluster: true,
   },
@@ -109,11 +109,11 @@ const table = {
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
   },
   'firewall-fails': {
-    means: 'The agent cannot set the packet filter',
+    means: 'The agent cannot set the firewall',
     manual: 'reference.md#ports',
   },
   'port-closed': {
-    means: 'A packet filter closes a port of another node',
+    means: 'A firewall closes a port of another node',
     manual: 'troubleshooting.md#a-servers-packet-filter-keeps-clients-out',
   },
   'clock-wrong': {
@@ -193,7 +193,7 @@ const table = {
 
   // The volume.
   'volume-no-quorum': {
-    means: 'Too few complete copies of the volume are up',
+    means: 'Too few complete bricks are up',
     manual: 'troubleshooting.md#the-volume-loses-its-quorum',
     explains: [
       'node-down',
@@ -221,12 +221,12 @@ const table = {
     explains: withoutVolume,
   },
   'volume-copies-missing': {
-    means: 'A node reaches too few complete copies',
+    means: 'A node reaches too few complete bricks',
     manual: 'troubleshooting.md#the-volume-loses-its-quorum',
     explains: withoutVolume,
   },
   'volume-file-stale': {
-    means: 'The copies disagree about a file',
+    means: 'The bricks disagree about a file',
     manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
   },
   'volume-unreadable': {
@@ -238,7 +238,7 @@ const table = {
     manual: 'troubleshooting.md#the-volume-is-full',
   },
   'volume-full': {
-    means: 'Krill waits for room on the volume',
+    means: 'Krill waits for disk space on the volume',
     manual: 'troubleshooting.md#the-volume-is-full',
     explains: ['volume-no-writes', 'krill-not-running'],
     ofCluster: true,
@@ -248,11 +248,11 @@ const table = {
     manual: 'troubleshooting.md#a-killed-process-does-not-end',
   },
   'copy-down': {
-    means: "A node's copy of the volume is down",
+    means: "A node's brick is down",
     manual: 'troubleshooting.md#the-process-of-a-copy-ends',
   },
   'copies-differ': {
-    means: 'The copies differ in a file, and no majority can mend it',
+    means: 'The bricks differ in a file, and it cannot be repaired automatically',
     manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
     ofCluster: true,
   },
@@ -261,7 +261,7 @@ const table = {
     manual: 'snapshots-and-clocks.md#some-servers-are-reverted',
   },
   'copies-not-healing': {
-    means: 'All copies run, and their healing has stood still for 15 minutes',
+    means: 'All bricks run, and their healing has stood still for 15 minutes',
     manual: 'troubleshooting.md#a-copy-does-not-heal',
     ofCluster: true,
   },
@@ -295,7 +295,7 @@ const table = {
     explains: ['service-missing'],
   },
   'rsyncd-full': {
-    means: 'All connections of rsyncd are taken',
+    means: 'rsyncd has reached its connection limit',
     manual: 'serving.md#rsyncd',
     explains: ['rsyncd-fails'],
   },
@@ -347,11 +347,11 @@ const table = {
 
   // Krill.
   'krill-not-running': {
-    means: 'Krill runs on no node, and no other fault says why',
+    means: 'Krill runs on no node that answers, and no other fault says why',
     manual: 'troubleshooting.md#none-of-these',
   },
   'krill-ends': {
-    means: 'Krill ends again and again',
+    means: 'Krill keeps crashing',
     manual: 'troubleshooting.md#none-of-these',
     explains: ['krill-not-running'],
   },
@@ -388,7 +388,7 @@ const table = {
     ofCluster: true,
   },
   'audit-fails': {
-    means: 'The audit has not come to its end for half an hour',
+    means: 'The audit has not finished for half an hour',
     manual: 'audit.md#when-it-runs',
     ofCluster: true,
   },
@@ -444,7 +444,7 @@ const table = {
     explains: ['krill-ends', 'krill-not-running'],
   },
   'krill-files-missing': {
-    means: 'A node lacks a file of `krill.files`, so Krill cannot move there',
+    means: 'A node lacks a file of `krill.files`, so Krill cannot fail over to it',
     manual: 'hsm.md#every-node-needs-the-files',
   },
   'krill-no-permit': {
@@ -475,7 +475,7 @@ const table = {
 
   // Certificates, backups and logs.
   'certificate-dates': {
-    means: "NGINX's certificate ends soon, has expired, or is not valid yet",
+    means: "NGINX's certificate expires soon, has expired, or is not valid yet",
     manual: 'certificates.md#in-every-mode',
   },
   'certificate-untrusted': {
@@ -483,11 +483,11 @@ const table = {
     manual: 'certificates.md#in-every-mode',
   },
   'certificate-not-renewed': {
-    means: "The cluster's own authority does not renew a certificate",
+    means: "The cluster's own TLS CA does not renew a certificate",
     manual: 'certificates.md#of-the-clusters-own-authority-tlsmode-private',
   },
   'certificate-not-issued': {
-    means: 'The public authority has issued no certificate',
+    means: 'The ACME server has issued no certificate',
     manual: 'certificates.md#of-a-public-authority-tlsmode-acme',
   },
   'certificate-files-refused': {

@@ -20,10 +20,7 @@ export function nextSteps({ handle: ca, lacks }: CaProgress): readonly Instructi
       ];
     case 'parent':
       return [
-        [
-          `Krill's CA ${ca} has no parent. Give your regional registry this request:`,
-          childRequestFile,
-        ],
+        [`Krill's CA ${ca} has no parent. Give your RIR this request:`, childRequestFile],
         ['Then use the answer:', `krillc parents add --ca ${ca} --parent registry --response FILE`],
       ];
     case 'resources':

@@ -121,18 +121,18 @@ const checkBrick: CheckNode = (ip, { brick }, observed, desired) => {
   if (!isNew && (!isIdle || brick === 'used')) return [];
   if (brick === 'broken') {
     return finding(`${paths.brick} on ${ip} cannot be read`, {
-      hint: 'replace the disk, mount the new one in its place, and run this command again: it is filled from the other copies',
+      hint: 'replace the disk, mount the new one in its place, and run this command again: it is filled from the other bricks',
     });
   }
   // A new copy must begin empty. GlusterFS accepts the directory as it is, and would mix its
   // contents with the volume, even those of an earlier copy.
   if (isNew) {
     return finding(`${paths.brick} on ${ip} is not empty`, {
-      hint: 'it may have an old copy of a volume, or other data: check it, move it away, and run this command again',
+      hint: 'it may have an old brick, or other data: check it, move it away, and run this command again',
     });
   }
-  return finding(`${paths.brick} on ${ip} has other data instead of its copy of the volume`, {
-    hint: 'mount the disk with the copy there; or move the other data away and run this command again: the copy is filled from the others',
+  return finding(`${paths.brick} on ${ip} has other data instead of its brick`, {
+    hint: 'mount the disk with the brick there; or move the other data away and run this command again: the brick is filled from the others',
   });
 };
 

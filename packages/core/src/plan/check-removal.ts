@@ -28,7 +28,7 @@ function checkCastingVote(observed: Observed, desired: Desired): UserError[] {
   const ip = first === undefined ? null : ipOfHost(first.host);
   if (ip === null || ip === self) return [];
   const hint = 'run the command there: the server on which it runs becomes the manager';
-  const what = `the only manager of two nodes must be ${ip}, which has the first copy of the volume`;
+  const what = `the only manager of two nodes must be ${ip}, which has the first brick`;
   return finding(what, { hint });
 }
 
@@ -41,9 +41,9 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
   if (leaving.length === 0 && dropping !== true) return [];
   const left = [
     ['nodes', nodes.length, nodes.filter((ip) => observed.facts.has(ip)).length],
-    ['copies of the volume', copies.length, copies.filter((b) => answers(observed, b)).length],
+    ['bricks', copies.length, copies.filter((b) => answers(observed, b)).length],
   ] as const;
-  const without = leaving.length > 0 ? `without ${leaving.join(', ')}` : 'with fewer copies';
+  const without = leaving.length > 0 ? `without ${leaving.join(', ')}` : 'with fewer replicas';
   return left.flatMap(([what, all, answering]) => {
     if (answering * 2 > all) return [];
     const few = `${without} only ${answering} of ${all} ${what} would answer, which is no majority`;
@@ -86,15 +86,9 @@ function checkCopies(observed: Observed, desired: Desired): UserError[] {
     ...(moves ? kept : [])
       .filter((brick) => isOffline(observed, brick))
       .filter((brick) => !mended.some((copy) => isSame(copy.brick, brick)))
-      .map(
-        (brick) =>
-          `the copy of the volume on ${nameOf(brick)} does not run, so no copy can be moved`,
-      ),
+      .map((brick) => `the brick on ${nameOf(brick)} does not run, so no brick can be moved`),
     ...added
       .filter((brick) => !answers(observed, brick))
-      .map(
-        (brick) =>
-          `${nameOf(brick)} does not answer, but a copy of the volume is to be created there`,
-      ),
+      .map((brick) => `${nameOf(brick)} does not answer, but a brick is to be created there`),
   ].map((message) => new UserError(message, { hint }));
 }

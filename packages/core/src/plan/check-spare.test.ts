@@ -60,8 +60,8 @@ const notReady = { serving: { hash: 'h', healthy: false, ready: false } };
 test.each<readonly [string, number, Scene]>([
   ['one of three', 1, {}],
   ['a node that is drained itself', 2, { drained: [2] }],
-  ['one of five while another is drained, if both have no copy', 5, { count: 5, drained: [4] }],
-  ['one without a copy while the copies heal', 4, { count: 4, healPending: 7 }],
+  ['one of five while another is drained, if both have no brick', 5, { count: 5, drained: [4] }],
+  ['one without a brick while the bricks heal', 4, { count: 4, healPending: 7 }],
   ['a manager while a worker is silent', 1, { count: 5, copies: 5, changes: { 5: null } }],
   [
     'one of a stopped cluster',
@@ -75,13 +75,8 @@ test.each<readonly [string, number, Scene]>([
 test.each<readonly [string, number, Scene, readonly string[]]>([
   ['while another is drained', 1, { drained: [2] }, ['10.55.0.2 is drained']],
   ['while another is silent', 1, { changes: { 3: null } }, ['10.55.0.3 does not answer']],
-  [
-    'while another copy does not run',
-    1,
-    { ended: [2] },
-    ['the copy of the volume does not run on 10.55.0.2'],
-  ],
-  ['while copies heal', 1, { healPending: 7 }, ['7 files of the volume are not on all copies yet']],
+  ['while another brick does not run', 1, { ended: [2] }, ['the brick does not run on 10.55.0.2']],
+  ['while bricks heal', 1, { healPending: 7 }, ['7 files of the volume are not on all bricks yet']],
   [
     'while Docker is away on another manager',
     1,
@@ -109,9 +104,9 @@ test.each<readonly [string, number, Scene, readonly string[]]>([
   ['the first of two', 1, { count: 2 }, ['loss: Krill does not run']],
   ['the second of two', 2, { count: 2 }, []],
   ['the only server, once the operator has drained it', 1, { count: 1, drained: [1] }, []],
-  ['the only manager', 1, { managers: 1 }, ['loss: Krill cannot move to another server']],
+  ['the only manager', 1, { managers: 1 }, ['loss: Krill cannot fail over to another server']],
   [
-    'the first of two while the other copy is silent',
+    'the first of two while the other brick is silent',
     1,
     { count: 2, changes: { 2: null } },
     ['10.55.0.2 does not answer', 'loss: Krill does not run'],
@@ -131,7 +126,7 @@ test('does not guess the state of the copies', () => {
     managers: 3,
   });
   expect(problems.map(({ message }) => message)).toEqual([
-    'glusterd does not answer, so the state of the copies is unknown',
+    'glusterd does not answer, so the state of the bricks is unknown',
   ]);
 });
 

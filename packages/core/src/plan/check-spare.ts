@@ -49,7 +49,7 @@ function checkAbsence(node: Ip, seen: SpareView): Spare {
   const losses = copies.isDecisive
     ? ['Krill does not run']
     : managers.isDecisive
-      ? ['Krill cannot move to another server']
+      ? ['Krill cannot fail over to another server']
       : [];
   const problems = [
     ...[...missing].map((ip) => explainAbsence(ip, seen)),
@@ -94,7 +94,7 @@ function checkCopies(
   if (storage === null) {
     const hint = 'run "systemctl start glusterd" here';
     const unknown = new UserError(
-      'glusterd does not answer, so the state of the copies is unknown',
+      'glusterd does not answer, so the state of the bricks is unknown',
       { hint },
     );
     return { missing: [], isDecisive: false, problems: [unknown] };
@@ -124,7 +124,7 @@ function checkCopies(
     problems: unhealed(healPending, seen).map(
       (what) =>
         new UserError(what, {
-          hint: 'wait until the copies are complete: "krillmanager status" shows it',
+          hint: 'wait until the bricks are complete: "krillmanager status" shows it',
         }),
     ),
   };
@@ -134,13 +134,13 @@ function unhealed(
   pending: number | null,
   { nodes, status, storage }: SpareView,
 ): readonly string[] {
-  if (pending) return [`${pending} files of the volume are not on all copies yet`];
+  if (pending) return [`${pending} files of the volume are not on all bricks yet`];
   // A copy that is down is reported with its node.
   const isAllUp = storage?.online.length === storage?.volume.bricks.length;
-  if (pending === null && isAllUp) return ['a copy of the volume does not say what it lacks'];
+  if (pending === null && isAllUp) return ['a brick does not say what it lacks'];
   return nodes
     .filter((ip) => copyState(ip, status) === 'incomplete')
-    .map((ip) => `the copy of the volume on ${ip} is not complete yet`);
+    .map((ip) => `the brick on ${ip} is not complete yet`);
 }
 
 function checkManagers(node: Ip, seen: SpareView): Quorum {
@@ -171,12 +171,12 @@ function explainAbsence(ip: Ip, { status, drained }: SpareView): UserError {
   const found = status.get(ip);
   if (drained.includes(ip)) {
     return new UserError(`${ip} is drained`, {
-      hint: `run "krillmanager undrain ${ip}" first, and wait until its copy is complete`,
+      hint: `run "krillmanager undrain ${ip}" first, and wait until its brick is complete`,
     });
   }
   const hint = 'see "krillmanager status"';
   if (found === undefined) return new UserError(`${ip} does not answer`, { hint });
-  const what = found.swarm === 'down' ? 'Docker Swarm' : 'the copy of the volume';
+  const what = found.swarm === 'down' ? 'Docker Swarm' : 'the brick';
   return new UserError(`${what} does not run on ${ip}`, { hint });
 }
 

@@ -66,7 +66,7 @@ describe('a copy that does not run on a server that is up', () => {
 
   test.each<readonly [NodeFacts['brick'], string]>([
     ['broken', 'cannot be read'],
-    ['foreign', 'has other data instead of its copy of the volume'],
+    ['foreign', 'has other data instead of its brick'],
   ])('is reported if it cannot be repaired: %s', (brick, message) => {
     expect(preflight(idle([[h3, brick]]), desired)).toMatchObject([
       { message: `/srv/krillmanager/brick on ${h3} ${message}` },

@@ -80,7 +80,7 @@ test.each<[string, Observed, string]>([
       ...alone,
       volume: { ...desired.volume, arbiter: true, bricks: bricks.toReversed() } as never,
     },
-    'no server that answers has a copy',
+    'no server that answers has a brick',
   ],
   [
     'Docker does not answer here',

@@ -85,7 +85,7 @@ function checkRecovery(
   const bricks = volume?.arbiter ? volume.bricks.slice(0, -1) : volume?.bricks;
   const holders = holdersOf(bricks ?? []).filter((ip) => desired.nodes.includes(ip));
   if (holders.length === 0) {
-    return finding('no server that answers has a copy of the volume', {
+    return finding('no server that answers has a brick', {
       hint: 'form a new cluster with "krillmanager init", and bring a backup back with "krillmanager restore FILE"',
     });
   }
@@ -93,14 +93,14 @@ function checkRecovery(
   const able = complete.length === 0 && isLastCopy ? holders : complete;
   if (able.length === 0) {
     return finding(
-      `the copy of the volume on ${holders.join(', ')} was never filled to the end, so it may lack any file`,
+      `the brick on ${holders.join(', ')} was never completely filled, so it may lack any file`,
       {
         hint: `start ${lost.join(' or ')}, and run the command there. If they are lost for good, form a new cluster and restore a backup. Without a backup, --last-copy goes on with what is left`,
       },
     );
   }
   if (!able.includes(self)) {
-    const has = holders.includes(self) ? 'no complete copy' : 'no copy';
+    const has = holders.includes(self) ? 'no complete brick' : 'no brick';
     return finding(`this server, ${self}, has ${has} of the volume`, {
       hint: `run the command on ${able.join(' or ')}`,
     });

@@ -72,8 +72,8 @@ describe('before the first change, an upgrade refuses', () => {
     ],
     [
       'a server that is not well',
-      second({ storage: 'down', problems: ['its copy is down'] }),
-      `${h2} is not well: its copy is down`,
+      second({ storage: 'down', problems: ['its brick is down'] }),
+      `${h2} is unhealthy: its brick is down`,
     ],
     ['a drained server', second({ drained: true }), `${h2} is drained`],
     [

@@ -125,7 +125,7 @@ function checkServer(
   }
   if (isWell(status)) return null;
   const hint = 'remove the cause first: an upgrade begins with servers that work';
-  return finding(`${ip} is not well: ${problems.join('; ') || status.doing}`, { hint });
+  return finding(`${ip} is unhealthy: ${problems.join('; ') || status.doing}`, { hint });
 }
 
 /** For the archive, what it contains, the copy that is installed, and its images. */

@@ -84,7 +84,7 @@ function checkRoom({ facts }: Observed, { bytes }: WantedRestore): readonly User
     const freeMiB = Math.floor((disk?.freeBytes ?? Number.POSITIVE_INFINITY) / mebibyte);
     if (brick !== 'used' || freeMiB >= neededMiB) return [];
     return finding(`the restored data needs ${neededMiB} MiB, and ${ip} has ${freeMiB} MiB free`, {
-      hint: `make room for ${paths.brick} there, or remove former data: ${paths.volume}/${onVolume.krillData}-*`,
+      hint: `free disk space for ${paths.brick} there, or remove former data: ${paths.volume}/${onVolume.krillData}-*`,
     });
   });
 }

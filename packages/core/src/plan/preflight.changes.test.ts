@@ -44,7 +44,7 @@ describe('a volume with an arbiter', () => {
       volume: { ...desired.volume, arbiter: true },
     } as const;
     expect(said({ ...formed, volume }, two)).toEqual([
-      '10.55.0.3 has a copy of a volume with an arbiter',
+      '10.55.0.3 has a brick of a volume with an arbiter',
     ]);
   });
 
@@ -60,7 +60,7 @@ describe('a volume with an arbiter', () => {
     const peers = [h2, h3, h4].map((ip) => ({ ...peer(ip), connected: ip !== lost }));
     const seen = { ...formed, volume, facts, online, peers };
     expect(said(seen, wanted as Desired)).toEqual(
-      refused.map((ip) => `${ip} has a copy of a volume with an arbiter`),
+      refused.map((ip) => `${ip} has a brick of a volume with an arbiter`),
     );
   });
 });
@@ -76,7 +76,7 @@ describe('a removal', () => {
   test('that leaves no majority is refused', () => {
     expect(said({ ...formed, ...thirdIsDead }, without(h1, h3))).toEqual([
       'without 10.55.0.2 only 1 of 2 nodes would answer, which is no majority',
-      'without 10.55.0.2 only 1 of 2 copies of the volume would answer, which is no majority',
+      'without 10.55.0.2 only 1 of 2 bricks would answer, which is no majority',
       'only 1 of the 2 remaining Swarm managers would answer, which is no majority',
     ]);
   });
@@ -85,11 +85,11 @@ describe('a removal', () => {
   const two = { ...without(h1, h2), volume: { ...desired.volume, replica: 2 } };
 
   test.each([
-    ['the only other copy does not run', copies.filter((_, at) => at !== 1), 1],
+    ['the only other brick does not run', copies.filter((_, at) => at !== 1), 1],
     ['glusterd does not say what runs', null, 0],
   ])('that would lose a good copy is refused: %s', (_what, online, left) => {
     expect(said({ ...formed, online }, two)).toEqual([
-      `without 10.55.0.3 only ${left} of 2 copies of the volume would answer, which is no majority`,
+      `without 10.55.0.3 only ${left} of 2 bricks would answer, which is no majority`,
     ]);
   });
 
@@ -101,7 +101,7 @@ describe('a removal', () => {
     const down = { ...formed, ...met, online: copies.slice(0, 2) };
     const peers = [peer(h2), { ...peer(h3), connected: false }, peer(h4)];
     expect(said({ ...down, peers }, wanted)).toEqual([
-      'the copy of the volume on 10.55.0.3 does not run, so no copy can be moved',
+      'the brick on 10.55.0.3 does not run, so no brick can be moved',
     ]);
     // If its server is up, the copy is started first.
     expect(said(down, wanted)).toEqual([]);
@@ -116,7 +116,7 @@ describe('a removal', () => {
     const facts = except(formed.facts, h5, factsOf(h5));
     const seen = { ...formed, contents, peers, facts };
     expect(said(seen, without(h1, h2, h4))).toEqual([
-      '10.55.0.4 does not answer, but a copy of the volume is to be created there',
+      '10.55.0.4 does not answer, but a brick is to be created there',
     ]);
     expect(said(seen, without(h1, h2, h4, h5))).toEqual([]);
   });
@@ -126,7 +126,7 @@ describe('a removal', () => {
       said({ ...formed, self, peers: [h1, h2, h3].map(peer) }, { ...two, self, managers: 1 });
     expect(from(h1)).toEqual([]);
     expect(from(h2)).toEqual([
-      'the only manager of two nodes must be 10.55.0.1, which has the first copy of the volume',
+      'the only manager of two nodes must be 10.55.0.1, which has the first brick',
     ]);
   });
 
@@ -143,7 +143,7 @@ describe('a removal', () => {
   test('of a copy alone is checked in the same way', () => {
     const fewer = { ...desired, volume: { ...desired.volume, replica: 1 } };
     expect(said({ ...formed, online: copies.slice(1) }, fewer)).toEqual([
-      'with fewer copies only 0 of 1 copies of the volume would answer, which is no majority',
+      'with fewer replicas only 0 of 1 bricks would answer, which is no majority',
     ]);
     expect(said(formed, fewer)).toEqual([]);
   });
@@ -159,7 +159,7 @@ describe('the directory of a new copy must be empty', () => {
   test.each<readonly [string, Ip, NodeFacts['brick'], Partial<Observed>, Desired, string[]]>([
     ['on a node that takes the place of another', h4, 'foreign', {}, replaced, finding(h4)],
     ['on one that was removed without power once', h4, 'used', {}, replaced, finding(h4)],
-    ['on one whose earlier copy was dropped', h3, 'used', fewer, desired, finding(h3)],
+    ['on one whose earlier brick was dropped', h3, 'used', fewer, desired, finding(h3)],
     ['on one that has left and forgotten', h4, 'absent', {}, replaced, []],
     ['and its node holds none: nobody minds', h4, 'foreign', {}, added, []],
     ['and was added by a run that died', h3, 'used', {}, desired, []],
@@ -182,9 +182,9 @@ describe('too little disk space', () => {
   const finding = (ip: Ip) => [`${ip} has only 1536 MiB free for /srv/krillmanager/brick`];
 
   test.each<readonly [string, Ip, Observed, Desired, string[]]>([
-    ['where a copy is', h2, formed, desired, []],
-    ['where a copy is, when another one moves', h2, formed, replaced, []],
-    ['where a copy comes', h4, formed, replaced, finding(h4)],
+    ['where a brick is', h2, formed, desired, []],
+    ['where a brick is, when another one moves', h2, formed, replaced, []],
+    ['where a brick comes', h4, formed, replaced, finding(h4)],
     ['where there is nothing yet', h2, untouched, desired, finding(h2)],
     ['where the arbiter comes', h3, untouched, arbiter, []],
   ])('%s', (_where, ip, seen, wanted, expected) => {

@@ -66,9 +66,9 @@ const checkFilling: Check = (observed) => {
   if (!isVolumeUnreadable(observed) || away.length === 0 || filling.length === 0) return [];
   const complete = holders.filter((ip) => status.get(ip)?.brick?.complete);
   return finding(
-    `the volume lacks its quorum: ${away.join(', ')} does not answer, and the copy on ${filling.join(', ')} is not complete`,
+    `the volume lacks its quorum: ${away.join(', ')} does not answer, and the brick on ${filling.join(', ')} is not complete`,
     {
-      hint: `start ${away.join(', ')} again. If that is impossible, run "krillmanager recover" on ${complete.join(' or ') || 'a server with a complete copy'}`,
+      hint: `start ${away.join(', ')} again. If that is impossible, run "krillmanager recover" on ${complete.join(' or ') || 'a server with a complete brick'}`,
     },
   );
 };
@@ -98,8 +98,8 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
   const gone = found.bricks.filter(({ host }) => has && !staying.includes(host));
   return gone.map(
     ({ host }) =>
-      new UserError(`${ipOfHost(host) ?? host} has a copy of a volume with an arbiter`, {
-        hint: 'such a copy moves only if its server is down and another one takes its place: keep the node, or switch it off and list a new server instead',
+      new UserError(`${ipOfHost(host) ?? host} has a brick of a volume with an arbiter`, {
+        hint: 'such a brick moves only if its server is down and another one takes its place: keep the node, or switch it off and list a new server instead',
       }),
   );
 }

@@ -58,7 +58,7 @@ test.each([
 });
 
 test.each([
-  ['circle.lab', 'lead in a circle'],
+  ['circle.lab', 'form a loop'],
   ['broken.lab', 'is a CNAME: ESERVFAIL'],
 ])('the CNAME of %s is not guessed', async (domain, message) => {
   await expect(calls({ followsCname: true }, domain)).rejects.toThrow(message);

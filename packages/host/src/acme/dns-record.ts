@@ -56,7 +56,7 @@ async function followCnames(first: string): Promise<string> {
     if (next === undefined) return name;
     name = next;
   }
-  throw new UserError(`the CNAMEs of ${first} lead in a circle`);
+  throw new UserError(`the CNAMEs of ${first} form a loop`);
 }
 
 /**

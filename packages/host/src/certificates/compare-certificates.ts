@@ -81,7 +81,7 @@ const intermediatesOf = ([leaf, ...others]: readonly X509Certificate[]) =>
         .filter((each) => !isSelfSigned(each));
 
 const lowerOrigin =
-  'is from an authority that fewer clients know than the one of the certificate in use';
+  'is from a TLS CA that fewer clients know than the one of the certificate in use';
 
 const endsEarlier = (given: X509Certificate, served: X509Certificate): string =>
-  `ends at ${given.validToDate.toISOString()}, before the one in use (${served.validToDate.toISOString()})`;
+  `expires at ${given.validToDate.toISOString()}, before the one in use (${served.validToDate.toISOString()})`;

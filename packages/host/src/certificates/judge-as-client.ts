@@ -78,12 +78,12 @@ function describeEnd({ kind, authority, source }: ChainEnd): ClientVerdict {
   const where = source === null ? '' : ` (it is at ${source})`;
   if (kind === 'missing') {
     return {
-      fault: `comes without the certificate of "${authority}", the intermediate authority that signed it: clients cannot verify it. Add that${where}; certbot has both in fullchain.pem`,
+      fault: `comes without the certificate of "${authority}", the intermediate TLS CA that signed it: clients cannot verify it. Add that${where}; certbot has both in fullchain.pem`,
     };
   }
   const add = `add its certificate${where}`;
   return {
-    warning: `ends at "${authority}", which this server does not know. If that is an intermediate authority, clients cannot verify the certificate: ${add}. If it is a root that clients trust, all is well: add it too, to end this warning`,
+    warning: `ends at "${authority}", which this server does not know. If that is an intermediate TLS CA, clients cannot verify the certificate: ${add}. If it is a root that clients trust, add it too, to silence this warning`,
   };
 }
 

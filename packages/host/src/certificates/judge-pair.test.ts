@@ -43,7 +43,7 @@ test('a server of another authority than the only trusted one is not', async () 
   const { certificate, key } = await chain.server();
   const other = await issueChain(dir, names);
   const { fault } = await judge(certificate, key.reveal(), other.root.certificate);
-  expect(fault).toMatch(/^is not from the cluster's own authority/);
+  expect(fault).toMatch(/^is not from the cluster's own TLS CA/);
 });
 
 test('a server with another name is not', async () => {

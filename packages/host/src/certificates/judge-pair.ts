@@ -69,7 +69,7 @@ function orderFault(certificates: readonly X509Certificate[], leaf: X509Certific
     return [`has its certificates in the wrong order: ${own} belongs first${then}`];
   }
   if (!first.ca || isSelfSigned(first)) return [];
-  return [`begins with the certificate of an authority, "${subjectName(first)}", not of a server`];
+  return [`begins with the certificate of a TLS CA, "${subjectName(first)}", not of a server`];
 }
 
 function timeFaults({ validFromDate, validToDate }: X509Certificate): string[] {
@@ -112,7 +112,7 @@ export async function judgeServer(server: ServerToJudge): Promise<ClientVerdict>
   const trust =
     authority === null ? await knownAuthorities() : createSecureContext({ ca: authority });
   const foreign = {
-    fault: "is not from the cluster's own authority, the only one that clients trust",
+    fault: "is not from the cluster's own TLS CA, the only one that clients trust",
   };
   const judgeEnd = authority === null ? {} : { judgeEnd: () => foreign };
   const found = await Promise.all(

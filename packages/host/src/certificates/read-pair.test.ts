@@ -142,7 +142,7 @@ describe('these faults are reported', () => {
     [
       'an authority for a server',
       () => judge(chain.intermediate.certificate, chain.intermediate.key.reveal()),
-      'tls: x.pem begins with the certificate of an authority, "Try Intermediate", not of a server\n  tls: x.pem has no DNS name in its subjectAltName, and clients look nowhere else',
+      'tls: x.pem begins with the certificate of a TLS CA, "Try Intermediate", not of a server\n  tls: x.pem has no DNS name in its subjectAltName, and clients look nowhere else',
     ],
     [
       "an authority's key",

@@ -108,7 +108,7 @@ function parseKey(file: string, text: string, certificates: readonly X509Certifi
 const mistaken: readonly (readonly [RegExp, (file: string) => string])[] = [
   [
     /BEGIN (NEW )?CERTIFICATE REQUEST/,
-    () => 'it holds the request: give the certificate that the authority made from it',
+    () => 'it holds the request: give the certificate that the TLS CA made from it',
   ],
   [/BEGIN PKCS7/, (file) => `convert it: openssl pkcs7 -print_certs -in ${file} -out NEW-FILE`],
   [/PRIVATE KEY/, () => 'it holds a key: see whether tls.certificate and tls.key are mixed up'],

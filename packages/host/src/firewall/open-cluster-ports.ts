@@ -69,7 +69,7 @@ async function closedHere(): Promise<readonly string[]> {
   try {
     return closingChains((await runCommand(['nft', '--json', 'list', 'chains'])).stdout);
   } catch (cause) {
-    throw new UserError('the packet filter of this machine cannot be read', {
+    throw new UserError('the firewall of this machine cannot be read', {
       hint: 'run it as root; the program "nft" is in the package nftables',
       cause,
     });

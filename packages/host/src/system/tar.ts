@@ -43,7 +43,7 @@ export async function runTar(
     take(tar.stdout),
   ]).catch((cause: unknown) => {
     if (!late?.aborted) throw cause;
-    throw new UserError(`tar did not end within ${Number(deadlineMs) / 1000} s`, { cause });
+    throw new UserError(`tar did not finish within ${Number(deadlineMs) / 1000} s`, { cause });
   });
   if (code !== 0 && !accept.includes(code ?? -1)) {
     throw new UserError(`tar: ${said.trim() || `exit code ${code}`}`);

@@ -58,7 +58,7 @@ export function startVolumeChild([program, ...rest]: Argv) {
 
   const started = nextReply();
   const ended = new Promise<void>((resolve) => {
-    child.once('exit', (code, signal) => resolve(end(`it ended (${signal ?? code})`)));
+    child.once('exit', (code, signal) => resolve(end(`it exited (${signal ?? code})`)));
     child.once('error', (error) => resolve(end(error.message)));
   });
   child.stdin.on('error', () => undefined);

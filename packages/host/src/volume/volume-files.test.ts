@@ -108,7 +108,7 @@ describe('volumeFiles', () => {
     const none = volumeFiles({ root, child: ['/no/such/program'] });
     await expect(none.read('x')).rejects.toThrow('ENOENT');
     const dying = volumeFiles({ root, child: ['false'] });
-    await expect(dying.read('x')).rejects.toThrow('it ended (1)');
+    await expect(dying.read('x')).rejects.toThrow('it exited (1)');
   });
 });
 
@@ -127,8 +127,8 @@ test('a child that is slow to start does not count as a volume that hangs', asyn
 test('a child that is killed in the middle of a reply is a dead child', async () => {
   const script = `${started}; read request; printf '{"val'; kill -9 $$`;
   const broken = volumeFiles({ root, child: ['/bin/sh', '-c', script] });
-  await expect(broken.read('x')).rejects.toThrow(/it ended \(SIGKILL\)|it broke off/);
-  await expect(broken.read('x')).rejects.toThrow(/it ended \(SIGKILL\)|it broke off/);
+  await expect(broken.read('x')).rejects.toThrow(/it exited \(SIGKILL\)|it broke off/);
+  await expect(broken.read('x')).rejects.toThrow(/it exited \(SIGKILL\)|it broke off/);
 });
 
 test('a child that sends too much is killed and replaced', async () => {

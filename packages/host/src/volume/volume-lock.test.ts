@@ -99,7 +99,7 @@ test('reports its loss if the process that holds it ends', async () => {
   await writeFile(join(root, 'die'), '');
   await pause(1500);
   await expect(first.renew()).rejects.toMatchObject({
-    message: 'the lock on the volume was lost: the process that held it ended',
+    message: 'the lock on the volume was lost: the process that held it exited',
     hint: expect.stringContaining('run the same command again'),
     exitCode: 1,
   });

@@ -79,7 +79,7 @@ function renewer(
 ): () => Promise<void> {
   let renewedAt = performance.now();
   return async () => {
-    if (!keeper.isAlive()) throw lost('the process that held it ended');
+    if (!keeper.isAlive()) throw lost('the process that held it exited');
     const startedAt = performance.now();
     if (startedAt - renewedAt < freshMs) return;
     for (const file of files) {

@@ -180,7 +180,7 @@ function endOf({ killed, signal, code }: ExecFileException, said: readonly strin
   const why = ended?.replace(/^(rpki-client: )+/, '') ?? `exit code ${code}`;
   const isKilled = signal === 'SIGKILL' || /signal 9\b/.test(why);
   if (isKilled) return 'was killed, as happens when memory is short';
-  return signal ? `was ended by ${signal}` : `failed: ${why}`;
+  return signal ? `was killed by ${signal}` : `failed: ${why}`;
 }
 
 /** A line such as "rpki-client: host/module/a.roa: what is wrong". */

@@ -88,8 +88,8 @@ describe('--pre-validate', () => {
   });
 
   test.each([
-    ['ends with 7', 'exit 7', 'it ended with 7'],
-    ['is killed', 'kill -9 $$', 'it was ended by SIGKILL'],
+    ['ends with 7', 'exit 7', 'it exited with 7'],
+    ['is killed', 'kill -9 $$', 'it was killed by SIGKILL'],
     ['says much', 'yes no | head -c 3000000; exit 1', 'no'],
   ])('gives the reason if a script %s', async (_, text, why) => {
     const { err } = await run('--pre-validate', script('fails', text));

@@ -60,7 +60,7 @@ async function compressFile(rrdpDir: string, path: string, stop: AbortSignal) {
 async function runGzip(input: number, output: number, path: string, signal: AbortSignal) {
   const child = spawn('nice', compressor, { stdio: [input, output, 'ignore'], signal });
   const why = await once(child, 'close').then(
-    ([code, by]) => (code === 0 ? undefined : `gzip ended with ${code ?? by}`),
+    ([code, by]) => (code === 0 ? undefined : `gzip exited with ${code ?? by}`),
     messageOf,
   );
   if (why) throw new KrillsyncError('local', `${path} cannot be compressed: ${why}`);

@@ -162,7 +162,7 @@ const isUntrusted = (error: unknown): boolean => hasCode(error, untrustedCodes);
 /** Replaces Node's message, whose hint is for users who start Node themselves. */
 function reasonOf(error: unknown): string {
   if (isUntrusted(error)) {
-    return `its certificate is not from a trusted authority (see --ca-file, or on a mirror publication.originAuthority): ${errorCode(error)}`;
+    return `its certificate is not from a trusted TLS CA (see --ca-file, or on a mirror publication.originAuthority): ${errorCode(error)}`;
   }
   const message = messageOf(error);
   return message.includes('wrong version number') ? 'the server there does not speak TLS' : message;

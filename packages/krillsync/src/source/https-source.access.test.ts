@@ -45,7 +45,7 @@ describe('an https source', () => {
 
   test('that is not trusted is not read, unless told so', async () => {
     await expect(node.update({ source: scene.source(node, { caFile: '' }) })).rejects.toThrow(
-      /cannot fetch https:\/\/localhost:\d+\/rrdp\/notification.xml: its certificate is not from a trusted authority \(see --ca-file, /,
+      /cannot fetch https:\/\/localhost:\d+\/rrdp\/notification.xml: its certificate is not from a trusted TLS CA \(see --ca-file, /,
     );
     await node.update({ source: scene.source(node, { caFile: '', insecure: true }) });
     expectServes(node, repository);

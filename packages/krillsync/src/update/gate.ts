@@ -76,7 +76,7 @@ function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candi
     child.on('exit', () => void letGo(child));
     child.on('close', (code, signal) => {
       if (code === 0) return resolve(undefined);
-      const ended = code === null ? `it was ended by ${signal}` : `it ended with ${code}`;
+      const ended = code === null ? `it was killed by ${signal}` : `it exited with ${code}`;
       const line = said.map((last) => last()).find((last) => last !== '') ?? ended;
       resolve(line.slice(0, 500));
     });

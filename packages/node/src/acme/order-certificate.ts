@@ -145,7 +145,7 @@ async function requireAnswers(
   const wouldFail = found.silent.length === nodes.length || found.wrong.length > 0;
   // This check may be wrong: a firewall can close port 80 on the cluster's addresses only.
   if (wouldFail && waitedMs < patienceMs) {
-    throw new NotReady(`the certificate authority is not asked yet: ${all.join('; ')}`, {
+    throw new NotReady(`the ACME server is not asked yet: ${all.join('; ')}`, {
       hint: 'see "krillmanager status"; the agents go on trying',
     });
   }

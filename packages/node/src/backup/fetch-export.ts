@@ -61,7 +61,7 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
 async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
   const lost = (cause?: unknown) =>
     new UserError("the copy of Krill's data broke off", {
-      hint: 'Krill may have moved, or the volume is slow: see "krillmanager logs krill", then run the command again',
+      hint: 'Krill may have failed over, or the volume is slow: see "krillmanager logs krill", then run the command again',
       cause,
     });
   try {

@@ -60,7 +60,7 @@ const returned = (problem: string) => ({
 
 test('the release before comes back if the node is never well for long', async () => {
   const problem =
-    'waited 180 s for the node to be well with the new release, without success: no disk';
+    'waited 180 s for the node to be healthy with the new release, without success: no disk';
   expect(await run({ isWell: (seconds) => seconds % 9 < 5 })).toEqual(returned(problem));
 });
 

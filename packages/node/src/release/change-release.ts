@@ -95,7 +95,7 @@ async function staysWell({ to, sha256 }: ReleaseOrder, { agents, clock }: Change
     wellSinceMs = well ? (wellSinceMs ?? clock.now()) : null;
     return wellSinceMs !== null && clock.now() - wellSinceMs >= wellForMs;
   };
-  const what = 'the node to be well with the new release';
+  const what = 'the node to be healthy with the new release';
   await until(isSteady, { clock, withinMs: wellWithinMs, everyMs: 1000, what }).catch(
     (cause: unknown) => {
       throw new UserError(`${messageOf(cause)}: ${last}`, { cause });

@@ -70,6 +70,6 @@ function problemsIn(status: StatusJson | string): readonly string[] {
   return [
     ...(ok || told.length > 0 ? told : ['not all is well']),
     ...drained.map(({ ip }) => `${ip} is drained until "krillmanager undrain ${ip}"`),
-    ...(copiesWhole ? [] : ['the copies are not complete']),
+    ...(copiesWhole ? [] : ['the bricks are not complete']),
   ];
 }

@@ -69,7 +69,7 @@ async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean
   await shown.shows('Certificates');
   // A present file has chosen it already.
   if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
-  await shown.answer("from the cluster's own authority");
+  await shown.answer("from the cluster's own TLS CA");
   await shown.answer('Who may');
   // A present file lets all addresses in, and the wizard keeps that.
   if (!data.hasFile) await shown.answer('Their addresses');

@@ -36,7 +36,7 @@ async function answerPages(argv: readonly string[]): Promise<Terminal> {
   await shown.shows('Certificates');
   shown.press('down');
   shown.press('down');
-  await shown.answer("from the cluster's own authority");
+  await shown.answer("from the cluster's own TLS CA");
   await shown.answer('Who may');
   await shown.answer('Their addresses');
   await shown.shows('Go on with this plan?');

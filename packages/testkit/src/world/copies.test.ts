@@ -43,7 +43,7 @@ test('status says which copies are good, and never takes an empty one for comple
 test('recover refuses the incomplete copy, says where to run it, and works there', async () => {
   const world = await halfFilled();
   await expect(krillmanager(world, h1, 'recover --yes --last-copy')).rejects.toMatchObject(
-    refusal('has no complete copy', `run the command on ${h3}`),
+    refusal('has no complete brick', `run the command on ${h3}`),
   );
   await krillmanager(world, h3, 'recover --yes');
   expect((await seenFrom(world, h3)).bricks).toEqual([h1, h3].map(hostName));
@@ -54,7 +54,7 @@ test('the last copy needs an option if it is not complete', async () => {
   world.at(h3).machine.host.powerOff();
   await world.settle();
   await expect(krillmanager(world, h1, 'recover --yes')).rejects.toMatchObject(
-    refusal('was never filled to the end', '--last-copy'),
+    refusal('was never completely filled', '--last-copy'),
   );
   expect((await seenFrom(world, h1).catch(() => null))?.bricks?.length ?? 3).toBe(3);
   await krillmanager(world, h1, 'recover --yes --last-copy');
@@ -72,7 +72,7 @@ test('one complete copy is enough for a backup, and an incomplete one is not', a
   const { json, stderr } = await backup([h1], h3);
   expect(json).toMatchObject({ objects: 1 });
   expect(stderr).toContain('may lack the last changes');
-  await expect(backup([h3], h1)).rejects.toThrow('has no good copy');
+  await expect(backup([h3], h1)).rejects.toThrow('has no good brick');
 });
 
 test('init makes nodes active again that were drained in Docker', async () => {

@@ -173,7 +173,7 @@ test('the former data comes back if Krill does not start with the restored one',
     }),
   });
   await expect(restore).rejects.toThrow(
-    'Krill has ended 8 times. It runs with its former data again',
+    'Krill has crashed 8 times. It runs with its former data again',
   );
   expect(isRestored()).toBe(false);
   expect(treeOf(world)?.files.get(onVolume.krillToken)?.content).toBe('the former token');

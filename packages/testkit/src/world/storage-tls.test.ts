@@ -140,7 +140,7 @@ describe('a cluster without TLS', () => {
     const setOptions = pool.setOptions.bind(pool);
     pool.setOptions = async (...given) => {
       await setOptions(...given);
-      throw new Error('gluster has ended without an answer');
+      throw new Error('gluster has exited without an answer');
     };
     await initWith(world, three, tls(true));
     await expectEncrypted(world);

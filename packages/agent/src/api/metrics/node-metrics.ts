@@ -112,12 +112,12 @@ function contentMetrics({
     ),
     single(
       'content_end_timestamp_seconds',
-      'When the last manifest ends. After that, relying parties lose all that is served.',
+      'When the last manifest expires. After that, relying parties lose all that is served.',
       secondsOf(health['expiresAt']),
     ),
     single(
       'manifest_warning_seconds',
-      'Half of the time before its end at which Krill renews a manifest.',
+      'Half of the time before its expiry at which Krill renews a manifest.',
       manifestWarningSeconds,
     ),
     single('expired_manifests', 'Manifests that are served and have expired.', count(expired)),
@@ -214,14 +214,14 @@ function clusterMetrics({ status, others, copies }: NodeFindings): readonly Metr
   return [
     {
       name: 'storage_state',
-      help: "1 for the state of this node's copy of the volume.",
+      help: "1 for the state of this node's brick.",
       samples: storageStates.map((state) => [{ state }, Number(status.storage === state)]),
     },
-    single('volume_copies', 'Copies of the volume. One node knows them.', copies?.count),
-    single('volume_copies_online', 'Copies that are up.', copies?.online),
+    single('volume_copies', 'Bricks. One node knows them.', copies?.count),
+    single('volume_copies_online', 'Bricks that are up.', copies?.online),
     single(
       'volume_heal_pending',
-      'Files that a copy still lacks.',
+      'Files that a brick still lacks.',
       copies?.healPending ?? undefined,
     ),
     {

@@ -91,7 +91,7 @@ describe('a volume without its quorum', () => {
   test('one node is dead and one copy is empty: it says so, what clients get, and the way out', async () => {
     expect(problemsOf(await report(first, cut), await report(third, cut))).toEqual([
       expect.objectContaining({
-        what: `The volume lacks its quorum: 10.0.0.2 does not answer, and too few complete copies are left. Krill cannot run. Clients still get serial 1742 from 2 nodes, and its first manifest expires at ${validUntil}.`,
+        what: `The volume lacks its quorum: 10.0.0.2 does not answer, and too few complete bricks are left. Krill cannot run. Clients still get serial 1742 from 2 nodes, and its first manifest expires at ${validUntil}.`,
         todo: expect.stringMatching(/^Start 10\.0\.0\.2 again: .*"krillmanager recover"/),
       }),
     ]);
@@ -132,7 +132,7 @@ test('a stale file is one problem, with its name', async () => {
   expect(problemsOf(...(await onAll(() => ({ syncError }))))).toEqual([
     expect.objectContaining({
       where: ips.join(', '),
-      what: `nothing new has been published here since ${ago(300)}, because the copies of the volume disagree about notification.xml (stale file handle)`,
+      what: `nothing new has been published here since ${ago(300)}, because the bricks disagree about notification.xml (stale file handle)`,
       todo: expect.stringContaining('gluster volume heal'),
     }),
   ]);
@@ -149,7 +149,7 @@ test('an election of the Swarm is one problem', async () => {
   });
   expect(problemsOf(...reports)).toEqual([
     expect.objectContaining({
-      what: 'Docker Swarm: The swarm does not have a leader, so Krill cannot move',
+      what: 'Docker Swarm: The swarm does not have a leader, so Krill cannot fail over',
       todo: expect.stringContaining('election'),
     }),
   ]);

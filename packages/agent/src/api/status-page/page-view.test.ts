@@ -60,7 +60,7 @@ test('a drained server that is off is no problem', () => {
 
 test.each<[what: string, change: Parameters<typeof all>[0], headline: string]>([
   ['Krill runs nowhere', { [second]: { parts: statusOf(first).parts } }, 'One problem'],
-  ['a copy heals', { [third]: { storage: 'healing' } }, 'Copies are healing'],
+  ['a brick heals', { [third]: { storage: 'healing' } }, 'Bricks are healing'],
   ['the cluster is stopped', { [first]: { stopped: true, parts: [] } }, 'Stopped'],
   ['a service is missing', { [first]: { parts: statusOf(first).parts.slice(1) } }, 'One problem'],
 ])('when %s, the headline says so', (_what, change, headline) => {
@@ -123,9 +123,9 @@ test('only the brick that is behind is shown as healing', () => {
   const answers = all({ [first]: aheadOf(third), [second]: aheadOf(third), [third]: aheadOf() });
   const { nodes, notes } = pageView({ ...usual, answers });
   expect(nodes.map(({ cells }) => cells[0]?.text)).toEqual([
-    'complete copy',
-    'complete copy',
-    'copy is healing',
+    'complete brick',
+    'complete brick',
+    'brick is healing',
   ]);
   expect(notes.map(({ where }) => where)).toEqual(['', '']);
 });

@@ -91,7 +91,7 @@ function headlineOf({ ok, stopped, copiesWhole, nodes }: ClusterSummary, problem
   if (!ok) return say('bad', problems === 1 ? 'One problem' : `${problems} problems`);
   if (copiesWhole) return say('ok', 'All is well');
   const isOff = nodes.some(({ online }) => !online);
-  return say('note', isOff ? 'A drained server is off' : 'Copies are healing');
+  return say('note', isOff ? 'A drained server is off' : 'Bricks are healing');
 }
 
 function servingText({ nodes, stopped }: ClusterSummary, answers: Answers): string {
@@ -112,7 +112,7 @@ const problemView = ({ code, nodes, what, todo, manual }: ClusterFault) => ({
 const sentence = (text: string): string =>
   `${text.slice(0, 1).toUpperCase()}${text.slice(1)}${/[.!?…]$/.test(text) ? '' : '.'}`;
 
-const healing = 'Stop no other server until all copies of the volume are complete.';
+const healing = 'Stop no other server until all bricks are complete.';
 
 /** Several nodes often have the same note. */
 function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
@@ -160,12 +160,12 @@ function nodeView(
 
 type Storage = NodeStatus['storage'];
 const copyTexts: Readonly<Record<Storage, string>> = {
-  ok: 'complete copy',
-  healing: 'copy is healing',
-  down: 'copy is down',
+  ok: 'complete brick',
+  healing: 'brick is healing',
+  down: 'brick is down',
   rejected: 'rejected',
   absent: 'none yet',
-  client: 'mounted, no copy',
+  client: 'mounted, no brick',
 };
 const copyTones: Readonly<Record<Storage, Tone>> = {
   ok: 'ok',
@@ -182,7 +182,7 @@ function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone:
   const missing = names.filter((name) => !hasPart(answer, name));
   return missing.length === 0
     ? { text: 'all run', tone: 'ok' }
-    : { text: `not well: ${missing.join(', ')}`, tone: 'bad' };
+    : { text: `unhealthy: ${missing.join(', ')}`, tone: 'bad' };
 }
 
 function certificateOf({ certificate }: NodeStatus, nowMs: number) {

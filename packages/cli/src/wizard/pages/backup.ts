@@ -20,7 +20,7 @@ const start: Ask = (around) => ({
       {
         name: 'from another backup, or from a Krill that runs elsewhere',
         value: other,
-        description: 'All CAs, keys and ROAs come back, or move here.',
+        description: 'All CAs, keys and ROAs are restored, or migrated.',
       },
     ];
     const file = answers.backup?.file ?? anew;

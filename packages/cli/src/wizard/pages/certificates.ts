@@ -34,10 +34,10 @@ export const certificates: readonly Ask[] = [
         description: 'A certificate for all the domain names. When you renew it, it is taken up.',
       };
       const made = {
-        name: "from the cluster's own authority",
+        name: "from the cluster's own TLS CA",
         value: 'private' as const,
         description:
-          'For a trial, or behind a balancer that has a public certificate: validators do not know this authority.',
+          'For a trial, or behind a balancer that has a public certificate: validators do not know this TLS CA.',
       };
       const asked = {
         name: "from Let's Encrypt",

@@ -12,7 +12,7 @@ export const krill: readonly Ask[] = [
         description: 'These servers publish what your CA signs, over RRDP and rsync.',
       };
       const foreign = {
-        name: "a third party's, such as that of your regional registry",
+        name: "a third party's, such as that of your RIR",
         value: 'third-party' as const,
         description: 'Less to look after, if it is offered to you. Only Krill runs here.',
       };

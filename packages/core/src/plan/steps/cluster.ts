@@ -78,7 +78,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
   'authority.replace': {
     describe: () =>
-      "replace the cluster's authority: clients that trust it need the new one, and the agents make new keys",
+      "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
     ask: () => ({ title: "Replacing the cluster's keys and Krill's token", word: 'replace keys' }),
     apply: async (_step, { ports }) => void (await newAuthority(ports)),
   },

@@ -45,9 +45,9 @@ async function wait(says: Says) {
 
 const lacks = `${h2} has not connected to ${all[2]}`;
 
-about('before an old copy goes', () => {
+about('before an old brick goes', () => {
   test.each<readonly [string, Says, readonly string[]]>([
-    ['every client uses all copies', () => all, []],
+    ['every client uses all bricks', () => all, []],
     [
       'a client needs a moment',
       (ip, ms) => (ip === h2 && ms < 5000 ? all.slice(0, 2) : all),
@@ -56,7 +56,7 @@ about('before an old copy goes', () => {
     [
       'a volume is silent for a moment',
       (ip, ms) => (ip === h1 && ms < 90_000 ? [] : all),
-      [`the volume on ${h1} does not say which copies it uses`],
+      [`the volume on ${h1} does not say which bricks it uses`],
     ],
     ['a client is not mounted', (ip) => (ip === h2 ? undefined : all), []],
     [

@@ -5,7 +5,7 @@ import { desired, formed, h2 } from '../../testing/three-nodes.ts';
 import type { Step } from '../step.ts';
 import { handlerOf } from './handlers.ts';
 
-const silence = 'gluster has ended without an answer (exit 1)';
+const silence = 'gluster has exited without an answer (exit 1)';
 
 /** A glusterd that answers no question before the given time. */
 async function wait(step: Step, fromMs: number) {

@@ -43,7 +43,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'authority.replace': [
     { kind: 'authority.replace', destructive: true },
-    "replace the cluster's authority: clients that trust it need the new one, and the agents make new keys",
+    "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
   ],
   'krill.certify': [
     { kind: 'krill.certify' },
@@ -86,7 +86,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'volume.create': [
     { kind: 'volume.create', volume: desired.volume },
-    'create volume krillmanager with 3 copies on km-10-55-0-1:/srv/krillmanager/brick, km-10-55-0-2:/srv/krillmanager/brick, km-10-55-0-3:/srv/krillmanager/brick',
+    'create volume krillmanager with 3 replicas on km-10-55-0-1:/srv/krillmanager/brick, km-10-55-0-2:/srv/krillmanager/brick, km-10-55-0-3:/srv/krillmanager/brick',
   ],
   'volume.set': [
     { kind: 'volume.set', volume: 'krillmanager', options: { a: 'on', b: 'off' } },
@@ -98,7 +98,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'volume.restartBricks': [
     { kind: 'volume.restartBricks', volume: 'v', bricks: [{ host: 'a', path: '/b' }] },
-    'start the copies of volume v that do not run: a:/b',
+    'start the bricks of volume v that do not run: a:/b',
   ],
   'volume.resetBrick': [
     {
@@ -107,7 +107,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
       brick: { host: 'a', path: '/b' },
       destructive: true,
     },
-    'fill the copy of volume v on a:/b again, because it is empty. If the old disk is intact but not mounted, mount it instead',
+    'fill the brick of volume v on a:/b again, because it is empty. If the old disk is intact but not mounted, mount it instead',
   ],
   'volume.replaceBrick': [
     {
@@ -116,7 +116,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
       lost: { host: 'a', path: '/b' },
       brick: { host: 'c', path: '/b' },
     },
-    'create a copy of volume v on c:/b instead of the lost one on a:/b',
+    'create a brick of volume v on c:/b instead of the lost one on a:/b',
   ],
   'volume.mount': [{ kind: 'volume.mount', volume: 'krillmanager' }, 'mount volume krillmanager'],
   'cluster.found': [{ kind: 'cluster.found', cluster }, 'record the new id c1'],
@@ -183,15 +183,15 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'volume.addBrick': [
     { kind: 'volume.addBrick', volume: 'v', brick: { host: 'a', path: '/b' }, replica: 4 },
-    'add copy 4 of volume v on a:/b',
+    'add brick 4 of volume v on a:/b',
   ],
   'volume.heal': [
     { kind: 'volume.heal', volume: 'v', bricks: 4, nodes },
-    'wait until every copy of volume v is in use and healed',
+    'wait until every brick of volume v is in use and healed',
   ],
   'volume.removeBrick': [
     { kind: 'volume.removeBrick', volume: 'v', brick: { host: 'a', path: '/b' }, replica: 3 },
-    'reduce volume v to 3 copies: remove the one on a:/b',
+    'reduce volume v to 3 replicas: remove the one on a:/b',
   ],
   'node.replace': [
     { kind: 'node.replace', node: h2, destructive: true },

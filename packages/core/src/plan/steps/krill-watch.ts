@@ -43,7 +43,7 @@ export function watchKrill(
     starts += [...ids].filter((id) => !known.has(id)).length;
     containers.set(ip, new Set([...known, ...ids]));
     if (starts <= mostStarts) return;
-    refused ??= new KrillDoesNotStart(`Krill has ended ${mostStarts} times`, {
+    refused ??= new KrillDoesNotStart(`Krill has crashed ${mostStarts} times`, {
       hint: 'see "krillmanager logs krill"',
     });
   };

@@ -44,7 +44,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.create': {
     describe: ({ volume }) =>
-      `create volume ${volume.name} with ${volume.replica === 1 ? 'one copy' : `${volume.replica} copies`} on ${volume.bricks.map(formatBrick).join(', ')}`,
+      `create volume ${volume.name} with ${volume.replica === 1 ? 'one replica' : `${volume.replica} replicas`} on ${volume.bricks.map(formatBrick).join(', ')}`,
     apply: ({ volume }, { ports: { pool } }) => {
       const options = { ...volume.options, ...(volume.replica > 1 && healOptions) };
       return pool.createVolume({ ...volume, options });
@@ -74,7 +74,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.restartBricks': {
     describe: ({ volume, bricks }) =>
-      `start the copies of volume ${volume} that do not run: ${bricks.map(formatBrick).join(', ')}`,
+      `start the bricks of volume ${volume} that do not run: ${bricks.map(formatBrick).join(', ')}`,
     apply: async ({ volume, bricks }, context) => {
       await context.ports.pool.restartBricks(volume);
       await allRun(volume, bricks, context);
@@ -82,8 +82,8 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.resetBrick': {
     describe: ({ volume, brick }) =>
-      `fill the copy of volume ${volume} on ${formatBrick(brick)} again, because it is empty. If the old disk is intact but not mounted, mount it instead`,
-    ask: () => ({ title: 'Filling empty copies of the volume', word: 'fill copies' }),
+      `fill the brick of volume ${volume} on ${formatBrick(brick)} again, because it is empty. If the old disk is intact but not mounted, mount it instead`,
+    ask: () => ({ title: 'Filling empty bricks', word: 'fill copies' }),
     apply: async ({ volume, brick }, context) => {
       const { pool } = context.ports;
       await pool.resetBrick(volume, brick).catch(async (error: unknown) => {
@@ -96,7 +96,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.replaceBrick': {
     describe: ({ volume, lost, brick }) =>
-      `create a copy of volume ${volume} on ${formatBrick(brick)} instead of the lost one on ${formatBrick(lost)}`,
+      `create a brick of volume ${volume} on ${formatBrick(brick)} instead of the lost one on ${formatBrick(lost)}`,
     apply: async ({ volume, lost, brick }, context) => {
       await context.ports.pool.replaceBrick(volume, lost, brick);
       await allRun(volume, [brick], context);
@@ -108,13 +108,13 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.addBrick': {
     describe: ({ volume, brick, replica }) =>
-      `add copy ${replica} of volume ${volume} on ${formatBrick(brick)}`,
+      `add brick ${replica} of volume ${volume} on ${formatBrick(brick)}`,
     apply: ({ volume, brick, replica }, { ports: { pool } }) =>
       pool.addBricks(volume, replica, [brick]),
   },
   // A copy counts once it is complete and every client writes to it. Then another one may go.
   'volume.heal': {
-    describe: ({ volume }) => `wait until every copy of volume ${volume} is in use and healed`,
+    describe: ({ volume }) => `wait until every brick of volume ${volume} is in use and healed`,
     apply: async ({ volume, bricks, nodes }, context) => {
       await allConnected(volume, nodes, context);
       await allWhole(volume, bricks, context);
@@ -122,8 +122,8 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.removeBrick': {
     describe: ({ volume, brick, replica }) =>
-      `reduce volume ${volume} to ${replica === 1 ? 'one copy' : `${replica} copies`}: remove the one on ${formatBrick(brick)}`,
-    ask: () => ({ title: 'Removing copies of the volume', word: 'drop copies' }),
+      `reduce volume ${volume} to ${replica === 1 ? 'one replica' : `${replica} replicas`}: remove the one on ${formatBrick(brick)}`,
+    ask: () => ({ title: 'Removing bricks', word: 'drop copies' }),
     apply: ({ volume, brick, replica }, { ports: { pool } }) =>
       pool.removeBricks(volume, replica, [brick]),
   },
@@ -141,7 +141,7 @@ function allRun(
   return until(run, {
     clock,
     withinMs: patienceMs.brickOnline,
-    what: `the copy of volume ${volume} on ${bricks.map(({ host }) => host).join(', ')} to run`,
+    what: `the brick of volume ${volume} on ${bricks.map(({ host }) => host).join(', ')} to run`,
     hint: 'see /var/log/glusterfs/bricks there; a disk that fails has to be replaced first',
     failing: progress,
   });
@@ -177,8 +177,8 @@ async function allConnected(
     clock,
     withinMs: patienceMs.copyConnected,
     everyMs: 1000,
-    what: `every node to use all copies of volume ${volume}`,
-    hint: `no copy was removed; run this command again. If a node still uses too few copies, kill the process "glusterfs" that serves ${paths.volume} there: its agent mounts the volume again`,
+    what: `every node to use all bricks of volume ${volume}`,
+    hint: `no brick was removed; run this command again. If a node still uses too few bricks, kill the process "glusterfs" that serves ${paths.volume} there: its agent mounts the volume again`,
     failing: progress,
   });
 }
@@ -189,7 +189,7 @@ function whatLacks(ip: Ip, status: NodeStatus | null, copies: readonly string[])
   const { copies: used = copies } = status;
   // An empty list means that the client does not answer, not that it has no copies. A frozen volume
   // cannot report about itself either.
-  if (used.length === 0) return `the volume on ${ip} does not say which copies it uses`;
+  if (used.length === 0) return `the volume on ${ip} does not say which bricks it uses`;
   const missing = copies.find((copy) => !used.includes(copy));
   return missing === undefined ? null : `${ip} has not connected to ${missing}`;
 }
@@ -201,9 +201,9 @@ async function allWhole(
 ): Promise<void> {
   const whole = async (): Promise<boolean> => {
     const online = (await pool.onlineBricks(volume)).length;
-    if (online < bricks) throw new Error(`only ${online} of ${bricks} copies run`);
+    if (online < bricks) throw new Error(`only ${online} of ${bricks} bricks run`);
     const pending = await pool.healPending(volume);
-    if (pending === null) throw new Error('a copy does not say what it lacks');
+    if (pending === null) throw new Error('a brick does not say what it lacks');
     progress(pending === 0 ? undefined : `${pending} entries to heal`);
     return pending === 0;
   };
@@ -212,7 +212,7 @@ async function allWhole(
     withinMs: patienceMs.heal,
     everyMs: 1000,
     longestPauseMs: 8000,
-    what: `the copies of volume ${volume} to heal`,
+    what: `the bricks of volume ${volume} to heal`,
     hint: `see "gluster volume status ${volume}" and "gluster volume heal ${volume} info"`,
     failing: progress,
   });
