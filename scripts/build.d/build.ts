@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { bundle } from './bundle.ts';
 import { makeExecutable } from './executable.ts';
@@ -40,6 +40,8 @@ if (images !== null) {
   const parts = { version, executable, images };
   const archive = `dist/krillmanager-${version}.tar.gz`;
   await step(archive, releaseInputs(parts), () => packRelease(parts, archive));
+  // The quickstart, the suites and the benchmarks take the one archive that dist/ has.
+  for (const other of globSync('dist/krillmanager-*.tar.gz')) if (other !== archive) rmSync(other);
 }
 
 function pointAtExecutable(link: string): void {

@@ -56,7 +56,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
 const halfway = { said: '"event":"done"', seconds: 5 };
 
 test('a release comes to all servers, though the command is killed in its middle', async () => {
-  const name = await give('1.1.0');
+  const name = await give('99.1.0');
   await undisturbed(async () => {
     await killCommand(
       lab,
@@ -74,7 +74,7 @@ test.each(['agent', 'nginx'] as const)(
   'a release with a broken %s goes by itself',
   async (fault) => {
     const before = await releases();
-    const name = await give('1.2.0', fault);
+    const name = await give('99.2.0', fault);
     await undisturbed(async () => {
       const { code, stderr } = await upgrade('/root/new.tar.gz');
       expect({ code, stderr }).toEqual({
@@ -87,7 +87,7 @@ test.each(['agent', 'nginx'] as const)(
 );
 
 test('the release before comes back on demand', async () => {
-  const name = await give('1.3.0');
+  const name = await give('99.3.0');
   const before = await releases();
   expect(await upgrade('/root/new.tar.gz')).toMatchObject({ code: 0 });
   expect(await releases()).toEqual([name]);
