@@ -59,7 +59,7 @@ test.each([
   ],
   [
     [agentPort, krillPort],
-    /^a\.example leads .* port 443 does not answer;.*\nb\.example leads .* 873/,
+    /^a\.example points .* port 443 does not answer;.*\nb\.example points .* 873/,
   ],
   [[agentPort, 443, 873], /^port 3000 of 10\.0\.0\.3 does not answer: .* publishers/],
 ])('another server of which only the ports %j answer is a problem', async (ports, problem) => {
