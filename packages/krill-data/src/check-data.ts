@@ -45,5 +45,5 @@ async function lostKey(data: string, ca: string): Promise<string | undefined> {
 
 const noKeys = (ca: string, file: string): UserError =>
   new UserError(`the keys of CA ${ca} are missing, such as ${file}`, {
-    hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that moves in',
+    hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that you migrate',
   });

@@ -43,7 +43,7 @@ test('a Krill that does nothing for long is killed, and one that makes progress 
 
 test('the progress of a process comes from the kernel', async () => {
   expect(await describeStart(process.pid)).toMatch(
-    /^Krill is starting: \d+ MB read, \d+ MB written, \d*0 s of processor time$/,
+    /^Krill is starting: \d+ MB read, \d+ MB written, \d*0 s of CPU time$/,
   );
   expect(await describeTestbed(process.pid, directory, 7)).toContain('0 of 7 CAs');
   await expect(describeStart(0)).rejects.toThrow();

@@ -40,7 +40,7 @@ export function followStart(
   return stuck.signal;
 }
 
-/** The unit in which the kernel reports processor time. */
+/** The unit in which the kernel reports CPU time. */
 const ticksPerSecond = 100;
 const megabyte = 1_000_000;
 
@@ -59,7 +59,7 @@ export async function describeStart(pid: number, proc = '/proc'): Promise<string
   const tens = 10 * Math.floor(seconds / 10);
   const megabytes = (name: string): number =>
     Math.floor(Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]) / megabyte);
-  return `Krill is starting: ${megabytes('rchar')} MB read, ${megabytes('wchar')} MB written, ${tens} s of processor time`;
+  return `Krill is starting: ${megabytes('rchar')} MB read, ${megabytes('wchar')} MB written, ${tens} s of CPU time`;
 }
 
 /** The same for a Krill that creates a test bed with this many CAs. */

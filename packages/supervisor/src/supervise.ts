@@ -87,7 +87,7 @@ async function awaitRoom(supervision: Supervision): Promise<void> {
 }
 
 const volumeIsFull = new Refusal('volume-full', 'the volume is full', {
-  todo: 'make room on the disks of its copies: Krill then starts by itself',
+  todo: 'free disk space on its bricks: Krill then starts by itself',
 });
 
 async function superviseUnderLocks(supervision: Supervision): Promise<number> {

@@ -71,7 +71,7 @@ test('the ROAs of a complete CA are not asked for again', async () => {
 
 test('a certificate that expires soon is a note', async () => {
   expect(await judge(certified('2026-12-05T00:00:00Z'))).toMatchObject({
-    notes: [expect.stringMatching(/parent up ends at 2026-12-05T.* renewed/)],
+    notes: [expect.stringMatching(/parent up expires at 2026-12-05T.* renewed/)],
   });
 });
 

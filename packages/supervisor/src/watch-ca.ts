@@ -95,7 +95,7 @@ export async function judgeCa(
   const ends = endsOf(info);
   const leftMs = ({ at }: CertificateEnd) => Date.parse(at) - nowMs;
   const told = ({ parent, at }: CertificateEnd) =>
-    `the certificate of Krill's CA ${ca} from its parent ${parent} ends at ${at}`;
+    `the certificate of Krill's CA ${ca} from its parent ${parent} expires at ${at}`;
   const lack = lackOf(info, ends);
   const routes =
     lack === null && !isComplete && needsRoa(info) ? await ifAnswered(api.roas(ca)) : undefined;

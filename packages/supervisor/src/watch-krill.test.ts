@@ -30,9 +30,9 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   await stage.initialised();
   await stage.program('krill', '#!/bin/sh\nexit 7\n');
   expect(await stage.start().ended).toBe(7);
-  expect(await troubles()).not.toContain('again and again');
+  expect(await troubles()).not.toContain('keeps crashing');
   expect(await stage.start().ended).toBe(7);
-  expect(await troubles()).toContain('Krill ends again and again, 2 times so far (exit code 7)');
+  expect(await troubles()).toContain('Krill keeps crashing, 2 times so far (exit code 7)');
   await stage.program('krill', '#!/bin/sh\nexec sleep 60\n');
   await rm(stage.places.troubles);
   const supervisor = stage.start();
@@ -92,7 +92,7 @@ test.each([
   await stage.write(stage.places.ends, { times: 1, how: '', atMs: Date.now() });
   await stage.program('krill', `#!/bin/sh\n${end}\n`);
   stage.start();
-  await waitUntil(async () => /again and again|damage/.test(await troubles()), 'the report');
+  await waitUntil(async () => /keeps crashing|damage/.test(await troubles()), 'the report');
   expect(await troubles()).toContain(told);
   expect(existsSync(stage.places.refusal)).toBe(false);
 });

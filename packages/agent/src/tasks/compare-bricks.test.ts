@@ -62,7 +62,7 @@ test('a mended file is a note, and one without a majority is a fault', async () 
   const mended = [{ node: parseIp('10.55.0.2'), path: 'a' }];
   const { keeper, pass } = keeperOf({ mended, differing: ['krill/data/b'] });
   await pass(dayMs + 2 * minuteMs, true);
-  expect(keeper.notes.join()).toContain('one file of the copy on 10.55.0.2');
+  expect(keeper.notes.join()).toContain('one file of the brick on 10.55.0.2');
   expect(keeper.faults).toMatchObject([
     { code: 'copies-differ', what: expect.stringContaining('krill/data/b') },
   ]);

@@ -109,12 +109,12 @@ export function comparisonTasks({
 
 function repairNote(mended: NonNullable<Comparison['mended']>): string {
   const nodes = [...new Set(mended.map(({ node }) => node))].join(', ');
-  return `the other copies have replaced ${count(mended.length, 'file')} of the copy on ${nodes}: check the disk there`;
+  return `the other replicas have replaced ${count(mended.length, 'file')} of the brick on ${nodes}: check the disk there`;
 }
 
 const differs = (differing: readonly string[]): Fault =>
   fault(
     'copies-differ',
-    `the copies of the volume differ in ${count(differing.length, 'file')}, such as ${differing[0]}`,
-    'make a backup on each node with a copy. Then see "krillmanager compare-copies"',
+    `the bricks differ in ${count(differing.length, 'file')}, such as ${differing[0]}`,
+    'make a backup on each node with a brick. Then see "krillmanager compare-copies"',
   );

@@ -208,14 +208,14 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
     notes.push(watch.notes[0] ?? null);
     now += storagePollMs;
   }
-  expect(notes).toEqual(['a copy of the volume is being filled: 12 known files to go', null]);
+  expect(notes).toEqual(['a brick is healing: 12 known files to go', null]);
   expect(lookUpUnhealed).toHaveBeenCalledTimes(1);
 });
 
 test.each([
-  ['all copies run, and nothing is left', 2, 0, true],
-  ['another copy is down', 1, 0, false],
-  ['a copy does not say what it lacks', 2, null, false],
+  ['all bricks run, and nothing is left', 2, 0, true],
+  ['another brick is down', 1, 0, false],
+  ['a brick does not say what it lacks', 2, null, false],
 ])(
   'a new copy and an older report that all is well: %s',
   async (_what, running, healPending, isMarked) => {

@@ -1,4 +1,12 @@
-import { count, type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager/core';
+import {
+  count,
+  type Fault,
+  fault,
+  healingNote,
+  type Ip,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
 import { volumeFault } from '../reconcile/explain-error.ts';
 import type { View } from '../reconcile/view.ts';
 import type { StoragePorts } from './poll-storage.ts';
@@ -18,11 +26,8 @@ const noWrites = (failure: string): Fault =>
   fault(
     'volume-no-writes',
     `the volume takes no writes: ${failure}`,
-    'see whether most copies are up, and whether their disks have room',
+    'see whether most bricks are up, and whether their disks have free space',
   );
-
-/** Every node with a brick has this note, whichever brick heals. */
-export const healingNote = 'a copy of the volume is being filled';
 
 const healingText = (entries: number): string =>
   `${healingNote}: ${count(entries, 'known file')} to go`;
@@ -91,7 +96,7 @@ function unfinishedInit({ volume }: View, admitted: readonly string[]): readonly
   return [
     fault(
       'init-unfinished',
-      `an "init" has begun to add or remove ${others.join(', ')}, and has not ended`,
+      `an "init" has begun to add or remove ${others.join(', ')}, and has not finished`,
       'unless it still runs, run the same command again. Without a list, "krillmanager init" removes them',
     ),
   ];

@@ -135,7 +135,7 @@ async function judgeData(
 }
 
 const inherited =
-  "the backup is from another cluster: its administrator's token, private authority, certificate and ACME account replace those of this one";
+  "the backup is from another cluster: its administrator's token, private TLS CA, certificate and ACME account replace those of this one";
 
 /**
  * @param former the settings from before, if the restore changes them
@@ -182,14 +182,14 @@ async function printRestored(context: Context, change: DataChange, steps: number
   });
   if (!audit?.cas.every(isRestored)) {
     const found = audit === null ? 'the audit fails' : describeAudit(audit.summary, null);
-    throw new UserError(`the data is restored, but not all is well: ${found}`, {
+    throw new UserError(`the data is restored, but is not healthy: ${found}`, {
       hint: '"krillmanager audit" says what is wrong',
     });
   }
   const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
   const kept = (await listFormerData(machine)).map(
     (path) =>
-      `Former data is in ${paths.volume}/${path}. It holds keys: remove it when all is well.\n`,
+      `Former data is in ${paths.volume}/${path}. It holds keys: remove it once the cluster is healthy.\n`,
   );
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);

@@ -58,7 +58,9 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ),
     ...faultsAt(null, ofCluster),
     ...rows.flatMap((row) => faultsAt(row.ip, row.faults)),
-    ...services.flatMap((service) => serviceFaults(service, answers)),
+    ...services.flatMap((service) =>
+      serviceFaults(service, answers, mayRunKrill(own, all, ofCluster)),
+    ),
   ]);
   // A node without a copy has nothing to heal.
   // An agent of an earlier release tells only `storage`.
@@ -99,14 +101,29 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
   };
 }
 
+/** The silent nodes on which Krill may still run: their agent may only be slow. */
+export function mayRunKrill(
+  own: NodeStatus,
+  answers: Answers,
+  faults: readonly Fault[],
+): readonly Ip[] {
+  const isDown =
+    own.stopped ||
+    faults.some(({ code }) => code === 'volume-no-quorum') ||
+    [...answers.values()].some((each) => each.lacksKrillService || each.krillStart !== undefined);
+  return isDown
+    ? []
+    : own.nodes.filter((ip) => !answers.has(ip) && !own.drainedNodes?.includes(ip));
+}
+
 const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'slave' =>
   origins ? 'mirror' : at === 0 ? 'master' : 'slave';
 
 const storageIsPlain =
-  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to end this note';
+  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to silence this note';
 
 const bgpIsOff =
-  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to end this note';
+  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to silence this note';
 
 const faultsAt = (node: Ip | null, faults: readonly Fault[]): readonly FaultAt[] =>
   faults.map((each) => ({ ...each, node }));

@@ -3,7 +3,7 @@ import { type Ip, type Listing, statusOfAll, UserError } from '@krillmanager/cor
 import { localStore } from '../local-store.ts';
 import type { Machine } from '../machine.ts';
 
-/** The nodes whose copies have data. @throws UserError unless all of them answer, and are complete */
+/** The nodes whose bricks have data. @throws UserError unless all of them answer, and are complete */
 export async function findHolders(agents: Agents, settings: ClusterSettings) {
   const answers = await statusOfAll(settings.nodes, agents);
   const complete = settings.nodes.filter((ip) => answers.get(ip)?.brick?.complete);
@@ -15,12 +15,9 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
     );
     return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), newest };
   }
-  throw new UserError(
-    `only ${complete.length} of ${wanted} copies of the volume are complete and answer`,
-    {
-      hint: 'nothing was compared; see "krillmanager status"',
-    },
-  );
+  throw new UserError(`only ${complete.length} of ${wanted} bricks are complete and answer`, {
+    hint: 'nothing was compared; see "krillmanager status"',
+  });
 }
 
 /** The files that are equal on all bricks. @throws unless all bricks are complete, and answer */

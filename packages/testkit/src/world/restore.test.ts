@@ -173,7 +173,7 @@ test('the former data comes back if Krill does not start with the restored one',
     }),
   });
   await expect(restore).rejects.toThrow(
-    'Krill has ended 8 times. It runs with its former data again',
+    'Krill has crashed 8 times. It runs with its former data again',
   );
   expect(isRestored()).toBe(false);
   expect(treeOf(world)?.files.get(onVolume.krillToken)?.content).toBe('the former token');
@@ -200,7 +200,7 @@ test('it is not called restored while ROAs are missing', async () => {
   const replace = auditWith(lackingCa('ca', 'revoked', ...roas));
   const world = await changedWorld();
   await expect(krillmanager(world, h1, `restore --yes ${file}`, { replace })).rejects.toThrow(
-    'the data is restored, but not all is well: 0 of 1 ROAs valid',
+    'the data is restored, but is not healthy: 0 of 1 ROAs valid',
   );
   expect(await krillmanager(world, h1, 'audit --json', { replace })).toMatchObject({
     code: 1,
