@@ -49,8 +49,7 @@ async function measure(commit: '5c30b340' | null, size: Case, comparesAge: boole
     print('failover', await timeOfFailover());
   }
   print('restore: check / copy', await script('restore-copy', size));
-  if (comparesAge)
-    print('replacement: thousands of files / each', await paceOfReplacement(healMinutes));
+  if (comparesAge) console.log(`  replacement: ${await paceOfReplacement(healMinutes)}`);
 }
 
 const given = process.argv.slice(2);

@@ -136,20 +136,17 @@ export async function timeOfFailover(): Promise<number> {
 
 /**
  * Replaces a server that does not run Krill, and lets its brick heal for some minutes.
- * @returns the thousands of files on a brick, and the seconds for each thousand
  */
-export async function paceOfReplacement(minutes: number): Promise<readonly number[]> {
+export async function paceOfReplacement(minutes: number): Promise<string> {
   const dead = (await cluster.status('h1')).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
   await lab.kill(dead);
   await lab.wipe(dead);
   await lab.boot(dead);
   await cluster.prepareSlave(dead);
   await lab.sh(dead, `open-cluster-ports --peers=${hosts.map((host) => cluster.ip(host))}`);
-  const init = `timeout -s KILL ${minutes}m krillmanager --yes init || [ $? = 137 ]`;
-  const seconds = await secondsOf(() =>
-    lab.sh('h1', init, { deadlineMs: (minutes + 1) * minuteMs }),
-  );
-  const count = `find ${paths.brick}/krill -type f ! -empty -printf '%i\\n' | sort -u | wc -l`;
-  const healed = Number(await lab.sh(dead, count));
-  return [Number(await lab.sh('h1', count)) / 1000, (1000 * seconds) / healed];
+  const init = await secondsOf(() => lab.sh('h1', 'krillmanager --yes init', patient));
+  const count = `find ${paths.brick} -name .glusterfs -prune -o -type f ! -empty -printf '%i\\n' | sort -u | wc -l`;
+  const filesOn = async (host: LabHost) => Number(await lab.sh(host, count, patient));
+  await sleep(minutes * minuteMs);
+  return `init ${init.toFixed(0)} s; ${minutes} minutes later, ${await filesOn(dead)} of ${await filesOn('h1')} files`;
 }

@@ -1,37 +1,57 @@
 import { execFile } from 'node:child_process';
+import { dirname } from 'node:path';
 import { describeEmptyFiles } from '@krillmanager/core';
 import { madeAgain, replacedAtUpgrade } from './layout.ts';
 
 const notState = [...madeAgain, replacedAtUpgrade, 'tasks'];
 
+/** Krill reads only the commands after its daily snapshot, and does not get past an empty one. */
+const newestCommands = 100;
+
 /**
  * Finds the files of Krill's state that are empty. Krill as its makers release it leaves such files
- * after a power cut or on a full disk (docs/adr/0031). A process of its own reads the directories,
- * because the volume may hang.
+ * after a power cut or on a full disk (docs/adr/0031). It skips the older history, because on the
+ * volume each file costs a round trip.
  * @returns paths below `data`, sorted; only those found so far if `wanted` is aborted
  */
-export function findEmptyFiles(data: string, wanted?: AbortSignal): Promise<readonly string[]> {
+export async function findEmptyFiles(
+  data: string,
+  wanted?: AbortSignal,
+): Promise<readonly string[]> {
+  const numberOf = (file: string) => Number(/\/command-(\d+)\.json$/.exec(file)?.[1] ?? 0);
+  const files = [...Map.groupBy(await listState(data, [], wanted), dirname).values()].flatMap(
+    (all) => {
+      const newest = all.reduce((most, file) => Math.max(most, numberOf(file)), 0);
+      return all.filter((file) => numberOf(file) === 0 || numberOf(file) > newest - newestCommands);
+    },
+  );
+  const argv = ['-files0-from', '-', '-maxdepth', '0', '-empty', '-print0'];
+  const empty = await find(argv, wanted, files.map((file) => `${data}/${file}\0`).join(''));
+  return empty.map((path) => path.slice(data.length + 1));
+}
+
+async function listState(data: string, tests: readonly string[], wanted?: AbortSignal) {
   const skipped = notState.flatMap((name) => ['-path', `${data}/${name}`, '-prune', '-o']);
   const state = ['(', '-name', '*.json', '-o', '-path', `${data}/keys/*`, ')'];
-  const argv = [data, ...skipped, '-type', 'f', ...state, '-empty', '-printf', '%P\\0'];
-  return new Promise((resolve) => {
-    // find fails if a running Krill removes a file meanwhile. What it has found is still right.
-    execFile('find', argv, { cwd: '/', ...(wanted && { signal: wanted }) }, (_error, found) =>
-      resolve(
-        found
-          .split('\0')
-          .filter((path) => path.includes('/'))
-          .toSorted(),
-      ),
-    );
-  });
+  const argv = [data, ...skipped, '-type', 'f', ...state, ...tests, '-printf', '%P\\0'];
+  return (await find(argv, wanted)).filter((path) => path.includes('/')).toSorted();
 }
+
+/** In a process of its own, because the volume may hang. */
+const find = (argv: readonly string[], signal?: AbortSignal, input = ''): Promise<string[]> =>
+  new Promise((resolve) => {
+    const options = { cwd: '/', maxBuffer: Number.POSITIVE_INFINITY, ...(signal && { signal }) };
+    // find fails if a running Krill removes a file meanwhile. What it has found is still right.
+    execFile('find', argv, options, (_error, found) => resolve(found.split('\0').slice(0, -1)))
+      .stdin?.on('error', () => undefined)
+      .end(input);
+  });
 
 /**
  * Why Krill cannot work with this data; null if nothing is known. An empty key does not count,
  * because it may be one that no CA came to use.
  */
 export async function findDamage(data: string): Promise<string | null> {
-  const empty = (await findEmptyFiles(data)).filter((file) => !file.startsWith('keys/'));
+  const empty = (await listState(data, ['-empty'])).filter((file) => !file.startsWith('keys/'));
   return empty.length === 0 ? null : describeEmptyFiles(empty);
 }

@@ -22,7 +22,7 @@ export const parseTasks = (names: readonly string[]): readonly Task[] =>
 export const publishedCa = ({ kind }: Task): string | undefined =>
   /^sync_repo_(.+)$/.exec(kind)?.[1];
 
-/** A change passes two tasks: the CA sends it to the repository, and that makes a serial. */
+/** A CA sends a change to the repository. If Krill is busy, a second task makes the serial. */
 const isPublishing = (task: Task): boolean =>
   publishedCa(task) !== undefined || task.kind === 'update_rrdp_if_needed';
 

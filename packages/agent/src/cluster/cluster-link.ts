@@ -77,7 +77,13 @@ export function clusterLink(
       const sighting = heartbeats?.sight.of(ip);
       if (!sighting) return { ip, seen: false, volume: false, majority: false, skewMs: 0 };
       const seen = heartbeats?.sight.isSeen(ip, monotonicMs()) === true;
-      return { ip, seen, skewMs: sighting.skewMs, ...sighting.state };
+      return {
+        ip,
+        seen,
+        silentMs: monotonicMs() - sighting.at,
+        skewMs: sighting.skewMs,
+        ...sighting.state,
+      };
     });
 
   const close = (): void => {

@@ -6,6 +6,8 @@ export type Fitness = 'ok' | 'lost-volume' | 'lost-quorum' | 'wrong-clock';
 export interface SeenNode {
   readonly ip: Ip;
   readonly seen: boolean;
+  /** Since its last heartbeat. Absent if there was none, and for this node. */
+  readonly silentMs?: number;
   readonly volume: boolean;
   readonly majority: boolean;
   /** How far its clock is ahead of this one. */

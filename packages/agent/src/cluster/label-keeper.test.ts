@@ -82,17 +82,32 @@ test.each<[string, Labels, readonly number[], Labels]>([
 });
 
 test.each([
-  ['neither the Swarm nor the agents hear', 0, false, 'lost-quorum'],
-  ['only lacks its agent', null, false, 'ok'],
-  ['has not found the new leader yet', 0, true, 'ok'],
-])('a new leader, and a node that %s', async (_, notReady, isSeen, label) => {
+  ['neither the Swarm nor the agents hear', 0, 12_000, 'lost-quorum'],
+  ['restarts its agent just then', 0, 3000, 'ok'],
+  ['only lacks its agent', null, 12_000, 'ok'],
+  ['has not found the new leader yet', 0, 0, 'ok'],
+])('a new leader, and a node that %s', async (_, notReady, silentMs, label) => {
   const swarm = new Swarm(['ok', 'ok', 'ok']);
   const keeper = labelKeeper({ swarm, volume }, () => undefined);
-  const nodes = seen([]).map((node, at) => ({ ...node, seen: at > 0 || isSeen }));
+  const nodes = seen([]).map((node, at) =>
+    at > 0 ? node : { ...node, seen: silentMs === 0, silentMs },
+  );
   await keeper(nodes, 0);
   swarm.notReady = notReady;
   await keeper(nodes, 500);
   expect(swarm.labels.get(`n-${ips[0]}`)).toBe(label);
+});
+
+test('a new leader keeps its label while Krill may be starting there', async () => {
+  const swarm = Object.assign(new Swarm(['ok', 'ok', 'ok']), {
+    leader: 1,
+    krillOn: 0 as number | null,
+  });
+  const keeper = labelKeeper({ swarm, volume }, () => undefined);
+  await keeper(seen([]), 0);
+  swarm.krillOn = null;
+  await keeper(seen([]), 6000);
+  expect(swarm.labels.get(`n-${ips[1]}`)).toBe('ok');
 });
 
 test('a label that init removes during the look is not set again', async () => {

@@ -18,6 +18,8 @@ export interface LabelPorts {
 }
 
 const lookEveryMs = 10_000;
+/** Longer than the restart of an agent, and shorter than an election. */
+const goneAfterMs = 8000;
 
 export type LabelKeeper = ReturnType<typeof labelKeeper>;
 
@@ -64,7 +66,9 @@ export function labelKeeper(
 
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
     const lasting = new Map(lastingFitness(fitnessNow(nodes), nowMs));
-    const justLost = nodes.filter(({ ip, seen }) => !seen && !lasting.has(ip));
+    const justLost = nodes.filter(
+      ({ ip, silentMs = 0 }) => silentMs > goneAfterMs && !lasting.has(ip),
+    );
     const text = JSON.stringify([...lasting]);
     if (text === told && nowMs < dueAt && !isAnyDrained && justLost.length === 0) return;
     const known = await swarm.nodes();
@@ -117,6 +121,8 @@ function leaderSparer() {
     const leader = nodes.find((node) => node.leader);
     if (leader === undefined || on === leader.id) return null;
     if (nowMs - lastRanMs > movesWithinMs) return null;
+    // Krill may be starting on the leader.
+    if (wanted && on === null && mayRunKrill(leader)) return null;
     const others = nodes.filter((node) => node !== leader && node.ready && mayRunKrill(node));
     return others.length >= 2 ? leader.id : null;
   };

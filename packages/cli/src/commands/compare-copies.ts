@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { ClusterSettings, Step } from '@krillmanager/core';
 import {
   count,
@@ -9,6 +10,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/node/local-store';
+import { findHolders } from '@krillmanager/node/storage/agreed-files';
 import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
@@ -52,7 +54,11 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
         ? []
         : [{ kind: 'brick.repair', node: odd, path, right } as const],
   );
-  if (steps.length > 0) await repair(context, settings, steps);
+  // A repair covers all hard links of a file.
+  const byFile = new Map(
+    steps.map((step) => [`${step.node} ${step.right} ${basename(step.path)}`, step]),
+  );
+  if (steps.length > 0) await repair(context, settings, [...byFile.values()]);
   const mended = steps.map(({ node, path }) => ({ node, path }));
   const left = found.filter(({ path }) => !mended.some((each) => each.path === path));
   const differing = left.map(({ path }) => path);

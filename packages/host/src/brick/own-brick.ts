@@ -29,21 +29,39 @@ const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
 /** A file may be marked for one more copy without a change of the index. */
 const knownForMs = 30_000;
+const many = 1000;
 
 /** This server's copy of the volume. It needs neither glusterd nor the mount. */
 export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
   const completeFile = join(recordsOf(brick), 'krillmanager-complete');
   const index = indexOf(brick, 'xattrop');
-  let known = { changedMs: Number.NaN, atMs: 0, aheadOf: [] as readonly Ip[] };
+  let known = { changedMs: Number.NaN, atMs: 0, isLong: false, aheadOf: [] as readonly Ip[] };
+  let reading: Promise<readonly Ip[]> | null = null;
 
-  const aheadOf = async (): Promise<readonly Ip[]> => {
+  const readMarks = async (): Promise<readonly Ip[]> => {
     const { mtimeMs: changedMs } = await stat(index);
-    if (changedMs !== known.changedMs || Math.abs(Date.now() - known.atMs) > knownForMs) {
+    // The heal of a new brick changes the index all the time, and has a mark for each file.
+    if (
+      (changedMs !== known.changedMs && !known.isLong) ||
+      Math.abs(Date.now() - known.atMs) > knownForMs
+    ) {
       const marked = (await readdir(index)).filter((name) => !name.startsWith('xattrop'));
       const ids = await markedBricks(marked.map((gfid) => linkOf(brick, gfid)));
-      known = { changedMs, atMs: Date.now(), aheadOf: await nodesOf(ids, definitions) };
+      const aheadOf = await nodesOf(ids, definitions);
+      known = {
+        changedMs,
+        atMs: Date.now(),
+        isLong: marked.length > many && aheadOf.length > 0,
+        aheadOf,
+      };
     }
     return known.aheadOf;
+  };
+  const aheadOf = (): Promise<readonly Ip[]> => {
+    reading ??= readMarks().finally(() => {
+      reading = null;
+    });
+    return reading;
   };
 
   return {

@@ -6,14 +6,14 @@ import { layout } from '../layout.ts';
 import { parseTasks } from '../tasks.ts';
 
 /**
- * Tasks of Krill 0.16 that write a file for each CA, whether it changed or not. Krill publishes
+ * Tasks of Krill 0.16 that read the files of each CA. Krill publishes
  * nothing meanwhile.
  */
 const ofAllCas = /^(?:all_cas_\w+|update_stored_snapshots)$/;
 const postponedMs = 60_000;
 
 /**
- * Krill removes the directory of running tasks whenever it is empty. After a power cut, the copies of
+ * The Krill of 1.0.0 removes the directory of running tasks whenever it is empty. After a power cut, the copies of
  * the volume could have different directories of that name. This entry keeps it, and Krill ignores it.
  */
 const kept = 'keep';
