@@ -7,3 +7,7 @@ for _ in 1 2 3; do
   while is_busy; do sleep 1; done
   sleep 1
 done
+# The first audit and the search for damage after a start take CPU time that all hosts share.
+for _ in {1..60}; do
+  (($(vmstat 2 2 | awk 'END { print $15 }') < 35)) || break
+done

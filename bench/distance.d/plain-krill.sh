@@ -34,6 +34,8 @@ publish() {
 mkdir /var/krill
 restore=$(seconds copy)
 backup=$(seconds tar -czf /root/plain/data.tar.gz -C /var/krill --exclude=data/repo data)
+# As in a cluster. Krill syncs each file of this tree.
+mount -t tmpfs tmpfs /var/krill/data/repo/rsync
 /root/plain/krill -c /root/plain/krill.conf >/root/plain/log 2>&1 &
 start=$(seconds answers)
 roa=$(for change in --add --remove --add; do sleep "$PAUSE" && seconds publish $change; done | sort -n | sed -n 2p)
