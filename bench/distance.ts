@@ -43,7 +43,10 @@ async function measure(commit: '5c30b340' | null, size: Case, comparesAge: boole
   print('ROA → last node', await medianOfRoas(size));
   print("Krill's start", await krillsStart(lab));
   if (commit === null && size.commands === 0)
-    print('floor: ROA / start / tar / cp', await script('plain-krill', size, ['unshare', '--net', '--mount']));
+    print(
+      'floor: ROA / start / tar / cp',
+      await script('plain-krill', size, ['unshare', '--net', '--mount']),
+    );
   if (comparesAge) {
     print('comparison of the bricks', await timeOfComparison());
     print('failover', await timeOfFailover());
