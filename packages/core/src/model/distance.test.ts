@@ -22,6 +22,6 @@ test('a note names the far servers, and what they cost', () => {
       ]),
     ),
   ).toMatch(
-    /^a round trip to 10.55.0.3 takes about 80 ms, so each ROA takes about 32 s longer.*mirrors/,
+    /^a round trip to 10.55.0.3 takes about 80 ms, so each ROA takes about 20 s longer.*mirrors/,
   );
 });

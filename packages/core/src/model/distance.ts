@@ -3,7 +3,7 @@ import type { Ip } from './ip.ts';
 /** At this round trip, a ROA takes about three times as long as in one room (docs/performance.md). */
 const farMs = 10;
 /** Krill and krillsync wait for so many, one after the other, until the last node serves a ROA. */
-const roundTripsOfRoa = 400;
+const roundTripsOfRoa = 250;
 
 /** What it costs that these servers are far away; null if none is. @param roundTrips in ms */
 export function describeDistance(roundTrips: ReadonlyMap<Ip, number>): string | null {

@@ -37,7 +37,7 @@ process.exit(
     signal: new AbortController().signal,
     isVolume: async () => true,
     api: krillApi(overSocket(places.socket)),
-    majoritySeen: () => 'unknown',
+    majoritySeen: () => 'alone',
     lookEveryMs,
   }),
 );
