@@ -145,7 +145,8 @@ test('a pending command that cannot be read does not stop the start', async () =
 });
 
 describe('only real state waits for the storage:', () => {
-  const inodeOf = async (file: string) => (await stat(join(krill.data, file))).ino;
+  const inodeOf = async (file: string) =>
+    (await stat(join(krill.data, file)).catch(() => null))?.ino;
   const contact = `status/${ca}/repos-main.json`;
 
   test('a ROA is published after one task, and its last contact is saved afterwards', async () => {
