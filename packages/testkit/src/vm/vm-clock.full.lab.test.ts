@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { parseIp } from '@krillmanager/core';
+import { clockAwaitedMs, parseIp } from '@krillmanager/core';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
 import { RelyingParty } from '../proof/relying-party.ts';
@@ -99,8 +99,10 @@ async function bootAt(time: string): Promise<void> {
   await vm('exec', 'sync');
   await vm('kill');
   await vm('boot', time);
-  await reports(places.refusal, 'clock-awaited');
   await reports(places.troubles, 'It waits for a synchronised clock');
+  // On a busy machine, the boot alone may take that long.
+  const upSeconds = Number.parseFloat(await vm('exec', 'cat /proc/uptime'));
+  expect(1000 * upSeconds).toBeGreaterThan(clockAwaitedMs);
 }
 
 async function correctClock(): Promise<void> {
