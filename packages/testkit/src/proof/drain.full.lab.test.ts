@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -37,6 +38,7 @@ const answers = (host: LabHost, path: string, code: string, withinMs = minuteMs)
   );
 
 test('the server that runs Krill is drained, rebooted and undrained, and no request fails', async () => {
+  await answers(krills, '/cluster', '200', 2 * minuteMs);
   const session = await sessionAt(cluster, 'h1');
   const adding = addRoas(cluster, others);
   await expectUndisturbed('drain', cluster, hosts, () =>
@@ -58,7 +60,10 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
   await expectRoas(cluster, hosts, { session, first, added: await adding.stop() });
 });
 
-test('drain and undrain that are killed can be run again', async () => {
+const testIfFull = isFull ? test : test.skip;
+
+// The simulated cluster has a drain that dies, too.
+testIfFull('drain and undrain that are killed can be run again', async () => {
   const { krill } = await cluster.wellAgain();
   const host = cluster.hostOf(krill.node ?? '');
   await answers(host, '/cluster', '200', 5 * minuteMs);
@@ -82,5 +87,11 @@ test('a second server is refused while one is drained', async () => {
     code: 1,
     stderr: expect.stringContaining(`krillmanager undrain ${cluster.ip(one)}`),
   });
+  // Its agent learns of the drain at its next look.
+  await eventually(
+    async () => JSON.parse(await lab.sh(two, 'curl -s localhost:9655/status')),
+    ({ drainedNodes = [] }) => drainedNodes.includes(cluster.ip(one)),
+    minuteMs,
+  );
   expect(await codeOf(two, '/cluster')).toBe('412');
 });

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
-import { Cluster, type StatusJson } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { inStep, killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { expectUndisturbed } from './undisturbed.ts';
@@ -17,8 +18,16 @@ let added: readonly string[] = [];
 
 jest.setTimeout(20 * minuteMs);
 
+const bricksComplete = (host: LabHost, withinMs = 2 * minuteMs) =>
+  eventually(
+    () => cluster.status(host),
+    ({ copiesWhole }) => copiesWhole,
+    withinMs,
+  );
+
 beforeAll(async () => {
   await cluster.form(['h1', 'h2', 'h3', 'h4']);
+  await bricksComplete('h1');
 });
 afterAll(() => lab.down());
 
@@ -64,8 +73,7 @@ test('two of four servers go on with every ROA, and their clients notice nothing
   const status = await cluster.wellAgain('h4');
   expect(status.cluster.epoch).toBe(2);
   expect(status.nodes).toHaveLength(left.length);
-  const isWhole = ({ copiesWhole }: StatusJson): boolean => copiesWhole;
-  await eventually(() => cluster.status('h4'), isWhole, 2 * minuteMs);
+  await bricksComplete('h4');
   await expectRoas(cluster, left, { session, first, added });
 });
 
@@ -98,12 +106,11 @@ test('two new servers make it four again', async () => {
   await expectRoas(cluster, [...left, ...lost], { session, first, added });
 });
 
-test('a recover that is killed in three of its steps can be run again', async () => {
-  await eventually(
-    () => cluster.status('h1'),
-    ({ copiesWhole }) => copiesWhole,
-    5 * minuteMs,
-  );
+const testIfFull = isFull ? test : test.skip;
+
+// The simulated cluster has a recover that dies, too.
+testIfFull('a recover that is killed in three of its steps can be run again', async () => {
+  await bricksComplete('h1', 5 * minuteMs);
   await lab.kill('h2', 'h3', 'h4');
   await expectUndisturbed('recover, killed and again', cluster, ['h1'], async () => {
     for (const step of ['volume.removeBrick', 'cluster.renew', 'swarm.init']) {

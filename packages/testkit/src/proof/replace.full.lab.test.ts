@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -16,10 +17,17 @@ const first = smallTestbed.cas * smallTestbed.roas;
 
 jest.setTimeout(15 * minuteMs);
 
+const healed = (host: LabHost) =>
+  eventually(
+    () => cluster.status(host),
+    ({ ok, copiesWhole }) => ok && copiesWhole,
+    5 * minuteMs,
+  );
+
 beforeAll(async () => {
   await cluster.prepare(all, smallTestbed.configuration);
   await cluster.init();
-  await cluster.wellAgain();
+  await healed('h1');
   await cluster.trust('h1');
 }, 30 * minuteMs);
 
@@ -33,6 +41,39 @@ async function renew(host: LabHost): Promise<void> {
   const peers = all.map((each) => cluster.ip(each)).join();
   await lab.exec(host, ['open-cluster-ports', `--peers=${peers}`]);
 }
+
+/** On this host's brick, Krill's data and its former data share a file. */
+async function expectHardLink(host: LabHost): Promise<void> {
+  const names = `${paths.brick}/krill/data*/cas/benchmark-1/command-2.json`;
+  const [inode, ...others] = (await lab.sh(host, `stat -c %i ${names}`)).trim().split('\n');
+  expect(others).toEqual([inode]);
+}
+
+async function expectEqualBricks(host: LabHost): Promise<void> {
+  const argv = ['krillmanager', 'compare-copies', '--dry-run', '--json'];
+  // Only a command that could not compare is repeated.
+  const compared = await eventually(
+    async () => JSON.parse((await lab.tryExec(host, argv)).stdout),
+    ({ files }) => files > 0,
+    minuteMs,
+  );
+  expect(compared).toMatchObject({ ok: true, differing: [] });
+  // An agent's own comparison would have repaired what the heal missed.
+  const { nodes } = await cluster.status(host);
+  expect(nodes.flatMap(({ notes }) => notes).join()).not.toContain('replicas have replaced');
+}
+
+test('a restore leaves hard links, which each new brick has to get', async () => {
+  await eventually(
+    () => cluster.vrpsOn('h1'),
+    ({ length }) => length === first,
+    2 * minuteMs,
+  );
+  await lab.sh('h1', 'krillmanager backup /root/shared.tgz');
+  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { deadlineMs: 8 * minuteMs });
+  await healed('h1');
+  await expectHardLink('h2');
+});
 
 interface Replacement {
   readonly dead: LabHost;
@@ -52,17 +93,20 @@ const killed = (step: string) => ({ killedAt: step, after: `, killed in ${step}`
 
 const replacements: readonly Replacement[] = [
   { dead: 'h1', by: 'h1', on: 'h2', beside: 'h3', after: '' },
-  { dead: 'h3', by: 'h4', on: 'h2', beside: 'h1', after: '' },
+  { dead: 'h3', by: 'h4', on: 'h2', beside: 'h1', ...killed('volume.replaceBrick') },
   { dead: 'h2', by: 'h2', on: 'h4', beside: 'h1', ...killed('pool.readmit') },
-  { dead: 'h1', by: 'h3', on: 'h2', beside: 'h4', ...killed('volume.replaceBrick') },
+  { dead: 'h1', by: 'h3', on: 'h2', beside: 'h4', after: '' },
 ];
 
-test.each(replacements)(
+let origin = 64_990;
+
+test.each(isFull ? replacements : replacements.slice(0, 2))(
   '$by replaces the dead $dead by init on $on$after: no request fails, no ROA is lost',
   async ({ dead, by, on, beside, killedAt }) => {
     const living = [on, beside];
     const session = await sessionAt(cluster, on);
-    const adding = addRoas(cluster, living);
+    const adding = addRoas(cluster, living, origin);
+    origin += 1;
     const argv =
       by === dead ? ['krillmanager', '--yes', 'init'] : cluster.initArgv([beside, by], ['--yes']);
     let tookMs = 0;
@@ -78,11 +122,8 @@ test.each(replacements)(
     console.log(`init took ${tookMs} ms; ${requests} requests, ${added.length} ROAs`);
     expect(failures).toEqual([]);
     expect(requests).toBeGreaterThan(50);
-    const status = await eventually(
-      () => cluster.status(on),
-      ({ ok, copiesWhole }) => ok && copiesWhole,
-      5 * minuteMs,
-    );
+    const status = await healed(on);
+    expect(added).not.toEqual([]);
     const nodes = [on, beside, by].toSorted();
     expect(status.nodes.map(({ ip }) => cluster.hostOf(ip)).toSorted()).toEqual(nodes);
     await expectRoas(cluster, nodes, { session, first, added });
@@ -92,5 +133,7 @@ test.each(replacements)(
         steps: [],
       },
     );
+    await expectEqualBricks(on);
+    await expectHardLink(by);
   },
 );

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -84,6 +85,9 @@ test('a backup comes back while ROAs are added, and validators follow in their n
   const load = addRoas(cluster, hosts);
   const file = '/root/first.tgz';
   const objects = await backUp('h2', file);
+  // The restore has to remove something, whatever the pace of the load is.
+  const later = ['--ca', 'benchmark-0', '--add', '10.0.0.200/32 => 64991'];
+  await cluster.krillc('h1', 'roas', 'update', ...later);
   const parties = (['rpki-client', 'fort', 'routinator'] as const).map(
     (name, at) =>
       new RelyingParty(name, 'rrdp', cluster.repositoryAt(cluster.ip(hosts[at] ?? 'h1'))),
@@ -105,18 +109,27 @@ test('a backup comes back while ROAs are added, and validators follow in their n
   await cluster.wellAgain();
 });
 
-/** They contain private keys. */
+/** Those of ended processes: they contain private keys. The agent's audit may have one in use. */
 const workDirectories = (host: LabHost): Promise<string> =>
-  lab.sh(host, 'find /var/lib/krillmanager /root -maxdepth 1 -name ".krillmanager-*"');
+  lab.sh(
+    host,
+    `for work in /var/lib/krillmanager/.krillmanager-* /root/.krillmanager-*; do
+      pid=$(echo "$work" | awk -F- '{ print $(NF - 1) }')
+      if test ! -d "/proc/$pid" && test -e "$work"; then echo "$work"; fi
+    done`,
+  );
 
-test.each([
-  ['Trying it', 1],
-  ['2/6] stop Krill', 1],
-  ['6/6] wait until', 0],
-])('a restore that is killed after "%s" and %d s can be run again', async (said, seconds) => {
+// The plan has the same words, but without the bracket of a step's number.
+const kills = [
+  { when: 'stops Krill', said: '] stop Krill', seconds: 1 },
+  { when: 'tries the data', said: 'Trying it', seconds: 1 },
+  { when: 'waits for the nodes', said: '] wait until all nodes serve', seconds: 0 },
+].slice(0, isFull ? undefined : 1);
+
+test.each(kills)('a restore that is killed while it $when can be run again', async (moment) => {
   const file = '/root/killed.tgz';
   await backUp('h1', file);
-  await killCommand(lab, 'h1', restoreArgv(file), { said, seconds });
+  await killCommand(lab, 'h1', restoreArgv(file), moment);
   await restore('h1', file);
   await cluster.wellAgain();
   await published('h3');

@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import { lastRelease } from './earlier-releases.ts';
 import {
   changesToTls,
@@ -14,6 +15,7 @@ jest.setTimeout(20 * minuteMs);
 
 clusterOf('9a20383', () => {
   upgradesByHand();
+  if (!isFull) return;
   downgradesTo('85a6ef85');
   upgradesByCommandOf('85a6ef85');
   changesToTls();
@@ -22,8 +24,10 @@ clusterOf('9a20383', () => {
 clusterOf('85a6ef85', () => upgradesByCommandOf('85a6ef85'));
 
 // Unlike that of the suite `upgrade`, this one has TLS from its beginning.
-clusterOf(lastRelease, () => {
-  upgradesByCommandOf(lastRelease);
-  rollsBack();
-  upgradesByHand();
-});
+if (isFull) {
+  clusterOf(lastRelease, () => {
+    upgradesByCommandOf(lastRelease);
+    rollsBack();
+    upgradesByHand();
+  });
+}

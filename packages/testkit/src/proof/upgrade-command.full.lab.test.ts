@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { changedRelease } from './changed-release.ts';
@@ -53,7 +54,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
 }
 
 /** The second server installs the release. */
-const halfway = { said: '"event":"done"', seconds: 5 };
+const halfway = { said: '"event":"done".*"release.change"', seconds: 5 };
 
 test('a release comes to all servers, though the command is killed in its middle', async () => {
   const name = await give('99.1.0');
@@ -70,23 +71,28 @@ test('a release comes to all servers, though the command is killed in its middle
   expect(JSON.parse(await cluster.init('--dry-run', '--json'))).toMatchObject({ steps: [] });
 });
 
-test.each(['agent', 'nginx'] as const)(
-  'a release with a broken %s goes by itself',
-  async (fault) => {
-    const before = await releases();
-    const name = await give('99.2.0', fault);
-    await undisturbed(async () => {
-      const { code, stderr } = await upgrade('/root/new.tar.gz');
-      expect({ code, stderr }).toEqual({
-        code: 1,
-        stderr: expect.stringContaining(`release ${name} does not work here`),
-      });
+// Each has its own version. A server keeps the release that failed, and would install that one again.
+test.each([
+  { fault: 'agent', version: '99.2.0', cause: /here: \S+ has release \S+ again/ },
+  { fault: 'nginx', version: '99.2.1', cause: /here: the services do not work/ },
+] as const)('a release with a broken $fault goes by itself', async ({ fault, version, cause }) => {
+  const before = await releases();
+  const name = await give(version, fault);
+  await undisturbed(async () => {
+    const { code, stderr } = await upgrade('/root/new.tar.gz');
+    expect({ code, stderr }).toEqual({
+      code: 1,
+      stderr: expect.stringContaining(`release ${name} does not work here`),
     });
-    expect(await releases()).toEqual(before);
-  },
-);
+    expect(stderr).toMatch(cause);
+  });
+  expect(await releases()).toEqual(before);
+});
 
-test('the release before comes back on demand', async () => {
+const testIfFull = isFull ? test : test.skip;
+
+// The suite `upgrade` has a rollback, too. This one follows failed upgrades.
+testIfFull('the release before comes back on demand', async () => {
   const name = await give('99.3.0');
   const before = await releases();
   expect(await upgrade('/root/new.tar.gz')).toMatchObject({ code: 0 });
