@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
@@ -23,13 +24,16 @@ beforeAll(async () => {
 afterAll(() => lab.down());
 
 describe('a cluster of Debian 13 hosts', () => {
-  test('serves each validator over both transports, from every node', async () => {
+  test('serves validators over both transports, from every node', async () => {
     expect(await lab.exec('h1', ['cat', '/etc/debian_version'])).toMatch(/^13\./);
     // Krill is initialised before its CAs have published all their objects.
     const inH1 = () => cluster.vrpsOn('h1');
     await eventually(inH1, (vrps) => vrps.length === roas, 3 * minuteMs);
     for (const host of hosts) await cluster.rsyncFollows(host);
-    for (const { host, name, transport } of everyValidation(hosts)) {
+    const wanted = everyValidation(hosts).filter(
+      ({ host, name }) => isFull || host === 'h3' || name === 'rpki-client',
+    );
+    for (const { host, name, transport } of wanted) {
       const { vrps, log } = await cluster.validate(host, name, transport);
       expect({ name, count: vrps.length, log }).toEqual({ name, count: roas, log });
     }

@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@j
 import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { RemoteServer } from '@krillmanager/node/testing/remote-server';
 import { parse } from 'yaml';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { unpacked } from '../unpacked.ts';
@@ -186,10 +187,10 @@ describe('a new cluster with settings of its own', () => {
   });
 });
 
-describe('as the manual says, and after Krill has moved', () => {
+describe('as the manual says', () => {
   const [users = '', openId = '', privateAuthority = ''] = blocksOf('logins.md', 'yaml');
 
-  test('named users log in with their roles', async () => {
+  test('named users log in with their roles, and stay logged in after a failover', async () => {
     const [command = ''] = blocksOf('logins.md', 'sh');
     await lab.sh('h1', `rm -f ${secretsFile}`);
     await lab.sh('h1', command, { stdin: 'password of joe\n' });
@@ -233,12 +234,13 @@ describe('as the manual says, and after Krill has moved', () => {
       return browser;
     };
     const admin = await enter('admin');
-    await moveKrill();
+    // The named users have shown that a login survives a failover.
+    if (isFull) await moveKrill();
     expect(await admin.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(200);
     expect(await (await enter('readonly')).addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(403);
   });
 
-  test('an HSM has the key of a CA', async () => {
+  test('an HSM has the key of a CA, also after a failover', async () => {
     const { krill } = parse(blocksOf('hsm.md', 'yaml')[0] ?? '');
     const [secrets = ''] = blocksOf('hsm.md', 'toml');
     const tokens = `${paths.volume}/hsm`;
@@ -314,6 +316,8 @@ describe('as the manual says, and after Krill has moved', () => {
     const status = async () => (await lab.tryExec('h2', ['krillmanager', 'status'])).stdout;
     await eventually(status, (text) => text.includes('[krill-files-missing]'), 2 * minuteMs);
     await lab.sh('h1', 'mv /opt/gone /opt/hsm');
+    // The agent looks at its start, and then once a minute.
+    if (!isFull) await lab.sh('h1', 'systemctl restart krillmanager-agent');
     await cluster.wellAgain();
   });
 
@@ -404,10 +408,11 @@ describe('as the manual says, and after Krill has moved', () => {
         );
       }
     };
-    const from = await krillHost();
-    await proveAt(from);
-    await moveKrill();
     await proveAt(await krillHost());
+    if (isFull) {
+      await moveKrill();
+      await proveAt(await krillHost());
+    }
     const state = `${paths.volume}/${onVolume.acmeState}`;
     await lab.sh('h1', `sed -i -E 's/"renewAtMs":[0-9.]+/"renewAtMs":1/' ${state}`);
     await eventually(

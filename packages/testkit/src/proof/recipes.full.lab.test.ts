@@ -3,6 +3,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { runProgram } from '../run-program.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
@@ -79,15 +80,18 @@ test('Ansible forms a cluster, and a second run changes nothing', async () => {
 });
 
 test('validators get a repository with other URIs from each node', async () => {
-  for (const host of hosts) {
+  const roas = smallTestbed.cas * smallTestbed.roas;
+  const validators = ['rpki-client', 'routinator', 'fort'] as const;
+  for (const [at, host] of hosts.entries()) {
+    const names = isFull ? validators : validators.slice(at, at + 1);
     await cluster.rsyncFollows(host);
-    for (const name of ['rpki-client', 'routinator', 'fort'] as const) {
+    for (const name of names) {
       for (const transport of ['rrdp', 'rsync'] as const) {
         const { vrps, log } = await cluster.validate(host, name, transport);
-        expect(vrps.length === smallTestbed.cas * smallTestbed.roas || log).toBe(true);
+        expect(vrps.length === roas || log).toBe(true);
       }
     }
-    expect((await cluster.served(host, '1h')).rrdp).toBeGreaterThanOrEqual(3);
+    expect((await cluster.served(host, '1h')).rrdp).toBeGreaterThanOrEqual(names.length);
     // The port of the URIs also leads to Krill, for publishers that know it by that address.
     await lab.sh(host, 'curl -fsk https://krill.lab:3000/health');
   }

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
@@ -18,10 +19,11 @@ let adding: ReturnType<typeof addRoas>;
 jest.setTimeout(10 * minuteMs);
 
 beforeAll(async () => {
+  const trixie = await labBase('trixie');
   await cluster.form(['h1', 'h2', 'h3']);
   session = await sessionAt(cluster, 'h1');
   adding = addRoas(cluster, ['h1', 'h2']);
-  lab.base = await labBase('trixie');
+  lab.base = trixie;
 }, 40 * minuteMs);
 
 afterAll(() => lab.down());
@@ -51,11 +53,14 @@ describe('servers move from Debian 12 to 13 while the cluster works', () => {
 
   test('a server with Debian 12 reboots', () => undisturbed(['h1', 'h3'], () => lab.reboot('h2')));
 
-  test('a server with Debian 13 loses power', () =>
-    undisturbed(['h2', 'h3'], async () => {
-      await lab.kill('h1');
-      await lab.boot('h1');
-    }));
+  // The suite `debian13` has a power cut, too.
+  if (isFull) {
+    test('a server with Debian 13 loses power', () =>
+      undisturbed(['h2', 'h3'], async () => {
+        await lab.kill('h1');
+        await lab.boot('h1');
+      }));
+  }
 
   test('a server with Debian 13 replaces one with Debian 12', async () => {
     await lab.up(4);
