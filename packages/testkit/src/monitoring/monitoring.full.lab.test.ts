@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { isFull } from '../counts.ts';
 import { faultsNamed } from '../drill/deal-faults.ts';
 import type { Fault } from '../drill/faults.ts';
 import { History } from '../drill/history.ts';
 import { seeded } from '../drill/random.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
+import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
 import { dashboard, Prometheus, type Target } from './prometheus.ts';
 
@@ -17,15 +19,19 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const prometheus = new Prometheus(19_090);
 const minute = 60_000;
 const hour = 60 * minute;
+const testIfFull = isFull ? test : test.skip;
 
 jest.setTimeout(30 * minute);
 
 beforeAll(async () => {
-  await cluster.quickstart();
-  const file = '/etc/krillmanager/krillmanager.yaml';
-  await lab.sh('h1', `echo 'access: { monitoring: [${cluster.outside}] }' >>${file}`);
-  await cluster.init();
-  prometheus.start(hosts.map((host) => cluster.ip(host)));
+  const access = `access: { monitoring: [${cluster.outside}] }\n`;
+  await cluster.form(hosts, smallTestbed.configuration + access);
+  // krillsync reads the manifests every 10 minutes, and its first tree may have had none.
+  await lab.exec('h1', ['docker', 'restart', 'krillmanager-krillsync']);
+  prometheus.start(
+    hosts.map((host) => cluster.ip(host)),
+    isFull ? 1 : 5,
+  );
 });
 afterAll(async () => {
   await prometheus.stop();
@@ -52,9 +58,7 @@ test('Prometheus finds all nodes and Krill', async () => {
   ]);
 });
 
-test('every panel of the dashboard has data', async () => {
-  await askAll();
-  await pause(30_000);
+async function emptyPanels(): Promise<readonly string[]> {
   const { panels } = JSON.parse(readFileSync(dashboard, 'utf8')) as {
     panels: readonly { title: string; targets?: readonly { expr: string }[] }[];
   };
@@ -65,18 +69,28 @@ test('every panel of the dashboard has data', async () => {
       if (found.length === 0) empty.push(`${title}: ${expr}`);
     }
   }
-  expect(empty).toEqual([]);
+  return empty;
+}
+
+const isEmpty = (found: readonly unknown[]): boolean => found.length === 0;
+
+test('every panel of the dashboard has data', async () => {
+  await askAll();
+  await eventually(emptyPanels, isEmpty, minute);
+});
+
+test('a healthy cluster has no alert, not even a pending one', async () => {
+  // The first backup comes after an hour, and its alert waits for two.
+  const alerts = 'ALERTS unless ALERTS{alertname="KrillManagerBackupOld",alertstate="pending"}';
+  await eventually(() => prometheus.query(alerts), isEmpty, 2 * minute);
+  expect(await prometheus.fired(hour / 1000)).toEqual([]);
 });
 
 const secondsSince = (beganMs: number): number => Math.ceil((Date.now() - beganMs) / 1000);
 
 async function alertsEnd(): Promise<void> {
   await cluster.wellAgain('h1', 4 * minute);
-  await eventually(
-    () => prometheus.fired(15),
-    (found) => found.length === 0,
-    3 * minute,
-  );
+  await eventually(() => prometheus.fired(15), isEmpty, 3 * minute);
 }
 
 /** Strikes the host that runs Krill. @returns what ends the fault */
@@ -97,7 +111,7 @@ async function strike(fault: Fault) {
 
 const lasting = faultsNamed('power-one', 'cable');
 
-test.each(lasting)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
+testIfFull.each(lasting)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
   const mend = await strike(fault);
   const firing = await eventually(
     () => prometheus.fired(15),
@@ -109,14 +123,14 @@ test.each(lasting)('$name: an alert comes if that lasts, and ends with it', asyn
 });
 
 const shortFaults = faultsNamed(
+  'kill-volume-client',
   'kill-agent',
   'kill-brick',
   'kill-glusterd',
   'kill-dockerd',
-  'kill-volume-client',
   'freeze-volume-client',
   'freeze-host',
-);
+).slice(0, isFull ? undefined : 1);
 
 test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', async (fault) => {
   const began = Date.now();
@@ -147,9 +161,11 @@ test('three faults at once raise their alerts, and none stays after their end', 
   const expected = ['CopyAway', 'KrillAway', 'NodeDown', 'NothingNew'];
   const names = expected.map((name) => `KrillManager${name}`);
   const fired = () => prometheus.fired(secondsSince(began));
-  await eventually(fired, (found) => names.every((name) => found.includes(name)), 12 * minute);
-  expect(await fired()).toEqual(names);
-  stopped.abort();
+  const hasAll = (found: readonly string[]) => names.every((name) => found.includes(name));
+  const firing = await eventually(fired, hasAll, (isFull ? 12 : 6) * minute).finally(() =>
+    stopped.abort(),
+  );
+  expect(firing).toEqual(names);
   await held;
   await lab.sh('h2', 'docker unpause krillmanager-krillsync || true');
   await scale(1);
@@ -157,7 +173,7 @@ test('three faults at once raise their alerts, and none stays after their end', 
   await alertsEnd();
 });
 
-test(
+testIfFull(
   'a quiet hour raises no alert',
   async () => {
     await pause(hour);

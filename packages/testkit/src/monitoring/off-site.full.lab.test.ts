@@ -79,7 +79,9 @@ test('a backup is copied there, encrypted', async () => {
   expect(await lab.sh('h1', beginnings)).toMatch(/^(RCLONE)+$/);
 });
 
-test('the probe finds the repository well, over both transports', async () => {
+test('the probe finds the repository healthy, over both transports', async () => {
+  // Krill may have reissued its manifests after the power cut.
+  await cluster.rsyncFollows('h1');
   const { ok, addresses } = JSON.parse(await lab.sh('h1', 'krillmanager probe --json'));
   const transports = addresses.map(({ transport }: { transport: string }) => transport);
   expect({ ok, transports: new Set(transports) }).toEqual({

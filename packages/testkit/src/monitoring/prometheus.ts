@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -40,17 +40,23 @@ export class Prometheus {
     this.#port = port;
   }
 
-  /** @param nodes addresses of nodes that know the others */
-  start(nodes: readonly string[]): void {
+  /**
+   * @param nodes addresses of nodes that know the others
+   * @param speed alerts that wait for up to five minutes fire this many times sooner
+   */
+  start(nodes: readonly string[], speed: 1 | 5): void {
     const program = join(prometheusPrograms, 'prometheus');
     if (!existsSync(program)) throw new Error(`no ${program}: run scripts/bootstrap`);
     const discovery = nodes.map((ip) => ({
       url: `http://${ip}:9655/targets`,
       refresh_interval: '10s',
     }));
+    const rules = join(this.#at, 'alerts.yml');
+    const shorten = (_: string, minutes: string) => `for: ${(60 * Number(minutes)) / speed}s`;
+    writeFileSync(rules, readFileSync(alertRules, 'utf8').replaceAll(/for: ([1-5])m$/gm, shorten));
     const configuration = {
-      global: { scrape_interval: '10s', evaluation_interval: '10s' },
-      rule_files: [alertRules],
+      global: { scrape_interval: '10s', evaluation_interval: `${10 / speed}s` },
+      rule_files: [rules],
       scrape_configs: [{ job_name: 'krillmanager', http_sd_configs: discovery }],
     };
     const file = join(this.#at, 'prometheus.yml');

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
@@ -9,14 +9,17 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { makeBackup, writeExport } from '@krillmanager/krill-data';
 import { standStillOf } from '@krillmanager/supervisor/export/stand-still';
+import { isFull } from '../counts.ts';
+import { quickKeys } from '../registry/quick-keys.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { eventually } from './until.ts';
 
 const run = promisify(execFile);
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const registry = { cas: 3, roas: 30 };
+const rounds = isFull ? 100 : 10;
 
-jest.setTimeout(60 * minuteMs);
+jest.setTimeout((isFull ? 60 : 10) * minuteMs);
 
 let work: string;
 let krill: ChildProcess;
@@ -31,7 +34,10 @@ beforeAll(async () => {
     await mkdir(join(work, 'volume', name), { recursive: true });
   }
   await writeFile(join(work, 'volume/cluster.json'), '{}');
-  krill = spawn(here('./lone-krill'), [work], { stdio: ['ignore', 'ignore', 'inherit'] });
+  // A copy, because lone-krill hides /var, where the checkout may be.
+  const env = { ...process.env, LD_PRELOAD: join(work, 'quick-keys.so') };
+  await copyFile(quickKeys(), env.LD_PRELOAD);
+  krill = spawn(here('./lone-krill'), [work], { env, stdio: ['ignore', 'ignore', 'inherit'] });
   await eventually(
     () => krillc('list').catch(() => ''),
     (text) => text.includes('benchmark-0'),
@@ -93,11 +99,11 @@ async function backUp(file: string): Promise<void> {
   expect(made.objects).toBeGreaterThan(registry.cas * registry.roas);
 }
 
-test('a hundred backups of a busy Krill have each CA with all its ROAs', async () => {
+test(`${rounds} backups of a busy Krill have each CA with all its ROAs`, async () => {
   const busy = ['benchmark-0', 'benchmark-1', 'benchmark-2'];
   const load = busy.map(addRoas);
   const backups: { file: string; before: readonly number[] }[] = [];
-  for (let at = 0; at < 100; at += 1) {
+  for (let at = 0; at < rounds; at += 1) {
     const file = join(work, `${at}.tgz`);
     backups.push({ file, before: load.map(({ taken }) => taken()) });
     await backUp(file);
@@ -119,5 +125,5 @@ test('a hundred backups of a busy Krill have each CA with all its ROAs', async (
   }
   const added = load.reduce((sum, { taken }) => sum + taken(), 0);
   process.stdout.write(`${added} ROAs were added meanwhile\n`);
-  expect(added).toBeGreaterThan(100);
+  expect(added).toBeGreaterThan(rounds);
 });

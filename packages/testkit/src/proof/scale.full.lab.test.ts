@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { objectsOf, putRegistry } from '../registry/put-registry.ts';
 import { Cluster } from './cluster.ts';
@@ -14,19 +15,23 @@ const place = { dir: '/var/tmp/krillmanager-lab-scale', net: '10.67.0', net6: 'f
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const registry = { cas: 1000, roas: 7 };
+/** With both sizes, Krill starts without its last contacts, and pauses between serials. */
+const registry = isFull ? { cas: 1000, roas: 7 } : { cas: 110, roas: 14 };
+const roasInOneCall = isFull ? 4000 : 1000;
+/** In the log of each node. */
+const requests = isFull ? 1_000_000 : 100_000;
+const patienceMs = (isFull ? 10 : 4) * minuteMs;
 /** The number of payloads that relying parties have at first. */
 let served = 0;
 /** How long there is one change per second. */
-const steadySeconds = 600;
+const steadySeconds = isFull ? 600 : 45;
 
 jest.setTimeout(30 * minuteMs);
 
 beforeAll(async () => {
   await cluster.form(hosts);
   await putRegistry(lab, registry);
-  await cluster.wellAgain('h1', 10 * minuteMs);
-  await cluster.trust('h1');
+  await cluster.wellAgain('h1', patienceMs);
 }, 60 * minuteMs);
 
 afterAll(() => lab.down());
@@ -37,22 +42,23 @@ const validated = () =>
     hosts.map(async (host) => (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps.length),
   );
 const everywhere = (count: number) =>
-  eventually(validated, (all) => all.every((its) => its === count), 10 * minuteMs);
+  eventually(validated, (all) => all.every((its) => its === count), patienceMs);
 
 describe(`a registry of ${objectsOf(registry)} objects`, () => {
   test('is served by each node', async () => {
     const least = registry.cas * registry.roas;
     const counts = await eventually(
-      validated,
+      // The agent takes the registry's trust anchor at its next look.
+      () => cluster.trust('h1').then(validated),
       (all) => new Set(all).size === 1 && Number(all[0]) >= least,
-      10 * minuteMs,
+      patienceMs,
     );
     served = Number(counts[0]);
   });
 
-  test('takes 4,000 ROAs in one call', async () => {
+  test(`takes ${roasInOneCall} ROAs in one call`, async () => {
     const added = Array.from(
-      { length: 4000 },
+      { length: roasInOneCall },
       (_, at) => `A: 10.0.0.${at >> 4}/32 => ${65_000 + (at % 16)}`,
     );
     await lab.sh('h2', 'cat >/root/delta', { stdin: added.join('\n') });
@@ -63,10 +69,11 @@ describe(`a registry of ${objectsOf(registry)} objects`, () => {
     await everywhere(served + added.length);
   });
 
-  test('shows the last of three million requests', async () => {
-    for (const host of hosts) await lab.sh(host, logMillionRequests);
-    const count = "krillmanager logs nginx --tail=100000 | grep -c '192.0.2.1 .* rrdp.lab'";
-    expect(Number(await lab.sh('h2', count))).toBeGreaterThan(99_000);
+  test(`shows the last of ${hosts.length * requests} requests`, async () => {
+    for (const host of hosts) await lab.sh(host, logRequests);
+    const tail = requests / 10;
+    const count = `krillmanager logs nginx --tail=${tail} | grep -c '192.0.2.1 .* rrdp.lab'`;
+    expect(Number(await lab.sh('h2', count))).toBeGreaterThan(0.99 * tail);
   });
 
   test('leaves no more behind than the manual says when it changes every second', async () => {
@@ -78,7 +85,7 @@ describe(`a registry of ${objectsOf(registry)} objects`, () => {
       },
       1000,
     );
-    await sleep(minuteMs);
+    await sleep(isFull ? minuteMs : 15_000);
     const [before, published] = [await footprints(), publishing.published];
     await sleep(steadySeconds * 1000);
     const after = await footprints();
@@ -98,9 +105,9 @@ describe(`a registry of ${objectsOf(registry)} objects`, () => {
 });
 
 /** Within this second, so that they are newer than all others. */
-const logMillionRequests = `now=$(date +%Y-%m-%dT%H:%M:%S)
+const logRequests = `now=$(date +%Y-%m-%dT%H:%M:%S)
   line='rrdp.lab "GET /rrdp/notification.xml HTTP/1.1" 200 1234 "validator" 0.000'
-  seq -f "192.0.2.1 [$now.%06g+00:00] $line" 0 999999 >>${paths.accessLogs}/nginx.log`;
+  seq -f "192.0.2.1 [$now.%06g+00:00] $line" 0 ${requests - 1} >>${paths.accessLogs}/nginx.log`;
 
 const footprints = () => Promise.all(hosts.map((host) => footprintOf(lab, host)));
 
@@ -111,6 +118,7 @@ const growth = (before: Footprint, after: Footprint) => ({
   servedFiles: after.files.served - before.files.served,
   volumeMegabytes: after.megabytes.volume - before.megabytes.volume,
   volumeFiles: after.files.volume - before.files.volume,
+  krillFiles: after.files.krill - before.files.krill,
   logMegabytes: after.megabytes.logs - before.megabytes.logs,
   memoryMegabytes: after.megabytes.memory - before.megabytes.memory,
 });
@@ -121,7 +129,9 @@ const limits = (changes: number): Growth => ({
   // A tree for rsync has two directories for each CA.
   servedFiles: (steadySeconds / 30 + 1) * (2 * registry.cas + 100),
   volumeMegabytes: 100 + changes / 20,
-  volumeFiles: 25 * changes,
+  // Most are GlusterFS's own 65,536 directories. An almost empty brick gets them faster.
+  volumeFiles: 25 * changes + (isFull ? 0 : 65_536),
+  krillFiles: 8 * changes,
   logMegabytes: 20,
   memoryMegabytes: 300,
 });
