@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from './counts.ts';
 import { Lab } from './lab.ts';
 import { earlierRelease, hasEarlierReleases } from './proof/earlier-releases.ts';
 import { runProgram } from './run-program.ts';
@@ -56,15 +57,16 @@ test('two builds of a package are the same', async () => {
   expect(hashes()).toEqual(first);
 });
 
-test('lintian finds no errors', async () => {
-  const check =
-    'apt-get install -y --no-install-recommends lintian; lintian --fail-on error /root/*.deb';
-  await inNewDebian('trixie', packages, check);
+test('apt installs and purges on a new bookworm', async () => {
+  await inNewDebian('bookworm', await withFirstRelease(), everyChange);
 });
 
-test.each(['bookworm', 'trixie'])('apt installs and purges on a new %s', async (suite) => {
-  const earlier = hasEarlierReleases ? [await earlierRelease('9a20383')] : [];
-  await inNewDebian(suite, [...packages, ...earlier], everyChange);
+test('apt installs and purges on a new trixie, and lintian finds no errors', async () => {
+  // lintian comes last, because its dependencies could hide one that the packages lack.
+  const script = `${everyChange}
+    apt install lintian
+    lintian --fail-on error /root/*.deb`;
+  await inNewDebian('trixie', isFull ? await withFirstRelease() : packages, script);
 });
 
 test('krillsync comes with its manual and its daemon, and goes', async () => {
@@ -146,6 +148,9 @@ test('an answer holds for one purge only', async () => {
 });
 
 const h1 = (script: string): Promise<string> => lab.sh('h1', script);
+
+const withFirstRelease = async (): Promise<readonly string[]> =>
+  hasEarlierReleases ? [...packages, await earlierRelease('9a20383')] : packages;
 
 const name = (file: string): string => file.replace(/^dist\/([a-z]+)_.*$/, '$1');
 

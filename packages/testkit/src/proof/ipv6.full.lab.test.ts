@@ -37,7 +37,12 @@ describe('over IPv6 alone', () => {
   });
 
   test('all is well, and every copy of the volume is there', async () => {
-    const status = await cluster.wellAgain('h2', 60_000);
+    // The agents check the storage only every few seconds.
+    const status = await eventually(
+      () => cluster.wellAgain('h2', 60_000),
+      ({ nodes }) => nodes.every(({ storage }) => storage === 'ok'),
+      60_000,
+    );
     expect(status.nodes.map(({ ip, storage }) => `${ip} ${storage}`)).toEqual([
       'fd63::1 ok',
       'fd63::2 ok',

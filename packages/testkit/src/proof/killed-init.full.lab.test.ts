@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import { endState } from './killed/end-state.ts';
 import { guardProofs } from './killed/guard-proofs.ts';
 import { keepDisks, restoreDisks } from './killed/kept-disks.ts';
@@ -22,12 +23,13 @@ jest.setTimeout(10 * minuteMs);
 const steps: readonly (readonly [string, number])[] = [
   ['agent.enable .1', 1000],
   ['names.assign', 100],
-  ['swarm.init', 300],
+  ['trust.set', 150],
   ['pool.probe .2', 100],
   ['pool.probe .3', 100],
   ['peers.await .2', 60],
   ['peers.await .3', 60],
   ['volume.create', 500],
+  ['swarm.init', 300],
   ['volume.start', 1500],
   ['volume.mount', 80],
   ['cluster.found', 100],
@@ -51,6 +53,7 @@ const steps: readonly (readonly [string, number])[] = [
   ['serving.await .2', 700],
   ['serving.await .3', 700],
   ['serving.await .1', 700],
+  ['configuration.keep', 10],
 ];
 
 const shortName = (event: InitEvent): string => nameOf(event).replace(place.net, '');
@@ -124,11 +127,20 @@ async function expectSameEnd(): Promise<void> {
   expect(await cluster.init()).toContain('Nothing to do');
 }
 
+let plan: string;
+
 beforeAll(async () => {
   await cluster.prepare();
+  plan = (await cluster.lab.tryExec('h1', cluster.initArgv('--dry-run', '--json'))).stdout;
   await keepDisks(cluster);
 }, 10 * minuteMs);
 afterAll(() => cluster.lab.down(), minuteMs);
+
+test('the list of steps is that of a first init', () => {
+  const { steps: found } = JSON.parse(plan) as { steps: NonNullable<InitEvent['step']>[] };
+  const planned = found.map((step) => shortName({ event: 'started', step }));
+  expect(planned.toSorted()).toEqual(steps.map(([name]) => name).toSorted());
+});
 
 describe('an init that is killed and run again comes to the same end, killed', () => {
   const everywhere = [...inTheMiddle, ...between];
@@ -136,7 +148,7 @@ describe('an init that is killed and run again comes to the same end, killed', (
   const rounds: readonly (readonly [string, readonly Moment[]])[] = [
     ['never', []],
     ['wherever one comes to', everywhere],
-    ...everywhere.map(one),
+    ...(isFull ? everywhere.map(one) : []),
   ];
 
   test.each(rounds)('%s', async (_when, moments) => {

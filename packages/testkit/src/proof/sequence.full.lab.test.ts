@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
 import { everyValidation } from './every-validation.ts';
@@ -11,6 +12,8 @@ const place = { dir: '/var/tmp/krillmanager-lab-sequence', net: '10.65.0', net6:
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const roas = smallTestbed.cas * smallTestbed.roas;
+/** The suite `cluster` also goes to five nodes, and back to four. */
+const newcomers: readonly LabHost[] = isFull ? ['h4', 'h5'] : ['h4'];
 
 jest.setTimeout(20 * minuteMs);
 
@@ -25,7 +28,10 @@ async function become(master: LabHost, others: readonly LabHost[]): Promise<void
   await allIsWell(hosts);
   await bricksAreRight(master, hosts);
   for (const host of hosts) await cluster.rsyncFollows(host);
-  for (const { host, name, transport } of everyValidation(hosts)) {
+  const validations = everyValidation(hosts).filter(
+    ({ host, name }) => isFull || name === 'rpki-client' || host === hosts.at(-1),
+  );
+  for (const { host, name, transport } of validations) {
     const { vrps, log } = await cluster.validate(host, name, transport);
     expect({ host, name, transport, count: vrps.length, log }).toMatchObject({ count: roas });
   }
@@ -72,6 +78,9 @@ async function isRid(host: LabHost, master: LabHost): Promise<void> {
 }
 
 describe('nodes come and go', () => {
+  /** It has left, and comes back in place of a lost host. */
+  let removed: LabHost;
+
   test('one server', async () => {
     await lab.exec('h1', ['krillmanager', 'init'], { deadlineMs: 10 * minuteMs });
     await cluster.trust('h1');
@@ -85,41 +94,42 @@ describe('nodes come and go', () => {
     expect(await krillsCodes(lab, 'h1', become('h1', ['h2', 'h3']))).toEqual(['200']);
   });
 
-  test('h4 and h5 come', async () => {
-    await lab.up(5);
-    const peers = [1, 2, 3, 4, 5].map((at) => cluster.ip(`h${at}`)).join();
-    await Promise.all((['h4', 'h5'] as const).map((host) => cluster.prepareSlave(host)));
-    for (const host of ['h1', 'h2', 'h3', 'h4', 'h5'] as const) {
-      await lab.sh(host, `open-cluster-ports --peers=${peers}`);
-    }
-    await become('h1', ['h2', 'h3', 'h4', 'h5']);
+  test(`with ${newcomers.join(' and ')}`, async () => {
+    const hosts: readonly LabHost[] = ['h1', 'h2', 'h3', ...newcomers];
+    await lab.up(hosts.length);
+    const peers = hosts.map((host) => cluster.ip(host)).join();
+    await Promise.all(newcomers.map((host) => cluster.prepareSlave(host)));
+    for (const host of hosts) await lab.sh(host, `open-cluster-ports --peers=${peers}`);
+    await become('h1', hosts.slice(1));
   });
 
-  test('h2 goes', async () => {
-    await become('h1', ['h3', 'h4', 'h5']);
-    await isRid('h2', 'h1');
-  });
+  if (isFull) {
+    test('h2 goes', async () => {
+      await become('h1', ['h3', 'h4', 'h5']);
+      await isRid('h2', 'h1');
+    });
+  }
 
   test('the slave on which Krill runs goes; Krill has been moved first', async () => {
     await moveKrillOffTheMaster();
-    const { krill } = await cluster.status('h1');
-    const host = cluster.hostOf(krill.node ?? '');
-    expect(host).not.toBe('h1');
-    await become(
-      'h1',
-      (['h3', 'h4', 'h5'] as const).filter((each) => each !== host),
-    );
-    await isRid(host, 'h1');
+    const { nodes, krill } = await cluster.wellAgain();
+    removed = cluster.hostOf(krill.node ?? '');
+    expect(removed).not.toBe('h1');
+    const staying = nodes
+      .map(({ ip }) => cluster.hostOf(ip))
+      .filter((host) => host !== 'h1' && host !== removed);
+    await become('h1', staying);
+    await isRid(removed, 'h1');
   });
 
   test('a host that was removed while it had no power leaves by itself when it boots', async () => {
     const { nodes, krill } = await cluster.status('h1');
     const slaves = nodes.filter(({ role }) => role === 'slave').map(({ ip }) => ip);
     const lost = cluster.hostOf(slaves.find((ip) => ip !== krill.node) ?? '');
-    await cluster.prepareSlave('h2').catch(() => undefined);
+    await lab.exec(removed, ['krillmanager', '--slave=1', 'init']);
     await lab.kill(lost);
     const staying = slaves.map((ip) => cluster.hostOf(ip)).filter((host) => host !== lost);
-    await lab.exec('h1', cluster.initArgv([...staying, 'h2'], ['--yes']), {
+    await lab.exec('h1', cluster.initArgv([...staying, removed], ['--yes']), {
       deadlineMs: 15 * minuteMs,
     });
     await lab.boot(lost);
@@ -129,8 +139,10 @@ describe('nodes come and go', () => {
       (text) => text.trim().split('\n').join() === '0,inactive',
       3 * minuteMs,
     );
-    expect(await lab.sh(lost, 'mount | grep -c krillmanager/volume || true')).toMatch(/^0/);
-    await allIsWell(['h1', ...staying, 'h2' as const].toSorted() as LabHost[]);
+    // It unmounts after it has left the Swarm.
+    const mounts = () => lab.sh(lost, 'mount | grep -c krillmanager/volume || true');
+    await eventually(mounts, (count) => count === '0\n', minuteMs / 2);
+    await allIsWell(['h1' as const, ...staying, removed].toSorted());
   });
 
   test('one server again', () => become('h1', []));
