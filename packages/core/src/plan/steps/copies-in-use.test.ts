@@ -11,7 +11,7 @@ const all = desired.volume.bricks.map(formatBrick);
 /** The copies that each client reports at a time. Null: the agent is silent. */
 type Says = (ip: string, ms: number) => readonly string[] | undefined | null;
 
-async function wait(says: Says) {
+async function wait(says: Says, pending = 0) {
   let ms = 0;
   let healAsked = false;
   const told: string[] = [];
@@ -21,7 +21,7 @@ async function wait(says: Says) {
       onlineBricks: async () => desired.volume.bricks,
       healPending: async () => {
         healAsked = true;
-        return 0;
+        return pending;
       },
     },
     agents: {
@@ -80,4 +80,10 @@ about('before an old brick goes', () => {
     expect(error).toMatchObject({ exitCode: 5, message: expect.stringContaining(because) });
     expect(healAsked).toBe(false);
   });
+});
+
+test('a heal that stalls shows its count, and names the volume', async () => {
+  const { error, told } = await wait(() => all, 7);
+  expect(told).toEqual(['7 entries to heal']);
+  expect(String(error)).toContain('the bricks of volume v to heal');
 });

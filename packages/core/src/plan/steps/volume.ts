@@ -207,7 +207,7 @@ async function allWhole(
     const pending = await pool.healPending(volume);
     if (pending === null) throw new Error('a brick does not say what it lacks');
     counts.add(pending);
-    progress(pending === 0 ? undefined : `$pendingentries to heal`);
+    progress(pending === 0 ? undefined : `${pending} entries to heal`);
     return pending === 0;
   };
   await until(whole, {
@@ -216,7 +216,7 @@ async function allWhole(
     progress: () => counts.size,
     everyMs: 1000,
     longestPauseMs: 8000,
-    what: `the bricks of volume $volumeto heal`,
+    what: `the bricks of volume ${volume} to heal`,
     hint: `see "gluster volume status ${volume}" and "gluster volume heal ${volume} info"`,
     failing: progress,
   });
