@@ -77,6 +77,29 @@ describe('watch', () => {
     });
   });
 
+  test('finds the first manifest within a minute, if its first tree had none', async () => {
+    const repository = new RrdpRepository({ dir: scene.sourceDir });
+    repository.commit();
+    await scene.node().update();
+    const stop = new AbortController();
+    let looks = 0;
+    const stamp = async () => {
+      looks += 1;
+      if (looks === 2) {
+        repository
+          .publish('rsync://repo.example.net/repo/a.mft', manifest('20260103000000Z'))
+          .commit();
+        await scene.node().update();
+      }
+      if (looks === 3) stop.abort();
+      throw refuse('no source');
+    };
+    const source = { name: 'away', open: stamp, stamp };
+    const setup = scene.node().setup({ source, stop: stop.signal });
+    await watch(setup, { pollMs: 1, monotonicMs: () => looks * 60_000 });
+    expect(health().expiresAt).toBe('2026-01-03T00:00:00.000Z');
+  });
+
   test('keeps its intervals if the clock is set back by more than a day', async () => {
     const repository = new RrdpRepository({ dir: scene.sourceDir });
     const publish = (until: string) =>

@@ -156,10 +156,10 @@ function createWatcher(setup: Setup, watching: Watching) {
 
   /** This reads every manifest, so it does not run with each update. */
   const findValidity = async (): Promise<void> => {
-    // After everything has expired, it checks more often, so that the recovery is reported soon.
-    const isOver = Date.parse(health.expiresAt ?? '') < now();
+    // Without a valid manifest, it checks more often, so that the first one is reported soon.
+    const isValid = Date.parse(health.expiresAt ?? '') >= now();
     const elapsedMs = monotonicMs();
-    const everyMs = isOver ? verifyEveryMs : validityEveryMs;
+    const everyMs = isValid ? validityEveryMs : verifyEveryMs;
     if (!rsync || elapsedMs - validityFoundAt < everyMs) return;
     const tree = currentTree(rsync.dir);
     if (tree === undefined) return;

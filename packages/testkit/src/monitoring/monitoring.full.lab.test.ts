@@ -26,8 +26,6 @@ jest.setTimeout(30 * minute);
 beforeAll(async () => {
   const access = `access: { monitoring: [${cluster.outside}] }\n`;
   await cluster.form(hosts, smallTestbed.configuration + access);
-  // krillsync reads the manifests every 10 minutes, and its first tree may have had none.
-  await lab.exec('h1', ['docker', 'restart', 'krillmanager-krillsync']);
   prometheus.start(
     hosts.map((host) => cluster.ip(host)),
     isFull ? 1 : 5,
@@ -76,7 +74,7 @@ const isEmpty = (found: readonly unknown[]): boolean => found.length === 0;
 
 test('every panel of the dashboard has data', async () => {
   await askAll();
-  await eventually(emptyPanels, isEmpty, minute);
+  await eventually(emptyPanels, isEmpty, 2 * minute);
 });
 
 test('a healthy cluster has no alert, not even a pending one', async () => {
