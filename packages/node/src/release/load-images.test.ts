@@ -1,4 +1,5 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import { rootOnly } from '@krillmanager/core';
 import { FakeHostFiles } from '../../../testkit/src/world/fake-host-files.ts';
 import { imagesToLoad, loadImages } from './load-images.ts';
 
@@ -40,4 +41,12 @@ test('it stays doubtful while the images of another release are loaded', async (
   await load('a', true);
   await load('b');
   expect(await imagesToLoad(['a', 'b'], ports)).toEqual(['a']);
+});
+
+test("containerd's image store is synced, too, because it may be on another disk", async () => {
+  const { ports, load } = dockerd();
+  const sync = jest.spyOn(ports.local, 'sync');
+  await ports.local.write('/var/lib/containerd/meta.db', '', rootOnly);
+  await load('a');
+  expect(sync.mock.calls.flat()).toEqual(['/var/lib/docker', '/var/lib/containerd']);
 });

@@ -18,6 +18,9 @@ interface ImagePorts {
  */
 const record = `${paths.local}/loading.json`;
 
+/** With containerd's image store, the layers are here. dockerd does not report this path. */
+const containerdRoot = '/var/lib/containerd';
+
 const readUnfinished = async ({ local }: ImagePorts): Promise<readonly string[]> =>
   (await recallRecord(local, record, textsSchema)) ?? [];
 
@@ -48,6 +51,7 @@ export async function loadImages(
     await containers.loadImages(archive);
   }
   await local.sync((await containers.info()).rootDir);
+  if ((await local.list(containerdRoot)).length > 0) await local.sync(containerdRoot);
   if (others.length === 0) await local.remove(record);
   else await local.write(record, JSON.stringify(others), rootOnly);
 }
