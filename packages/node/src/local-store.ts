@@ -50,6 +50,7 @@ export function localStore(files: HostFiles) {
     for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
+    await files.remove(at('audit-cache'));
     await files.remove(paths.identity);
   };
   return {
