@@ -6,6 +6,7 @@ import {
   executable,
   hardwareSigners,
   krillSpec,
+  mebibyte,
   onVolume,
   paths,
   printable,
@@ -106,6 +107,8 @@ async function runKrill(
       writable(trustAnchor, rehearsalPlaces.trustAnchor),
       readable(releaseDir(release)),
       tmpfs(rehearsalPlaces.work),
+      // Krill syncs each file of its rsync tree, at every serial.
+      tmpfs(`${rehearsalPlaces.data}/repo/rsync`, settings.limits.krillRsyncTreeMiB * mebibyte),
     ],
     isOffline: true,
     health: null,
