@@ -32,7 +32,7 @@ jq_tests='
 count_jest() {
   local name=$1 file=$2 before=${#failures[@]}
   if ! jq -e '.testResults | length > 0' "$file" >/dev/null 2>&1 || [[ ! -s $file ]]; then
-    failures+=("$name: Jest has ended without results")
+    failures+=("$name: Jest has exited without results")
   else
     passed=$((passed + $(jq "$jq_tests"'[.testResults[] | tests("passed")] | length' "$file")))
     add_lines failures "$name" "$file" 'faults | "\(.name): \(.why // "" | gsub("\\s+"; " ")[:800])"'

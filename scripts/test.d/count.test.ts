@@ -64,7 +64,7 @@ test('a second run that dies has failed, whatever the one before it did', () => 
   );
   expect(status).toBe(1);
   expect(lines.slice(-2)).toEqual([
-    '✗ s1, again: Jest has ended without results',
+    '✗ s1, again: Jest has exited without results',
     '1 passed, 1 failed',
   ]);
 });

@@ -61,7 +61,7 @@ async function start(write?: Write): Promise<boolean> {
   supervisor = startKillable(root, [...withOwnVar, process.execPath, program, root, 'cluster-1']);
   const { said, reaches } = supervisor;
   const isReady = await reaches(() => /Krill (is initialised|answers|is not started)/.test(said()));
-  expect(said()).not.toMatch(/is not started|has ended/);
+  expect(said()).not.toMatch(/is not started|has exited/);
   return isReady;
 }
 

@@ -26,7 +26,7 @@ interface Initialisation {
   readonly api: KrillApi;
   /** An earlier initialisation died, and some of its commands may be done. */
   readonly resumed: boolean;
-  /** Aborted if Krill has ended. */
+  /** Aborted if Krill has exited. */
   readonly wanted: AbortSignal;
 }
 

@@ -51,7 +51,7 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
       await locks.renew(signal);
     }
   };
-  void locks.lost.then(() => lose('a process that holds a lock has ended'));
+  void locks.lost.then(() => lose('a process that holds a lock has exited'));
   renew().catch((error: unknown) => lose(`a lock could not be renewed: ${String(error)}`));
 
   return {

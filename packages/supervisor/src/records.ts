@@ -78,7 +78,7 @@ export async function reportTroubles(
   await replaceRecord(troubles, { ...withTexts(told), ...damage, notes, atMs: Date.now() });
 }
 
-/** How often Krill has ended by itself on this node since it last ran for a while. */
+/** How often Krill has exited by itself on this node since it last ran for a while. */
 interface Ends {
   readonly times: number;
   /** How it ended the last time. */
@@ -89,7 +89,7 @@ interface Ends {
 /** Krill ran elsewhere or nowhere since then. Reading large data takes a quarter of an hour. */
 const forgottenMs = hourMs;
 
-/** Counts another end. @returns whether Krill has ended before */
+/** Counts another end. @returns whether Krill has exited before */
 export async function countEnd(places: Places, how: string): Promise<boolean> {
   const { times } = await read(places);
   await replaceRecord(places.ends, { times: times + 1, how, atMs: Date.now() });

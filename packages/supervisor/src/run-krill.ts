@@ -67,9 +67,9 @@ export async function runKrill(
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;
   }
-  say(`Krill has ended: ${how}`);
+  say(`Krill has exited: ${how}`);
   if (task.hasNewSettings && (await orWhenMissing(null, stat(places.former))) !== null) {
-    throw new RefusalAfterStart('krill-settings-fail', `it ends with its new settings (${how})`, {
+    throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
       settings: task.settings,
     });
@@ -106,7 +106,7 @@ function killNow(krill: KrillProcess, { lost }: LockKeeper, { places, say }: Sup
 
 function endOf(krill: KrillProcess): AbortSignal {
   const over = new AbortController();
-  void krill.ended.then(({ how }) => over.abort(new Error(`Krill has ended: ${how}`)));
+  void krill.ended.then(({ how }) => over.abort(new Error(`Krill has exited: ${how}`)));
   return over.signal;
 }
 

@@ -88,7 +88,7 @@ describe('the first start', () => {
       '#!/bin/sh\n[ $1 = health ] || { echo no such thing >&2; exit 1; }\n',
       'no such thing',
     ],
-    ['Krill ends', null, 'Krill has ended: exit code 3'],
+    ['Krill ends', null, 'Krill has exited: exit code 3'],
   ])('that fails because %s says so, and ends Krill', async (_why, krillc, because) => {
     if (krillc === null) await stage.program('krill', '#!/bin/sh\nexit 3\n');
     else await stage.program('krillc', krillc);

@@ -55,7 +55,7 @@ describe('a running Krill', () => {
       if (await killHolderOf(stage.places.locks[index])) before = performance.now();
       await pause(300);
     }
-    expect(supervisor.said).toContain('Krill is killed: a process that holds a lock has ended');
+    expect(supervisor.said).toContain('Krill is killed: a process that holds a lock has exited');
     expect(await supervisor.ended).not.toBe(0);
     expect(performance.now() - before).toBeLessThan(10_000);
     expect(isAlive(krill)).toBe(false);
@@ -130,7 +130,7 @@ test('after a failed write, Krill starts again in the same container', async () 
     `#!/bin/sh\n[ -e ${failed} ] && exec sleep 60\ntouch ${failed}; exit 74\n`,
   );
   const supervisor = stage.start();
-  const again = /Krill has ended: exit code 74\n\d+ starting Krill/;
+  const again = /Krill has exited: exit code 74\n\d+ starting Krill/;
   await waitUntil(() => again.test(supervisor.said), 'the second start');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);

@@ -8,7 +8,7 @@ import { standStillOf } from './stand-still.ts';
 
 /**
  * Gives exports of Krill's data to this node's agent and to root, over a socket, while Krill runs.
- * @param over aborted when Krill has ended
+ * @param over aborted when Krill has exited
  */
 export function openExportPort(
   { places, say }: Pick<Supervision, 'places' | 'say'>,

@@ -61,7 +61,7 @@ export class Reissuer {
   #isInDoubt = false;
   #failure: { readonly why: string; readonly times: number } | null = null;
 
-  /** @param over aborts when Krill has ended */
+  /** @param over aborts when Krill has exited */
   constructor(krill: Krill, over: AbortSignal) {
     this.#krill = krill;
     this.#over = over;

@@ -60,10 +60,10 @@ export class LoneKrill {
     const wanted = new AbortController().signal;
     await prepareData(data, { publishes: true, suspends: false }, wanted);
     this.process = startKillable(root, ['krill', '-c', join(root, 'krill.conf')]);
-    if (!(await this.rests())) throw new Error(`Krill has ended: ${this.process.said()}`);
+    if (!(await this.rests())) throw new Error(`Krill has exited: ${this.process.said()}`);
   }
 
-  /** Waits until no task is due. @returns false if Krill has ended */
+  /** Waits until no task is due. @returns false if Krill has exited */
   rests(): Promise<boolean> {
     return this.process.reaches(async () => {
       // A task may move between the directories, and is missing for a moment when it is replaced.

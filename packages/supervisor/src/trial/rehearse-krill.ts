@@ -61,7 +61,7 @@ export async function rehearseKrill(
   // The last lines may still be in the pipe.
   void krill.ended.then(async ({ how }) => {
     await pause(200);
-    over.abort(new Error(`it ends: ${lastError ?? how}`));
+    over.abort(new Error(`it exits: ${lastError ?? how}`));
   });
   const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(hourMs)]);
   const tryAll = async (): Promise<Rehearsal> => {

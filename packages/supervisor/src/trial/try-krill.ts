@@ -69,7 +69,7 @@ async function runKrill({ settings }: KrillTrial, secrets: KrillKeys, work: stri
   const environment = krillEnvironment(settings);
   const krill = startKrill(configuration, { environment, onLine: (line) => log.push(line) });
   const over = new AbortController();
-  void krill.ended.then(({ how }) => over.abort(new Error(`it has ended: ${how}`)));
+  void krill.ended.then(({ how }) => over.abort(new Error(`it has exited: ${how}`)));
   const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(trialMs)]);
   const failure = await unless(wanted, makeKey(places.socket, wanted)).then(() => null, messageOf);
   krill.kill();
