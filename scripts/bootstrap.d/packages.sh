@@ -25,7 +25,7 @@ test_packages() {
   ! is_for unit lab || echo fort-validator strace python3 rclone xz-utils attr gcc libc6-dev iproute2 iptables nftables \
     dbus chromium-headless-shell
   ! is_for lab || echo busybox-static libfaketime haproxy varnish vde-switch vde-wirefilter
-  ! is_for all-suites || echo qemu-system-x86 openssh-client
+  ! is_for all-suites || echo qemu-system-x86 openssh-client python3-apt
 }
 
 # Reads names of packages, and prints those that the machine lacks.
