@@ -38,7 +38,7 @@ async function measure(commit: '5c30b340' | null, size: Case, comparesAge: boole
   console.log(
     `${commit ?? 'this release'}: ${objectsOf(size)} objects, ${size.roundTripMs} ms, ${size.commands} more commands`,
   );
-  await form(commit && (await earlierRelease(commit)), size);
+  await form(commit && (await earlierRelease(commit, { optimised: true })), size);
   print('backup', await timeOfBackup());
   print('ROA → last node', await medianOfRoas(size));
   print("Krill's start", await krillsStart(lab));

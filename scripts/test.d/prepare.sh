@@ -28,5 +28,5 @@ build_for_suites() {
 # build_releases COMMIT…: a clone without these commits skips their tests.
 build_releases() {
   local commit
-  for commit in "$@"; do ! has_commit "$commit" || scripts/earlier-release "$commit" || return 1; done
+  for commit in "$@"; do ! has_commit "$commit" || scripts/earlier-release --trial "$commit" || return 1; done
 }

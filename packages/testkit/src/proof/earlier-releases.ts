@@ -16,10 +16,11 @@ export const hasEarlierReleases = commits.every(
 );
 
 /** Returns the path of its archive. */
-export async function earlierRelease(commit: EarlierRelease): Promise<string> {
+export async function earlierRelease(commit: EarlierRelease, { optimised = false } = {}): Promise<string> {
   const options = { env: process.env, deadlineMs: 15 * 60_000 };
   const program = `${root}/scripts/earlier-release`;
-  const { code, stdout, stderr } = await runProgram(program, [commit], options);
+  const argv = optimised ? [commit] : ['--trial', commit];
+  const { code, stdout, stderr } = await runProgram(program, argv, options);
   if (code !== 0) throw new Error(`release ${commit} cannot be built: ${stderr}`);
   return stdout.trim();
 }
