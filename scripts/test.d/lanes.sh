@@ -3,10 +3,13 @@
 export NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning'
 
 # These may be slow, so the second lane runs them at a lower priority. The first lane has the suites
-# in which a cluster must keep its deadlines, and then takes these from the end.
+# in which a cluster must keep its deadlines, and then takes these from the end. If the second lane
+# is done first, it takes those of the first.
 # Those without a cluster come first: a cluster that gets little time spends most of it on its polls.
 patient=(unit interrupted-krill initialise real-krill older-data audit ca-life review-hold local-node reissue roas
   release lab host serving contracts wizard bad-servers third-party backup mirror)
+# An emulated machine needs both cores.
+alone=(vm-clock vm)
 
 # Logs and results stay until the next run with the same options.
 open_results() {
@@ -17,20 +20,26 @@ open_results() {
 }
 
 run_suites() {
-  local name strict=() others=() backwards=()
+  local name strict=() others=() backwards=() last=()
   # The two that need most of the processor run beside the unit tests.
   for name in cluster upgrade; do ! is_among "$name" "${suites[@]}" || strict+=("$name"); done
-  for name in "${suites[@]}"; do is_among "$name" "${patient[@]}" "${strict[@]}" || strict+=("$name"); done
+  for name in "${alone[@]}"; do ! is_among "$name" "${suites[@]}" || last+=("$name"); done
+  for name in "${suites[@]}"; do is_among "$name" "${patient[@]}" "${strict[@]}" "${last[@]}" || strict+=("$name"); done
   for name in "${patient[@]}"; do
     ! is_among "$name" "${suites[@]}" || others+=("$name") backwards=("$name" "${backwards[@]}")
   done
   if [[ ${#suites[@]} -gt 1 ]]; then
     # A shell in the background would ignore Ctrl-C, and begin the next suite.
-    (trap exit INT && renice -n 5 "$BASHPID" >/dev/null; run_unclaimed "${others[@]}") &
+    (
+      trap exit INT
+      (trap exit INT && renice -n 5 "$BASHPID" >/dev/null; run_unclaimed "${others[@]}")
+      run_unclaimed "${strict[@]}"
+    ) &
   fi
   run_unclaimed "${strict[@]}" "${backwards[@]}"
   wait
-  for name in "${strict[@]}"; do count_jest "$name" "$results/$name.json"; done
+  run_unclaimed "${last[@]}"
+  for name in "${strict[@]}" "${last[@]}"; do count_jest "$name" "$results/$name.json"; done
   for name in "${others[@]}"; do count_or_repeat "$name" "$results/$name.json" jest "$name"; done
 }
 

@@ -18,7 +18,10 @@ import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 
 const describeUpgrade = hasEarlierReleases ? describe : describe.skip;
-const place = { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 'fd77::' };
+// The two suites with these steps may run at the same time.
+const place = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
+  ? { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 'fd77::' }
+  : { dir: '/var/tmp/krillmanager-lab-upgrade-all', net: '10.88.0', net6: 'fd88::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
