@@ -69,7 +69,9 @@ run_suite() {
 
 # jest SUITE RESULTS [FILE…]. --forceExit: a process that a test has left must not block the run.
 jest() {
-  local is_lab=1
+  local is_lab=1 workers=()
   [[ $1 != unit ]] || is_lab=0
-  KRILLMANAGER_LAB=$is_lab pnpm exec jest --forceExit --json --outputFile="$2" ${3:+--runTestsByPath} "${@:3}"
+  # In the quick run, the unit tests outlast the other lane. Many of them wait, and would leave a core idle.
+  [[ $1 != unit || -z ${KRILLMANAGER_QUICK:-} ]] || workers=(--maxWorkers=$(($(nproc) + 2)))
+  KRILLMANAGER_LAB=$is_lab pnpm exec jest "${workers[@]}" --forceExit --json --outputFile="$2" ${3:+--runTestsByPath} "${@:3}"
 }
