@@ -16,7 +16,10 @@ export const hasEarlierReleases = commits.every(
 );
 
 /** Returns the path of its archive. */
-export async function earlierRelease(commit: EarlierRelease, { optimised = false } = {}): Promise<string> {
+export async function earlierRelease(
+  commit: EarlierRelease,
+  { optimised = false } = {},
+): Promise<string> {
   const options = { env: process.env, deadlineMs: 15 * 60_000 };
   const program = `${root}/scripts/earlier-release`;
   const argv = optimised ? [commit] : ['--trial', commit];
