@@ -50,9 +50,11 @@ const backupMs = hourMs;
 /** Long enough to upload the backlog after an outage of the remote. */
 const uploadMs = 12 * hourMs;
 
+type VolumeTimeout = Pick<VolumeFilesOptions, 'deadlineMs'>;
+
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
-export const openMachine = (role: Role = presentRole()) => {
-  const adapters = openAdapters(role);
+export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout = {}) => {
+  const adapters = openAdapters(role, timeout);
   const { selfSigned } = adapters.nodeCertificates;
   const tls = storageTls({ ...adapters, selfSigned });
   return {
@@ -64,14 +66,14 @@ export const openMachine = (role: Role = presentRole()) => {
   };
 };
 
-const openAdapters = (role: Role) => ({
+const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   swarm: dockerSwarm(dockerSocket),
   containers: dockerContainers(dockerSocket),
   readLog: containerLogs(dockerSocket),
   memoryOf: containerMemory(dockerSocket),
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
-  ...openStore(role, volume),
+  ...openStore(role, { ...volume, ...timeout }),
   brick: ownBrick(),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),

@@ -62,12 +62,15 @@ import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.t
 /** Standard output or standard error. Only a terminal has columns. */
 export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
+/** A write stalls for seconds when a brick dies or heals. The agent tries again, but a command would fail. */
+const volumeDeadlineMs = 30_000;
+
 /**
  * All that a command knows of its server and does to it. Opening it changes nothing.
  * Tests give a command a server of the simulated cluster instead (testkit/src/world).
  */
 export const openCommandMachine = (role?: Role): CommandMachine => ({
-  ...openParts(openMachine(role)),
+  ...openParts(openMachine(role, { deadlineMs: volumeDeadlineMs })),
   inRole: openCommandMachine,
 });
 

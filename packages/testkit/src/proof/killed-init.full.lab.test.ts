@@ -100,9 +100,7 @@ async function formWithKills(
     const { killed, code, stdout, stderr } = await killableInit(cluster, verdict);
     said += `${stdout}${stderr}`;
     if (code === 0) return { met, said };
-    // On a very busy machine, the volume may miss its deadline. An operator would then repeat the
-    // command.
-    if (!killed && !stderr.includes('no answer within')) {
+    if (!killed) {
       throw new Error(`after kills ${met.map(inWords).join(', ')}: exit code ${code}\n${stderr}`);
     }
     await between();
