@@ -1,5 +1,6 @@
 import { describe as about, expect, test } from '@jest/globals';
 import type { Observed } from '../model/cluster.ts';
+import { healOptions } from '../policy.ts';
 import { certificate, steps } from '../testing/init-steps.ts';
 import * as three from '../testing/three-nodes.ts';
 
@@ -42,7 +43,16 @@ about('a formed cluster', () => {
       [],
     ],
     ['whose volume is stopped', { volume: { ...volume, status: 'stopped' } }, ['volume.start']],
-    ['whose volume never started', { volume: { ...volume, status: 'created' } }, ['volume.start']],
+    [
+      'whose volume never started',
+      { volume: { ...volume, status: 'created', options: { ...volume.options, ...healOptions } } },
+      ['volume.start'],
+    ],
+    [
+      'whose new volume lacks the options for heals',
+      { volume: { ...volume, status: 'created' } },
+      ['volume.set', 'volume.start'],
+    ],
     ['whose settings drifted', withContents({ settings: null }), ['settings.publish']],
     [
       'whose settings are written in another order',

@@ -1,5 +1,6 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
+import { healOptions } from '../policy.ts';
 import { type Brick, isMember, isPooled, type VolumeState } from '../ports/storage-pool.ts';
 import { copyMoves, planMending, replacements } from './copies.ts';
 import { evictedNodes, leavingNodes } from './plan-members.ts';
@@ -72,6 +73,9 @@ function planVolume(observed: Observed, desired: Desired): readonly Step[] {
   const found = observed.volume;
   const steps: Step[] = [];
   if (found === null) steps.push({ kind: 'volume.create', volume });
+  // An earlier run may have died between the creation and its options.
+  if (found?.status === 'created' && found.replica > 1)
+    steps.push(...optionsToSet(observed, volume.name, healOptions));
   if (found?.status !== 'started') {
     steps.push({ kind: 'volume.start', volume: volume.name, bricks: volume.bricks.length });
   }
