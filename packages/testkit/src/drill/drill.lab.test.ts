@@ -7,6 +7,7 @@ import { sessionAt } from '../proof/added-roas.ts';
 import { Cluster } from '../proof/cluster.ts';
 import { probeLiveness } from '../proof/liveness.ts';
 import { eventually } from '../proof/until.ts';
+import { testIfFull } from '../test-if-full.ts';
 import { allFaults } from './deal-faults.ts';
 import { Drill } from './drill.ts';
 import { History } from './history.ts';
@@ -98,8 +99,6 @@ test('a restore shares only sound files with the former data, and these can be r
     2 * minuteMs,
   );
 });
-
-const testIfFull = isFull ? test : test.skip;
 
 testIfFull('data that an earlier release has damaged is named, and its cure lasts', async () => {
   const saved = await payloads();

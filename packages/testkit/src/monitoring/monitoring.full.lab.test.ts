@@ -10,6 +10,7 @@ import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
+import { testIfFull } from '../test-if-full.ts';
 import { dashboard, Prometheus, type Target } from './prometheus.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-monitoring', net: '10.85.0', net6: 'fd85::' };
@@ -19,7 +20,6 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const prometheus = new Prometheus(19_090);
 const minute = 60_000;
 const hour = 60 * minute;
-const testIfFull = isFull ? test : test.skip;
 
 jest.setTimeout(30 * minute);
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
+import { testIfFull } from '../test-if-full.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
 import { killCommand } from './kill-command.ts';
@@ -59,8 +59,6 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
   const first = smallTestbed.cas * smallTestbed.roas;
   await expectRoas(cluster, hosts, { session, first, added: await adding.stop() });
 });
-
-const testIfFull = isFull ? test : test.skip;
 
 // The simulated cluster has a drain that dies, too.
 testIfFull('drain and undrain that are killed can be run again', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
+import { testIfFull } from '../test-if-full.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
 import { inStep, killCommand } from './kill-command.ts';
@@ -105,8 +105,6 @@ test('two new servers make it four again', async () => {
   await cluster.wellAgain('h1', 5 * minuteMs);
   await expectRoas(cluster, [...left, ...lost], { session, first, added });
 });
-
-const testIfFull = isFull ? test : test.skip;
 
 // The simulated cluster has a recover that dies, too.
 testIfFull('a recover that is killed in three of its steps can be run again', async () => {

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
+import { testIfFull } from '../test-if-full.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { changedRelease } from './changed-release.ts';
 import { Cluster } from './cluster.ts';
@@ -88,8 +88,6 @@ test.each([
   });
   expect(await releases()).toEqual(before);
 });
-
-const testIfFull = isFull ? test : test.skip;
 
 // The suite `upgrade` has a rollback, too. This one follows failed upgrades.
 testIfFull('the release before comes back on demand', async () => {
