@@ -24,8 +24,8 @@ export async function footprintOf(lab: Lab, host: LabHost): Promise<Footprint> {
       sum('--block-size=1000000', each),
       sum('--inodes', each),
     ]),
-    // The memory of programs, without the page cache. An audit that happens to run is no growth.
-    `ps -eo rss=,etimes= | awk '$2 >= 15 { kib += $1 } END { print int(kib / 1000) }'`,
+    // The memory of programs, without the page cache.
+    `ps -eo rss= | awk '{ kib += $1 } END { print int(kib / 1000) }'`,
     `find ${places.volume}/krill -type f 2>/dev/null | wc -l`,
   ].join('\n');
   const said = await lab.sh(host, script);

@@ -129,8 +129,7 @@ const limits = (changes: number): Growth => ({
   // A tree for rsync has two directories for each CA.
   servedFiles: (steadySeconds / 30 + 1) * (2 * registry.cas + 100),
   volumeMegabytes: 100 + changes / 20,
-  // Most are GlusterFS's own 65,536 directories. An almost empty brick gets them faster.
-  volumeFiles: 25 * changes + (isFull ? 0 : 65_536),
+  volumeFiles: 25 * changes,
   krillFiles: 8 * changes,
   logMegabytes: 20,
   memoryMegabytes: 300,
