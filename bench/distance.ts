@@ -51,7 +51,8 @@ async function measure(commit: '5c30b340' | null, size: Case, comparesAge: boole
     print('comparison of the bricks', await timeOfComparison());
     print('failover', await timeOfFailover());
   }
-  print('restore: check / copy', await script('restore-copy', size));
+  const restore = await script('restore-copy', size);
+  print(`restore: check / copy of ${restore[2]} files`, restore.slice(0, 2));
   if (comparesAge) console.log(`  replacement: ${await paceOfReplacement(healMinutes)}`);
 }
 
