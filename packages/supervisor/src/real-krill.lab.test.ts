@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -102,6 +102,12 @@ describe('a trial', () => {
       expect.stringContaining("with label 'none'"),
     ]);
   });
+});
+
+test('the list of issues needs no file of a CA, because the supervisor asks for it constantly', async () => {
+  const { api, data } = await start(settingsWith({}));
+  await rename(join(data, 'cas/benchmark-0/command-0.json'), join(dir, 'aside'));
+  expect(await api.issues()).toEqual({});
 });
 
 describe('the comparison with BGP', () => {
