@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { existsSync, rmSync, watch } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
@@ -128,10 +128,11 @@ describe('while Krill runs', () => {
     await reported(null);
   });
 
-  test('nothing is written after its end', async () => {
-    over.abort();
+  test('nothing is written after its end, even if that comes during a write', async () => {
+    const { signal } = over;
+    watch(dirname(places.ca), { signal }, () => existsSync(`${places.ca}.new`) && over.abort());
     await watched;
-    await rm(places.ca);
+    rmSync(places.ca);
     await pause(100);
     expect(existsSync(places.ca)).toBe(false);
   });

@@ -20,11 +20,11 @@ export async function watchCa(
   if (krill.mode === 'testbed') return;
   let { ca } = krill;
   let isComplete = false;
-  const look = async (): Promise<void> => {
+  const look = async (): Promise<CaReport | null> => {
     const report = await judgeCa(api, { ca, isComplete, nowMs: Date.now() });
     if (report === null) {
       ca = (await onlyCa(api)) ?? ca;
-      return;
+      return null;
     }
     const { lacks } = report;
     isComplete = lacks === null;
@@ -32,12 +32,15 @@ export async function watchCa(
     if (lacks === 'repository' || lacks === 'parent') {
       await keepRequest('child', ca, { places, api, over });
     }
-    over.throwIfAborted();
-    await replaceRecord(places.ca, { ...report, atMs: Date.now() });
+    return report;
   };
   while (!over.aborted) {
     // Krill continues to run after any failure here, and the next look may succeed.
-    await unless(over, look()).catch(() => undefined);
+    const report = await unless(over, look()).catch(() => null);
+    // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
+    if (report !== null) {
+      await replaceRecord(places.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
+    }
     // The operator takes a step and looks at the status right after it.
     const pauseMs = isComplete ? lookEveryMs : lookEveryMs / 10;
     await pause(pauseMs, undefined, { signal: over }).catch(() => undefined);
