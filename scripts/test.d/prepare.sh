@@ -21,7 +21,7 @@ build_for_suites() {
   ! is_among upgrade "${suites[@]}" || check 'build of the last release' build_releases 5c30b340
   ! is_among package "${suites[@]}" || check 'build of release 9a20383' build_releases 9a20383
   ! is_among own-settings "${suites[@]}" || check 'build of release 85a6ef85' build_releases 85a6ef85
-  ! is_among upgrade-all "${suites[@]}" || check 'build of earlier releases' build_releases 9a20383 85a6ef85 5c30b340
+  ! is_among upgrade-all "${suites[@]}" || check 'build of earlier releases' build_releases 9a20383 85a6ef85 ${KRILLMANAGER_FULL:+5c30b340}
   [[ $failed -eq $before ]] || give_up 'no suite has run, because a build failed'
 }
 
