@@ -71,7 +71,8 @@ describe(`a registry of ${objectsOf(registry)} objects`, () => {
 
   test(`shows the last of ${hosts.length * requests} requests`, async () => {
     for (const host of hosts) await lab.sh(host, logRequests);
-    const tail = requests / 10;
+    // The nodes log requests of their own meanwhile. These must stay below 1 %.
+    const tail = 100_000;
     const count = `krillmanager logs nginx --tail=${tail} | grep -c '192.0.2.1 .* rrdp.lab'`;
     expect(Number(await lab.sh('h2', count))).toBeGreaterThan(0.99 * tail);
   });
