@@ -17,6 +17,9 @@ on_each() {
   for task in "${tasks[@]}"; do wait "$task"; done
 }
 
+# The installer closes glusterd to other servers. The floor runs without TLS.
+raw_open_glusterd() { lab exec "h$1" sh -ec 'rm /var/lib/glusterd/secure-access; systemctl restart glusterd'; }
+
 raw_storage() {
   local number bricks=()
   for ((number = 2; number <= nodes; number++)); do
