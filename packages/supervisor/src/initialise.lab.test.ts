@@ -6,6 +6,7 @@ import { afterAll, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs } from '@krillmanager/core';
 import { isFull } from '../../testkit/src/counts.ts';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { testIfFull } from '../../testkit/src/test-if-full.ts';
 import { placesBelow } from './paths.ts';
 import {
   type Killable,
@@ -113,7 +114,7 @@ test('an initialisation that is killed again and again goes on where it died', a
   await expectWorkingCa();
 });
 
-(isFull ? test : test.skip)('a kill at any write of the first start does no harm', async () => {
+testIfFull('a kill at any write of the first start does no harm', async () => {
   let nth = 0;
   for (let isReady = false; !isReady; ) {
     nth += 1;
