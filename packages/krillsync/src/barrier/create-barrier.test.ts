@@ -23,7 +23,8 @@ test('two servers with one state directory, copied, get two names and wait for e
   barriers = stateDirs.map((at) => peerBarrier({ dir, name: undefined, deadline: 60 }, at, log));
   while (barriers.some((barrier) => barrier.report().peers !== 1)) await sleep(50);
   // On a busy machine, a warning about the slow directory may come first.
-  expect(warnings.join('\n')).toContain('another server has the name server-1 at the barrier');
+  const first = warnings.find((text) => text !== "the barrier's directory: does not answer");
+  expect(first).toContain('another server has the name server-1 at the barrier');
   const names = stateDirs.map((at) => readFileSync(join(at, 'barrier-name'), 'utf8'));
   expect(new Set(names).size).toBe(2);
 
