@@ -8,6 +8,8 @@ export const patienceMs = {
   drained: 60_000,
   // For each question to a leaving node; it is asked three times.
   lastWord: 10_000,
+  // An agent is away for a moment while it is replaced, and may be slow after its start.
+  agentAnswer: 30_000,
   peerJoin: 60_000,
   // The new server's glusterd restarts twice.
   peerReturn: 180_000,

@@ -14,7 +14,6 @@ import {
   UserError,
   usageError,
   type WantedRelease,
-  waitAWhile,
 } from '@krillmanager/core';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
@@ -167,12 +166,6 @@ function installEverywhere(context: Context, wanted: Upgrade['wanted']): Promise
     name: 'upgrade',
     scope: releaseOnly({ ...wanted, id: randomUUID() }),
     desired: () => presentCluster(machine),
-    // An agent is away for a moment while it is replaced, e.g. if the last run was interrupted.
-    before: async ({ nodes }) => {
-      const allAnswer = async () =>
-        (await statusOfAll(nodes, machine.agents)).size === nodes.length;
-      await waitAWhile(allAnswer, { clock: machine.clock, withinMs: 20_000 });
-    },
     // The services follow next, and print the result.
     finish: () => undefined,
   });

@@ -108,7 +108,7 @@ const silentMs = 2000;
 async function lookAt(
   { machine, say }: Context,
   { self, nodes, settings, joinSecret }: Desired,
-  { lost, finishes }: CommandScope,
+  { lost, finishes, asksAgents }: CommandScope,
 ): Promise<Observed> {
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) say('looking at the servers …');
@@ -122,6 +122,7 @@ async function lookAt(
       ...(joinSecret && { joinSecret }),
       ...(lost && { lost }),
       ...(finishes && { finishes }),
+      ...(asksAgents && { asksAgents }),
       ownFacts: () => machine.facts(settings.release),
     });
   } finally {

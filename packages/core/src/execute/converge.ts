@@ -2,6 +2,7 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { UserError } from '../model/user-error.ts';
 import type { CommandScope } from '../plan/command-scope.ts';
 import type { Plan, Step } from '../plan/step.ts';
+import { agentUnit } from '../policy.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 
 export interface Convergence {
@@ -60,6 +61,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
     done += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);
     observed = requireAnswers(await look(), scope);
+    if (scope.asksAgents) requireAgents(observed, desired);
     if (wasUnreadable) check(observed);
     plan = withoutRepeatedOrder(scope.plan(observed, desired), tried);
     if (changesOf(plan).some((change) => tried.has(change))) break;
@@ -80,6 +82,19 @@ function requireAnswers(observed: Observed, { asks }: CommandScope): Observed {
     hint: `see "systemctl status docker glusterd" here, then run the same command again`,
     exitCode: 5,
   });
+}
+
+/** @throws UserError that names the nodes whose state is unknown */
+function requireAgents({ status }: Observed, { nodes }: Desired): void {
+  const silent = nodes.filter((ip) => !status.has(ip)).join(', ');
+  if (silent === '') return;
+  throw new UserError(
+    `the agent does not answer on ${silent}, so the remaining steps are unknown`,
+    {
+      hint: `see "systemctl status ${agentUnit}" there, then run the same command again`,
+      exitCode: 5,
+    },
+  );
 }
 
 const daemonNames = { docker: 'Docker', gluster: 'glusterd' } as const;

@@ -35,6 +35,8 @@ export interface Observation {
   /** Servers that are gone for good. Neither they nor a leader of the Swarm are waited for. */
   readonly lost?: readonly Ip[];
   readonly finishes?: true;
+  /** A node's agent that does not answer is asked again for a while. */
+  readonly asksAgents?: true;
   /** This machine's facts, read without its agent. */
   readonly ownFacts: () => Promise<NodeFacts>;
 }
@@ -45,7 +47,7 @@ const leaderlessMs = 30_000;
 /** Observes everything that the planner needs; changes nothing. */
 export async function observe(observation: Observation): Promise<Observed> {
   const { ports, self, nodes, joinSecret, lost, ownFacts } = observation;
-  const { swarm, pool, units, names, agents, clock } = ports;
+  const { swarm, pool, units, names, clock } = ports;
   // If Docker or glusterd is down, the other findings are still reported in the same run.
   const [belonging, stored, seen, found, agentEnabled, named] = await Promise.all([
     swarm.membership(lost && leaderlessMs).catch(() => null),
@@ -75,7 +77,7 @@ export async function observe(observation: Observation): Promise<Observed> {
   const others = everybody.filter((ip) => ip !== self);
   const [met, status, online, services] = await Promise.all([
     meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, ports),
-    answersOf(everybody, agents.status),
+    answersOf(everybody, (ip) => statusOf(ip, observation)),
     onlineBricks(volume, ports),
     manager ? swarm.services().catch(explainWithout(before)) : [],
   ]);
@@ -107,6 +109,16 @@ export async function observe(observation: Observation): Promise<Observed> {
     ...seen,
     ...(observation.finishes && seen.contents && { finish: await observeFinish(ports) }),
   };
+}
+
+async function statusOf(ip: Ip, { ports: { agents, clock }, nodes, asksAgents }: Observation) {
+  const isNeeded = asksAgents && nodes.includes(ip);
+  const endMs = clock.now() + patienceMs.agentAnswer;
+  for (;;) {
+    const status = await agents.status(ip);
+    if (status !== null || !isNeeded || clock.now() >= endMs) return status;
+    await clock.sleep(askAgainMs);
+  }
 }
 
 async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<ObservedFinish> {

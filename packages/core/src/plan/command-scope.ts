@@ -17,6 +17,8 @@ export interface CommandScope {
   readonly check: (observed: Observed, desired: Desired) => readonly UserError[];
   /** The daemons of this server that must answer. Without them the plan would be wrong. */
   readonly asks: readonly ('docker' | 'gluster')[];
+  /** The agents of all nodes must answer, too. */
+  readonly asksAgents?: true;
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
   /** The plan needs `Observed.finish`. */

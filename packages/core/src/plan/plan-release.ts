@@ -28,6 +28,7 @@ export const releaseOnly = (wanted: WantedRelease): CommandScope => ({
     ...checkServers(observed, desired, wanted),
   ],
   asks: [],
+  asksAgents: true,
 });
 
 function planRelease(observed: Observed, desired: Desired, wanted: WantedRelease): Plan {

@@ -3,6 +3,7 @@ import { type Ip, onVolume, paths, rootOnly } from '@krillmanager/core';
 import { addresses, crashAnywhere, formedWorld, release } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { krillmanager } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 const [h1, h2] = addresses(3) as unknown as [Ip, Ip];
 
@@ -54,6 +55,43 @@ test('a release that does not work goes by itself', async () => {
   const world = await prepare();
   await expect(krillmanager(world, h1, 'upgrade broken')).rejects.toThrow('NGINX does not start');
   await requireRelease(world, release.release);
+});
+
+/** The agent of h2 misses this many requests, once all nodes have the release and the archive is gone. */
+function silentAtTheEnd(world: FakeWorld, requests: number): Conditions {
+  let missed = 0;
+  const isInstalled = async () =>
+    world.nodes.every(({ installation }) => installation.present.release === 'next') &&
+    (await world.at(h1).files.list(onVolume.releases)).length === 0;
+  return {
+    replace: ({ agents }) => ({
+      agents: {
+        ...agents,
+        status: async (ip) => {
+          if (ip !== h2 || missed >= requests || !(await isInstalled())) return agents.status(ip);
+          missed += 1;
+          return null;
+        },
+      },
+    }),
+  };
+}
+
+test('a busy agent does not fail an upgrade that has worked', async () => {
+  const world = await prepare();
+  await krillmanager(world, h1, 'upgrade next', silentAtTheEnd(world, 3));
+  await requireRelease(world, 'next');
+});
+
+test('an agent that stays silent is named, and the next run finishes', async () => {
+  const world = await prepare();
+  const silent = silentAtTheEnd(world, Number.POSITIVE_INFINITY);
+  await expect(krillmanager(world, h1, 'upgrade next', silent)).rejects.toMatchObject({
+    exitCode: 5,
+    message: `the agent does not answer on ${h2}, so the remaining steps are unknown`,
+  });
+  await krillmanager(world, h1, 'upgrade next');
+  await requireRelease(world, 'next');
 });
 
 test('another Krill gets a question and a backup, also by package', async () => {
