@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
@@ -81,8 +81,14 @@ async function published(host: LabHost): Promise<Validation['vrps']> {
   return vrps;
 }
 
+// After a failure, the load would change the ROAs of the later tests.
+let load: ReturnType<typeof addRoas> | undefined;
+afterEach(async () => {
+  await load?.stop();
+});
+
 test('a backup comes back while ROAs are added, and validators follow in their next run', async () => {
-  const load = addRoas(cluster, hosts);
+  load = addRoas(cluster, hosts);
   const file = '/root/first.tgz';
   const objects = await backUp('h2', file);
   // The restore has to remove something, whatever the pace of the load is.
