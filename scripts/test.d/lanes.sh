@@ -33,7 +33,8 @@ run_suites() {
     (
       trap exit INT
       (trap exit INT && renice -n 5 "$BASHPID" >/dev/null; run_unclaimed "${others[@]}")
-      run_unclaimed "${strict[@]}"
+      # On two cores, two clusters of --all starve each other: they take longer than in turn, and fail.
+      [[ ${KRILLMANAGER_ALL:-} && $(nproc) -le 2 ]] || run_unclaimed "${strict[@]}"
     ) &
   fi
   run_unclaimed "${strict[@]}" "${backwards[@]}"
