@@ -75,9 +75,12 @@ export async function observe(observation: Observation): Promise<Observed> {
   const leaving = leavingNodes({ contents: seen.contents, peers }, { nodes });
   const everybody = [...new Set([...nodes, ...known, ...leaving])];
   const others = everybody.filter((ip) => ip !== self);
+  const answers = answersOf(everybody, (ip) => statusOf(ip, observation));
+  // An agent that answers late would have a status but no facts, and escape their checks.
+  if (observation.asksAgents) await answers;
   const [met, status, online, services] = await Promise.all([
     meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, ports),
-    answersOf(everybody, (ip) => statusOf(ip, observation)),
+    answers,
     onlineBricks(volume, ports),
     manager ? swarm.services().catch(explainWithout(before)) : [],
   ]);

@@ -94,6 +94,30 @@ test('an agent that stays silent is named, and the next run finishes', async () 
   await requireRelease(world, 'next');
 });
 
+test('the free space is checked on a node whose agent answers late', async () => {
+  const world = await prepare();
+  const disks = [{ path: '/var', freeBytes: 2 ** 29, totalBytes: 2 ** 40 }];
+  let requests = 0;
+  const isAway = (ip: Ip): boolean => ip === h2 && requests < 4;
+  const late: Conditions = {
+    replace: ({ agents }) => ({
+      agents: {
+        ...agents,
+        status: async (ip) => {
+          if (ip === h2) requests += 1;
+          return isAway(ip) ? null : agents.status(ip);
+        },
+        facts: async (ip) => {
+          const facts = isAway(ip) ? null : await agents.facts(ip);
+          return facts && ip === h2 ? { ...facts, disks } : facts;
+        },
+      },
+    }),
+  };
+  await expect(krillmanager(world, h1, 'upgrade next', late)).rejects.toThrow('are not ready');
+  await requireRelease(world, release.release);
+});
+
 test('another Krill gets a question and a backup, also by package', async () => {
   const world = await prepare();
   const newer = { ...release, release: 'newer', krillVersion: '0.17.0' };
