@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { ownPackage } from '../proof/cluster.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
@@ -8,6 +7,8 @@ import { patienceMs, removeVm, soon, vm } from './vm.ts';
 const first = smallTestbed.cas * smallTestbed.roas;
 
 jest.setTimeout(3 * patienceMs);
+// In real time, health checks and polling alone can saturate the emulated processor.
+process.env['VM_SLOWDOWN'] = '4';
 
 const countRoas = `rm -rf /tmp/rp; install -d -o _rpki-client /tmp/rp/cache /tmp/rp/out
   cd /var/lib/krillmanager/serving
@@ -54,8 +55,7 @@ test('it comes back after a reboot', async () => {
 });
 
 test('it keeps a ROA through a power cut, six seconds after Krill has accepted it', async () => {
-  await vm('exec', `${api} --json '${roaOf(64_999)}'`);
-  await sleep(6000);
+  await vm('exec', `${api} --json '${roaOf(64_999)}' && sleep 6`);
   await vm('kill');
   await vm('boot');
   await expectWell(first + 1);
