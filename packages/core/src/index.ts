@@ -44,6 +44,7 @@ export * from './model/repository-uris.ts';
 export * from './model/role.ts';
 export * from './model/secret.ts';
 export * from './model/server-faults.ts';
+export * from './model/split-brain.ts';
 export * from './model/storage-trust.ts';
 export * from './model/units.ts';
 export * from './model/user-error.ts';

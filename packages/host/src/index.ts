@@ -3,8 +3,10 @@ export { type AcmeClient, type AcmeOrder, acmeClient } from './acme/acme-client.
 export { AcmeProblem } from './acme/acme-problem.ts';
 export { certificateId } from './acme/renewal-info.ts';
 export { listBrick, parseListing, replaceFromOthers } from './brick/brick-files.ts';
+export { recordsOf } from './brick/brick-layout.ts';
+export { refusedFiles } from './brick/failed-writes.ts';
 export { markForHeal } from './brick/mark-for-heal.ts';
-export { ownBrick, readBrickIds, recordsOf } from './brick/own-brick.ts';
+export { ownBrick, readBrickIds } from './brick/own-brick.ts';
 export { inspectCertificate, isSignedBy } from './certificates/certificate-names.ts';
 export { compareCertificates, isPair } from './certificates/compare-certificates.ts';
 export { describeCertificate } from './certificates/describe-chain.ts';

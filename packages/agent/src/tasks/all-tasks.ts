@@ -32,6 +32,7 @@ import { scheduler } from './scheduler.ts';
 import { checkServing } from './self-probe.ts';
 import { checkServedCertificate } from './served-certificate.ts';
 import { checkSettings } from './settings.ts';
+import { watchSplitBrain } from './split-brain.ts';
 import { storageTasks } from './storage.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { Task } from './task.ts';
@@ -52,6 +53,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   storageTasks,
   restartGlusterd,
   keepHealing,
+  watchSplitBrain,
   revertTasks,
   comparisonTasks,
   auditTasks,

@@ -28,6 +28,7 @@ const symptoms: readonly FaultCode[] = [
   'krill-ends',
   'data-damaged',
   'copies-differ',
+  'copies-not-healing',
 ];
 
 /** One agent compares the bricks once a day, and any agent does if it has a symptom. */

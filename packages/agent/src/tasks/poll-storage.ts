@@ -34,6 +34,8 @@ export interface VolumeCopies {
 /** The state of the volume, as far as this node knows. */
 interface StorageSeen {
   readonly health: StorageHealth;
+  /** Every brick is online. */
+  readonly allRun: boolean;
   /** Every copy is online and complete. */
   readonly whole: boolean;
   /** glusterd says that this node's copy does not run, although it was complete. */
@@ -71,6 +73,7 @@ export async function pollStorage(
   if (report === null) {
     return {
       health: 'absent',
+      allRun: false,
       whole: false,
       isIdle: false,
       volume: null,
@@ -99,6 +102,7 @@ export async function pollStorage(
   return {
     // glusterd does not start the copy of a server that all others reject.
     health: health === 'down' && answering && rejected.length > 0 ? 'rejected' : health,
+    allRun,
     whole,
     isIdle:
       isComplete &&

@@ -20,6 +20,8 @@ export const newShared = () => ({
     copyCount: undefined as number | undefined,
     /** This node's brick was complete, and does not run. */
     isIdle: false,
+    /** Every brick is online. */
+    allRun: false,
   },
   peers: {
     /** Null if this node is not behind the others. */

@@ -52,9 +52,9 @@ export function storageTasks(
     retryMs: faultyMs,
     run: async (view) => {
       const seen = await pollStorage(ports, view, link.polls(view));
-      const { health, copies, isIdle, volume, unwritten, rejected } = seen;
+      const { health, copies, isIdle, allRun, volume, unwritten, rejected } = seen;
       if (health !== shared.storage.health) say(`storage: ${health}`);
-      shared.storage = { health, copies, isIdle, copyCount: volume?.bricks.length };
+      shared.storage = { health, copies, isIdle, allRun, copyCount: volume?.bricks.length };
       admitted = volume?.options['auth.allow']?.split(',') ?? [];
       isSettled = seen.whole && (health === 'ok' || health === 'client');
       const faults = [

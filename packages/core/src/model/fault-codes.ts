@@ -252,7 +252,7 @@ const table = {
     manual: 'troubleshooting.md#the-process-of-a-copy-ends',
   },
   'copies-differ': {
-    means: 'The bricks differ in a file, and it cannot be repaired automatically',
+    means: 'The bricks differ in a file, and no automatic repair has succeeded',
     manual: 'troubleshooting.md#the-copies-disagree-about-a-file',
     ofCluster: true,
   },

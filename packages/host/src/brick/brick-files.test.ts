@@ -10,6 +10,10 @@ test('a listing has the id and the hash of each file', async () => {
   expect([...listing]).toEqual([['krill/a b', `${id} ${hash}`]]);
 });
 
+test('a file without a GFID is not listed', async () => {
+  expect((await parseListing(Readable.from([`${hash}  ./a\nend\n`]))).size).toBe(0);
+});
+
 test('a listing that breaks off is no listing of fewer files', async () => {
   await expect(parseListing(Readable.from([listed]))).rejects.toThrow('not complete');
 });

@@ -8,7 +8,7 @@ import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing } from '../files/read-text.ts';
 import { timeInName } from '../files/write-archive.ts';
 import { runCommand } from '../run.ts';
-import { linkOf, recordsOf } from './own-brick.ts';
+import { linkOf, recordsOf } from './brick-layout.ts';
 
 /** A file may be replaced meanwhile, or its disk may fail. It then lacks a line. */
 const listFiles = `find . -path ./.glusterfs -prune -o -type f -print0 |
@@ -37,7 +37,9 @@ export async function parseListing(text: Readable): Promise<Listing> {
     const gfid = /^trusted\.gfid=0x(\w{32})$/.exec(last)?.[1];
     if (gfid !== undefined) listing.set(path, gfid);
     const [, hash, hashed = ''] = /^(\w{64}) {2}\.\/(.+)$/.exec(last) ?? [];
-    if (hash !== undefined) listing.set(hashed, `${listing.get(hashed)} ${hash}`);
+    // Without a GFID, it is no file of the volume.
+    if (hash !== undefined && listing.has(hashed))
+      listing.set(hashed, `${listing.get(hashed)} ${hash}`);
   }
   if (last !== 'end') throw new Error('the list of its files is not complete');
   return listing;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { syncFileSystem } from '../files/host-files.ts';
 import { runCommand } from '../run.ts';
-import { indexOf, recordsOf } from './own-brick.ts';
+import { indexOf, recordsOf } from './brick-layout.ts';
 
 /** Each mark counts pending changes of data, metadata and entries. */
 const marks = [

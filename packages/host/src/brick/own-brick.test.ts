@@ -3,7 +3,8 @@ import { link, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { lastUnhealedFiles, linkOf, recordsOf } from './own-brick.ts';
+import { linkOf, recordsOf } from './brick-layout.ts';
+import { lastUnhealedFiles } from './own-brick.ts';
 
 let brick: string;
 beforeEach(() => {

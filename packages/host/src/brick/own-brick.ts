@@ -13,17 +13,8 @@ import { brickState } from '../facts/local-facts.ts';
 import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing, readText } from '../files/read-text.ts';
 import { runCommand } from '../run.ts';
-
-/** GlusterFS does not replicate this directory, and it goes with the copy. */
-export const recordsOf = (brick: string): string => join(brick, '.glusterfs');
-
-/** The second name of each file, by its id. */
-export const linkOf = (brick: string, gfid: string): string =>
-  join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
-
-/** Lists files by their ids: those with an open write, or those that another copy lacks. */
-export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
-  join(recordsOf(brick), 'indices', name);
+import { indexOf, linkOf, recordsOf } from './brick-layout.ts';
+import { listDirtyDirectories, refusedFiles, removeWithoutGfid } from './failed-writes.ts';
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
@@ -82,6 +73,9 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
       // In another process, because the volume may hang. 1: a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
+    removeWithoutGfid: (): Promise<readonly string[]> => removeWithoutGfid(brick),
+    findSplitBrains: async (): Promise<readonly string[]> =>
+      refusedFiles(await listDirtyDirectories(brick)),
     markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),
   };
 }

@@ -9,11 +9,8 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
   const complete = settings.nodes.filter((ip) => answers.get(ip)?.brick?.complete);
   const wanted = Math.max(1, ...[...answers.values()].map(({ copyCount = 3 }) => copyCount));
   if (complete.length === wanted) {
-    // Two reverted bricks agree with each other, and must not outvote the one that heals them.
-    const newest = complete.filter(
-      (ip) => (answers.get(ip)?.brick?.aheadOf?.length ?? 0) > wanted / 2,
-    );
-    return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), newest };
+    const aheadOf = new Map(complete.map((ip) => [ip, answers.get(ip)?.brick?.aheadOf ?? null]));
+    return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), aheadOf };
   }
   throw new UserError(`only ${complete.length} of ${wanted} bricks are complete and answer`, {
     hint: 'nothing was compared; see "krillmanager status"',

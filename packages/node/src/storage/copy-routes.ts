@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import type { Ip, Listing } from '@krillmanager/core';
-import { listBrick, parseListing, replaceFromOthers } from '@krillmanager/host';
+import { listBrick, parseListing, refusedFiles, replaceFromOthers } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '../cluster-port/ask-agent.ts';
 import type { Route } from '../cluster-port/cluster-port.ts';
 
@@ -28,6 +28,7 @@ export function clusterCopies(machine: AskingMachine) {
   return {
     list: async (node: Ip): Promise<Listing> =>
       parseListing(isHere(node) ? listBrick() : await ask(node, '/brick-files')),
+    refused: refusedFiles,
     replaceFile: async (node: Ip, path: string, right: string): Promise<void> => {
       if (isHere(node)) return replaceFromOthers(path, right);
       (await ask(node, `/replace-brick-file?${new URLSearchParams({ path, right })}`)).resume();

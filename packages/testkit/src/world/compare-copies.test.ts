@@ -8,15 +8,21 @@ import { krillmanager } from './run-command.ts';
 
 const [h1, h2] = addresses(2) as unknown as [Ip, Ip];
 
-/** Runs the command while this file is corrupt on h2. @returns also the locks at each call */
-async function compare(world: FakeWorld, path = 'krill/data/a.json') {
+/**
+ * Runs the command while h2 has another version of this file.
+ * @param refusals how often the volume refuses the file
+ * @returns also the locks at each call
+ */
+async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 0) {
   const seen = new Set<string>();
   const note = (call: string) => void seen.add(`${call} [${[...world.locks.keys()]}]`);
+  let lookups = 0;
   const copies = {
     list: async (ip: Ip) => {
       note('list');
-      return new Map([[path, ip === h2 ? 'id wrong' : 'id right']]);
+      return new Map([[path, ip === h2 ? 'other wrong' : 'id right']]);
     },
+    refused: async (files: readonly string[]) => (lookups++ < refusals ? files : []),
     replaceFile: async (ip: Ip) => note(`replace on ${ip}`),
   };
   const openLog = () => ({
@@ -62,11 +68,31 @@ test('a command waits for a repair, but not for ever', async () => {
   });
 });
 
+function markAheadOfAll(world: FakeWorld, node: Ip) {
+  const aheadOf = addresses(3).filter((ip) => ip !== node);
+  const brick = { ...world.at(node).brick, report: async () => ({ complete: true, aheadOf }) };
+  Object.defineProperty(world.at(node), 'brick', { value: brick });
+}
+
+test.each([
+  [2, true],
+  [1, false],
+])(
+  'a split-brain is resolved only if it lasts until the lock is taken (%i refusals)',
+  async (refusals, isReplaced) => {
+    const world = await formedWorld(3);
+    // After full disks, each brick is ahead of both others.
+    for (const node of addresses(3)) markAheadOfAll(world, node);
+    await world.pass(60_000);
+    const { result, seen } = await compare(world, 'a', refusals);
+    expect(result.ok).toBe(true);
+    expect(seen.includes(`replace on ${h2} [${h1},volume]`)).toBe(isReplaced);
+  },
+);
+
 test('two bricks do not outvote one that is ahead of both', async () => {
   const world = await formedWorld(3);
-  const aheadOf = addresses(3).filter((ip) => ip !== h2);
-  const brick = { ...world.at(h2).brick, report: async () => ({ complete: true, aheadOf }) };
-  Object.defineProperty(world.at(h2), 'brick', { value: brick });
+  markAheadOfAll(world, h2);
   await world.pass(60_000);
   expect(await compare(world)).toMatchObject({
     result: { ok: false, mended: [] },

@@ -192,7 +192,7 @@ const notSimulated = {
   compareCopies: refuse,
   audit: refuse,
   roaSources: refuse,
-  copies: { list: refuse, replaceFile: refuse },
+  copies: { list: refuse, refused: refuse, replaceFile: refuse },
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

@@ -197,6 +197,8 @@ export class SimulatedNode {
         return this.#brick() === 'used' ? { complete: this.#isComplete, aheadOf: [] } : null;
       },
       lookUpUnhealed: async () => undefined,
+      removeWithoutGfid: async () => [],
+      findSplitBrains: async () => [],
       markComplete: async () => {
         this.#isComplete = true;
       },

@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals';
+import { watchSplitBrain } from './split-brain.ts';
+import { tryTasks } from './testing/try-tasks.ts';
+
+test.each([
+  [{ health: 'healing', allRun: true }, ['copies-differ']],
+  [{ health: 'healing', allRun: false }, []],
+  [{ health: 'ok', allRun: true }, []],
+])(
+  'a refused file is a fault only in a lasting heal of running bricks: %j',
+  async (storage, codes) => {
+    const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+    const watch = tryTasks(watchSplitBrain, { brick });
+    Object.assign(watch.shared.storage, storage);
+    expect((await watch.after(0)).faults).toEqual([]);
+    expect((await watch.after(15_000)).faults.map(({ code }) => code)).toEqual(codes);
+  },
+);
