@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { copyFile, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
@@ -63,30 +63,41 @@ export async function replaceFromOthers(
   ) {
     throw new Error(`"${path}" is no file of the volume`);
   }
-  const file = join(brick, path);
-  const found = await orWhenMissing(null, lstat(file));
+  const found = await orWhenMissing(null, lstat(join(brick, path)));
   const otherNames = found?.isFile() ? await findOtherNames(brick, path) : [];
   if (found?.isFile()) {
     // GlusterFS would bring the wrong content back from there.
     for (const other of otherNames) await rm(join(brick, other));
-    const { stdout } = await runCommand(['getfattr', '-n', 'trusted.gfid', '-e', 'hex', file], {
-      accept: [1],
-    });
-    for (const id of [rightId, ...(stdout.match(/(?<==0x)\w{32}/) ?? [])]) {
-      const link = linkOf(brick, id.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'));
-      if ((await orWhenMissing(null, lstat(link)))?.ino === found.ino) await rm(link);
-    }
-    const damaged = join(recordsOf(brick), 'krillmanager-damaged');
-    await mkdir(damaged, { recursive: true, mode: 0o700 });
-    // With the time, so that a second repair of this file does not replace the first one.
-    const name = `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`;
-    await rename(file, join(damaged, name));
+    await setAside(brick, path, rightId);
   }
   const names = [path, ...otherNames].map((name) => join(volume, name));
   // A look at its name lets the volume's client find that it is missing. It remembers names for 1 s.
   await runCommand(['sh', '-c', 'for _ in 1 2; do sleep 1.1; stat -- "$@"; done', 'sh', ...names], {
     accept: [1],
   });
+}
+
+async function setAside(brick: string, path: string, rightId: string): Promise<void> {
+  const file = join(brick, path);
+  const damaged = join(recordsOf(brick), 'krillmanager-damaged');
+  await mkdir(damaged, { recursive: true, mode: 0o700 });
+  // With the time, so that a second repair of this file does not replace the first one.
+  const kept = join(damaged, `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`);
+  const { stdout } = await runCommand(['getfattr', '-n', 'trusted.gfid', '-e', 'hex', file], {
+    accept: [1],
+  });
+  const ownId = /(?<==0x)\w{32}/.exec(stdout)?.[0] ?? rightId;
+  const { ino, nlink } = await lstat(file);
+  // After a failed rename, it is a sound file under its former name. That needs its GFID link to heal.
+  if (ownId !== rightId && nlink > 2) {
+    await copyFile(file, kept);
+    return rm(file);
+  }
+  for (const id of [rightId, ownId]) {
+    const link = linkOf(brick, id.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'));
+    if ((await orWhenMissing(null, lstat(link)))?.ino === ino) await rm(link);
+  }
+  await rename(file, kept);
 }
 
 /** After a restore, Krill's data shares files with its former data. */

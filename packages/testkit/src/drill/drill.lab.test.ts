@@ -102,6 +102,8 @@ test('bricks refuse writes one after the other, as on full disks: the split-brai
   );
   await eventually(isWhole, Boolean, 2 * minuteMs);
   expect(await onBrick('h3', 'ls -I new')).toBe('blank\nempty\nthree\ntwo\n');
+  // Without its GFID link, the file would stop the heal of the next new brick.
+  expect(await onBrick('h3', 'find ../.glusterfs -samefile new')).toMatch(/^\S+\/[\da-f-]{36}\n$/);
   await onVolume('rm -r ../split');
 });
 
