@@ -46,6 +46,10 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
   const without = leaving.length > 0 ? `without ${leaving.join(', ')}` : 'with fewer replicas';
   return left.flatMap(([what, all, answering]) => {
     if (answering * 2 > all) return [];
+    if (what === 'bricks' && observed.volume?.status === 'started' && observed.online === null) {
+      const hint = 'it may be busy: run the command again, or see "gluster volume status"';
+      return finding('glusterd does not say which bricks run', { hint });
+    }
     const few = `${without} only ${answering} of ${all} ${what} would answer, which is no majority`;
     return finding(few, { hint: startThem });
   });

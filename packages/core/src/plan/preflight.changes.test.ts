@@ -85,12 +85,14 @@ describe('a removal', () => {
   const two = { ...without(h1, h2), volume: { ...desired.volume, replica: 2 } };
 
   test.each([
-    ['the only other brick does not run', copies.filter((_, at) => at !== 1), 1],
-    ['glusterd does not say what runs', null, 0],
-  ])('that would lose a good copy is refused: %s', (_what, online, left) => {
-    expect(said({ ...formed, online }, two)).toEqual([
-      `without 10.55.0.3 only ${left} of 2 bricks would answer, which is no majority`,
-    ]);
+    [
+      'the only other brick does not run',
+      copies.filter((_, at) => at !== 1),
+      'without 10.55.0.3 only 1 of 2 bricks would answer, which is no majority',
+    ],
+    ['glusterd does not say what runs', null, 'glusterd does not say which bricks run'],
+  ])('that would lose a good copy is refused: %s', (_what, online, refusal) => {
+    expect(said({ ...formed, online }, two)).toEqual([refusal]);
   });
 
   test('that moves a copy while another one does not run is refused', () => {
