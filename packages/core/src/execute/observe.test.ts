@@ -97,6 +97,14 @@ test('if glusterd does not list the running bricks, everything else is still rea
   expect(seen).toMatchObject({ online: null, volume: formed.volume });
 });
 
+test('before a removal, a busy glusterd is asked again for the running bricks', async () => {
+  let asked = 0;
+  const onlineBricks = async () =>
+    ++asked < 3 ? Promise.reject(new Error('busy')) : formed.online;
+  const { seen } = await look({ nodes: [h1, h2], answersAt: 1, pool: { onlineBricks } });
+  expect(seen.online).toHaveLength(3);
+});
+
 test('if glusterd does not answer, all other sources are still read', async () => {
   const down = async () => Promise.reject(new Error('no answer'));
   const { seen } = await look({

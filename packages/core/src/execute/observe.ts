@@ -26,6 +26,7 @@ import {
 import { lacksQuorum } from './readable-volume.ts';
 
 const askAgainMs = 1000;
+const askGlusterdAgainMs = 5000;
 
 export interface Observation {
   readonly ports: Ports;
@@ -81,7 +82,8 @@ export async function observe(observation: Observation): Promise<Observed> {
   const [met, status, online, services] = await Promise.all([
     meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, ports),
     answers,
-    onlineBricks(volume, ports),
+    // A removal is refused without this answer.
+    onlineBricks(volume, ports, leaving.length > 0 && lost === undefined ? 3 : 1),
     manager ? swarm.services().catch(explainWithout(before)) : [],
   ]);
   const strangers = leaving.filter((ip) => isAnothers(ip, met, { nodes, known }));
@@ -170,8 +172,13 @@ const presentNodes = (contents: VolumeContents | null): readonly Ip[] => [
 ];
 
 /** Null if glusterd does not answer. Then no copy is removed; everything else continues. */
-async function onlineBricks(volume: VolumeState | null, { pool }: Ports) {
-  return volume?.status === 'started' ? pool.onlineBricks(volume.name).catch(() => null) : null;
+async function onlineBricks(volume: VolumeState | null, { pool, clock }: Ports, attempts: number) {
+  if (volume?.status !== 'started') return null;
+  for (let attempt = 1; ; attempt += 1) {
+    const online = await pool.onlineBricks(volume.name).catch(() => null);
+    if (online !== null || attempt >= attempts) return online;
+    await clock.sleep(askGlusterdAgainMs);
+  }
 }
 
 /** Each clock is compared when its own node answers, because another node may answer later. */
