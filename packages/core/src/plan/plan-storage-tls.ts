@@ -1,5 +1,5 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
-import type { Ip } from '../model/ip.ts';
+import { hostName, type Ip } from '../model/ip.ts';
 import {
   hasTlsOptions,
   type NodeCertificateList,
@@ -10,6 +10,7 @@ import { finding, type UserError } from '../model/user-error.ts';
 import { isMember } from '../ports/storage-pool.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { krillSpec } from '../services/krill.ts';
+import { wantedBricks } from './copies.ts';
 import { clusterOf } from './plan-krill.ts';
 import { leavingNodes } from './plan-members.ts';
 import type { Step } from './step.ts';
@@ -127,6 +128,21 @@ export function planTlsSwitch(observed: Observed, desired: Desired): readonly St
     { kind: 'tls.switch', nodes, krill, destructive: true },
     ...(krill === null ? [] : [{ kind: 'krill.await', mode: settings.krill.mode } as const]),
   ];
+}
+
+/** A node that was down reads the new keys from the volume. For that, it must trust most bricks. */
+export function checkLockedOut(observed: Observed, desired: Desired): readonly UserError[] {
+  if (!usesTls(observed, desired) || isVolumeUnreadable(observed)) return [];
+  const bricks = wantedBricks(observed, desired);
+  const newHosts = newcomers(observed, desired).map(hostName);
+  if (bricks.filter(({ host }) => newHosts.includes(host)).length * 2 <= bricks.length) return [];
+  return desired.nodes
+    .filter((ip) => !observed.facts.has(ip) && observed.contents?.members.has(ip))
+    .flatMap((ip) =>
+      finding(`${ip} does not answer, and would not trust the new servers that get most bricks`, {
+        hint: 'start it first, or remove it from the list and add it again later',
+      }),
+    );
 }
 
 export function checkStorageTls(observed: Observed, desired: Desired): readonly UserError[] {

@@ -14,7 +14,7 @@ import { checkPermanent } from './check-permanent.ts';
 import { checkRemoval } from './check-removal.ts';
 import { copyMoves, isArbiter, replacements } from './copies.ts';
 import { isKrillDead } from './plan-krill.ts';
-import { checkStorageTls } from './plan-storage-tls.ts';
+import { checkLockedOut, checkStorageTls } from './plan-storage-tls.ts';
 
 type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 
@@ -34,6 +34,7 @@ export const preflight: Check = (observed, desired) => {
     checkRemoval,
     checkUnfinished,
     checkStorageTls,
+    checkLockedOut,
     checkNodes,
   ];
   return checks.flatMap((check) => check(observed, desired));

@@ -72,6 +72,17 @@ describe('a new cluster', () => {
     expect(talk(world, h3, h4)).toBe(true);
   });
 
+  test('does not move most bricks to new servers while a node is off', async () => {
+    const [h5, h6] = addresses(6).slice(4) as [Ip, Ip];
+    const world = await formedWorld(4, 2);
+    world.at(h4).machine.host.powerOff();
+    await expect(initWith(world, [h1, h4, h5, h6])).rejects.toThrow('the servers are not ready');
+    world.at(h4).machine.host.powerOn();
+    await world.settle();
+    await initWith(world, [h1, h4, h5, h6]);
+    expect([talk(world, h4, h5), talk(world, h4, h6)]).toEqual([true, true]);
+  });
+
   test("does not take a member's certificate from its facts", async () => {
     const world = await formedWorld(3, 1);
     const { storageTls: strangers } = await world.factsAt(h4);

@@ -185,7 +185,7 @@ async function awaitAll(
     clock,
     withinMs,
     what: `all servers ${what}`,
-    hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again`,
+    hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again. If most bricks have moved while a node was down, remove it and add it again`,
     failing: progress,
   });
 }
