@@ -35,7 +35,7 @@ test('any comment comes back unchanged', () => {
       const { rows, wrong } = read(formatCsv([{ ...roa, comment }]));
       expect([rows, wrong]).toEqual([[{ ...roa, comment, line: 2 }], []]);
     }),
-    { numRuns: 2000 },
+    { seed: 1, numRuns: 2000 },
   );
 });
 

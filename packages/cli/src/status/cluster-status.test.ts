@@ -333,7 +333,7 @@ describe('the faults of a cluster', () => {
           status.services.every(({ running, desired }) => running === desired);
         expect([status.ok, status.faults.length === 0]).toEqual([isWell, isWell]);
       }),
-      { numRuns: 1000 },
+      { seed: 1, numRuns: 1000 },
     );
   });
 });

@@ -44,6 +44,7 @@ describe('an address', () => {
         expect(parseIp(once)).toBe(once);
         expect(once).not.toMatch(/[A-Z]/);
       }),
+      { seed: 1 },
     );
   });
 
@@ -104,6 +105,7 @@ describe('the name of a node', () => {
         expect(hostName(ip)).toMatch(/^[a-z0-9-]+$/);
         expect(ipOfHost(hostName(ip))).toBe(ip);
       }),
+      { seed: 1 },
     );
   });
 

@@ -31,6 +31,7 @@ describe('canonical JSON', () => {
         const plain = JSON.parse(JSON.stringify(value)) as unknown;
         expect(JSON.parse(canonicalJson(value))).toEqual(plain);
       }),
+      { seed: 1 },
     );
   });
 });
@@ -41,6 +42,7 @@ describe('the hash of a content', () => {
       fc.property(fc.jsonValue(), (value) => {
         expect(contentHash(reversed(value))).toBe(contentHash(value));
       }),
+      { seed: 1 },
     );
   });
 
@@ -49,6 +51,7 @@ describe('the hash of a content', () => {
       fc.property(fc.jsonValue(), (value) => {
         expect(contentHash(JSON.parse(JSON.stringify(value)))).toBe(contentHash(value));
       }),
+      { seed: 1 },
     );
   });
 

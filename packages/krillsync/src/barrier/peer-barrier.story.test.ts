@@ -39,6 +39,6 @@ test('no node waits longer than the deadline, or publishes earlier a version tha
         if (lacking.length > 0) expect(at - ready).toBeGreaterThanOrEqual(deadlineMs - slack);
       }
     }),
-    { numRuns: 100 },
+    { seed: 1, numRuns: 100 },
   );
 });

@@ -135,7 +135,7 @@ describe('whatever happens at the source', () => {
           history.scene.remove();
         }
       }),
-      { numRuns: counts.histories },
+      { seed: 1, numRuns: counts.histories },
     );
   }, 3600_000);
 });

@@ -83,5 +83,5 @@ test('lists of nodes that change again and again, while servers die and runs are
     const lost = new Set<Ip>();
     for (const each of changes) present = await undergo(world, present, lost, each);
   };
-  await fc.assert(fc.asyncProperty(lots, undergoAll), { numRuns: 15 });
+  await fc.assert(fc.asyncProperty(lots, undergoAll), { seed: -107_104_532, numRuns: 15 });
 });

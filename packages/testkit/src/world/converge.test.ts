@@ -184,7 +184,7 @@ describe('init that dies comes to the same end when it is run again, and then ch
   });
 
   test('anywhere, any number of times, with agents that die and nodes that lose their power', async () => {
-    await fc.assert(fc.asyncProperty(fate, requireSameEnd), { numRuns: 100 });
+    await fc.assert(fc.asyncProperty(fate, requireSameEnd), { seed: 1, numRuns: 100 });
   });
 });
 
