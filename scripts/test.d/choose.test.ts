@@ -54,13 +54,25 @@ test('without hosts, the rest runs, and CI fails before it installs anything', (
   });
 });
 
-test('--resume runs only what has not passed, and counts all', () => {
+/** Each suite has one test, which fails in the suite that FAILS names. */
+function fakeJest(): void {
   script(
     'npx',
     `[[ $* =~ outputFile=([^ ]+) ]]; file=\${BASH_REMATCH[1]} status=passed
     [[ $file != */$FAILS.json ]] || status=failed
-    jq -n --arg status $status '{ success: ($status == "passed"), testResults: [{ $status, assertionResults: [{ $status }] }] }' >$file`,
+    jq -n --arg status $status '{ success: ($status == "passed"), testResults: [{ $status, assertionResults: [{ $status, fullName: "it heals", failureMessages: ["h2 is behind"] }] }] }' >$file`,
   );
+}
+
+test('a suite names its failed tests when it ends, because the run may be cut off', () => {
+  fakeJest();
+  expect(run('lab', 'cluster').said).toMatch(
+    /✗ cluster: it heals: h2 is behind .*✗ cluster: \d+ s/,
+  );
+});
+
+test('--resume runs only what has not passed, and counts all', () => {
+  fakeJest();
   expect(run('lab', 'drill').said).toMatch(/✗ drill.* 4 passed, 1 failed$/);
   expect(run('lab --resume', 'cluster').said).toMatch(
     /cluster: in the earlier run.* 5 passed, 0 failed$/,

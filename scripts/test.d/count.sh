@@ -41,6 +41,13 @@ count_jest() {
   failed=$((failed + ${#failures[@]} - before))
 }
 
+# print_failures NAME FILE: counts nothing. A run that hits a time limit never reaches its report.
+print_failures() {
+  local line passed=0 failed=0 failures=() skipped=()
+  count_jest "$@"
+  for line in "${failures[@]}"; do printf '✗ %s\n' "$line"; done
+}
+
 # add_lines LIST NAME FILE FILTER: adds what the filter makes of each test file's result.
 add_lines() {
   local -n list=$1

@@ -65,6 +65,7 @@ run_suite() {
   else
     jest "$name" "$results/$name.json" "${files[@]}" >"$log" 2>&1 || grep -v '^PASS ' "$log"
   fi
+  has_passed "$name" || print_failures "$name" "$results/$name.json"
   say "$(has_passed "$name" && echo ✓ || echo ✗) $name: $((SECONDS - began)) s"
 }
 
