@@ -141,8 +141,13 @@ test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', 
 });
 
 test('three faults at once raise their alerts, and none stays after their end', async () => {
+  // The Swarm may still time out just after the previous test has thawed a manager.
   const scale = (count: number) =>
-    lab.sh('h1', `docker service scale -d krillmanager-krill=${count} >/dev/null`);
+    eventually(
+      () => lab.sh('h1', `docker service scale -d krillmanager-krill=${count}`),
+      () => true,
+      minute,
+    );
   // The agent restarts it, so it has to be stopped again.
   const stopped = new AbortController();
   const holdKrillsync = async (): Promise<void> => {
