@@ -8,6 +8,7 @@ import { History } from '../drill/history.ts';
 import { seeded } from '../drill/random.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
+import { scaleKrill } from '../proof/outages.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
 import { testIfFull } from '../test-if-full.ts';
@@ -142,12 +143,7 @@ test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', 
 
 test('three faults at once raise their alerts, and none stays after their end', async () => {
   // The Swarm may still time out just after the previous test has thawed a manager.
-  const scale = (count: number) =>
-    eventually(
-      () => lab.sh('h1', `docker service scale -d krillmanager-krill=${count}`),
-      () => true,
-      minute,
-    );
+  const scale = (count: number) => eventually(() => scaleKrill(cluster, count), Boolean, minute);
   // The agent restarts it, so it has to be stopped again.
   const stopped = new AbortController();
   const holdKrillsync = async (): Promise<void> => {

@@ -40,20 +40,20 @@ export const noGlusterd: Outage = {
   end: everywhere('systemctl start glusterd'),
 };
 
-const scale = ({ lab }: Cluster, count: number): Promise<string> =>
+export const scaleKrill = ({ lab }: Cluster, count: number): Promise<string> =>
   lab.sh('h1', `docker service scale -d krillmanager-krill=${count} >/dev/null && echo done`);
 
 export const noKrill: Outage = {
   name: 'Krill',
   begin: async (cluster) => {
-    await scale(cluster, 0);
+    await scaleKrill(cluster, 0);
     const krill = async () => (await cluster.status('h1')).krill.node;
     await eventually(krill, (node) => node === null, patienceMs);
   },
   // After an outage of the Swarm, a manager may refuse for a moment.
   end: (cluster) =>
     eventually(
-      () => scale(cluster, 1),
+      () => scaleKrill(cluster, 1),
       (said) => said !== '',
       patienceMs,
     ),

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from './cluster.ts';
+import { scaleKrill } from './outages.ts';
 import { eventually } from './until.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-third-party', net: '10.64.0', net6: 'fd64::' };
@@ -60,16 +61,14 @@ describe("a CA that publishes in a third party's repository", () => {
   );
 
   test('stays ready while Krill is away', async () => {
-    const scale = (count: number) =>
-      lab.sh('h1', `docker service scale -d krillmanager-krill=${count} >/dev/null`);
-    await scale(0);
+    await scaleKrill(cluster, 0);
     await eventually(
       () => asked('h2', 'krill.lab', '/health'),
       (code) => code === '503',
       60_000,
     );
     expect(await lab.sh('h2', 'curl -s http://127.0.0.1:9655/ready')).toContain('"ready":true');
-    await scale(1);
+    await scaleKrill(cluster, 1);
     await cluster.wellAgain('h1', 120_000);
   });
 });
