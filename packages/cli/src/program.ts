@@ -299,7 +299,7 @@ function addRoas(program: Command, add: Add): void {
   ];
   add(roas, 'apply', membersOnly, [...ofApply, dryRun, yes, noInput, json], roasApply)
     .description('make the CAs that the file names equal to it')
-    .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV");
+    .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON");
 }
 
 function addConfig(program: Command, add: Add): void {

@@ -39,6 +39,7 @@ export * from './model/next-steps.ts';
 export type * from './model/node-facts.ts';
 export * from './model/node-status.ts';
 export * from './model/notification.ts';
+export * from './model/prefixes.ts';
 export * from './model/release-change.ts';
 export * from './model/repository-uris.ts';
 export * from './model/role.ts';

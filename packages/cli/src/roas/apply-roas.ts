@@ -7,10 +7,12 @@ import {
   UserError,
   until,
   usageError,
+  withinResources,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 import { type BgpCheck, checkBgp, describeBgp, notChecked } from './check-bgp.ts';
 import {
+  describeComments,
   describeStep,
   type ObservedCa,
   type ObservedCas,
@@ -19,9 +21,8 @@ import {
   stepTitle,
   updateOf,
 } from './plan-roas.ts';
-import { withinResources } from './prefixes.ts';
 import { readRoas } from './read-roas.ts';
-import type { RoaFile } from './roa-csv.ts';
+import type { RoaFile } from './roa-rows.ts';
 import { awaitRoas, compareServed, type WantedRoas } from './served-roas.ts';
 
 /**
@@ -43,13 +44,16 @@ export async function applyRoas(
   const wanted = { rows: file.rows, observed, settings };
   const { surplus, differing, elsewhere, removal } = await compareServed(context, wanted);
   const bgp = await checkRoutes(context, steps, wanted);
-  const plan = { version: 1, steps, bgp, removal };
+  const plan = { version: 1, steps, bgp, removal, commentLines: file.commentLines };
   const loss = `relying parties would lose ${removal.lost} of ${removal.of} payloads, which is above the hold's limits`;
+  const comments = describeComments(file);
   const effects = [
+    ...(steps.length > 0 ? comments : []),
     ...bgp.flatMap((check) => describeBgp(check).map((line) => `BGP, CA ${check.ca}: ${line}`)),
     ...(removal.aboveLimits ? [`! ${loss}: --yes needs --allow-removal`] : []),
   ];
   const text = [...steps.flatMap(describeStep), ...effects].join('\n');
+  if (steps.length === 0) for (const line of comments) say(line);
   if (options.dryRun) return print(plan, `${text || 'nothing to do'}\n`);
   if (text !== '') {
     say(text);

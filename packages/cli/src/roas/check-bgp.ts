@@ -1,7 +1,6 @@
-import { messageOf } from '@krillmanager/core';
+import { coveringPrefixes, messageOf } from '@krillmanager/core';
 import type { BgpEntry, KrillApi } from '@krillmanager/krill-api';
 import type { ObservedCa, RoaStep } from './plan-roas.ts';
-import { coveringPrefixes } from './prefixes.ts';
 import { payloadOf, type Roa, roaText } from './roa.ts';
 
 export interface BgpCheck {

@@ -1,5 +1,3 @@
-import { isUtf8 } from 'node:buffer';
-import { encodingOf } from '@krillmanager/core';
 import { CsvError, parse } from 'csv-parse/sync';
 
 export interface CsvRecord {
@@ -7,34 +5,35 @@ export interface CsvRecord {
   readonly line: number;
   /** Null if its quotes are wrong. */
   readonly fields: readonly string[] | null;
+  /** It begins with "#", outside of quotes. */
+  readonly hasHash: boolean;
 }
 
-/** Unlike `decodeText`, it keeps every character, because comments must come back unchanged. */
-export function decodeCsv(bytes: Uint8Array): string {
-  const encoding = encodingOf(bytes);
-  // Excel's plain "CSV" is in the code page of Windows.
-  const isLegacy = encoding === 'utf-8' && !isUtf8(bytes);
-  return new TextDecoder(isLegacy ? 'windows-1252' : encoding).decode(bytes);
-}
-
-/** "#REF!" and "#N/A" are a spreadsheet's errors. To skip such a row would remove its ROA. */
-const remark = /^\s*#(?![A-Z/0]+[!?]|N\/A)/;
+const quoteInComment = new Error('a quote in a comment has taken in further lines');
 
 /**
- * The records without empty rows and remarks. Quotes are strict: an open one would swallow the next
- * rows, and so remove their ROAs. After a wrong one, it goes on with the next line.
+ * The records without empty rows. Quotes are strict: an open one would swallow the next rows, and so
+ * remove their ROAs. After a wrong one, it goes on with the next line.
+ * @param isComment is asked for lines that begin with "#". A comment ends with its line
  */
-export function readRecords(text: string, delimiter: string): readonly CsvRecord[] {
+export function readRecords(text: string, delimiter: string, isComment: (line: string) => boolean) {
   const bytes = Buffer.from(text);
   // The parser's own count takes a quoted CRLF for two lines.
   const ends = [...bytes.toString('latin1').matchAll(/\r\n?|\n/g)];
   const starts = [0, ...ends.map((end) => end.index + end[0].length)];
   const startOf = (line: number): number => starts[line - 1] ?? bytes.length;
   const records: CsvRecord[] = [];
+  const commentLines: number[] = [];
   let line = 1;
+  const hashedLine = (): string | null => {
+    const whole = bytes.toString('utf8', startOf(line), startOf(line + 1)).trim();
+    return whole.startsWith('#') ? whole : null;
+  };
   const add = (fields: CsvRecord['fields']): void => {
-    const isRemark = remark.test(bytes.toString('latin1', startOf(line), startOf(line + 1)));
-    if (!isRemark && !fields?.every((field) => field === '')) records.push({ line, fields });
+    const hashed = hashedLine();
+    if (hashed !== null && isComment(hashed)) commentLines.push(line);
+    else if (!fields?.every((field) => field === ''))
+      records.push({ line, fields, hasHash: hashed !== null });
   };
   for (; startOf(line) < bytes.length; line += 1) {
     const offset = startOf(line);
@@ -45,15 +44,17 @@ export function readRecords(text: string, delimiter: string): readonly CsvRecord
         relax_column_count: true,
         trim: true,
         on_record: (fields, read) => {
+          const hashed = startOf(line + 1) < offset + read.bytes ? hashedLine() : null;
+          if (hashed !== null && isComment(hashed)) throw quoteInComment;
           add(fields);
           while (startOf(line) < offset + read.bytes) line += 1;
           return null;
         },
       });
     } catch (error) {
-      if (!(error instanceof CsvError)) throw error;
+      if (error !== quoteInComment && !(error instanceof CsvError)) throw error;
       add(null);
     }
   }
-  return records;
+  return { records, commentLines };
 }

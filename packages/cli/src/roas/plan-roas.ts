@@ -1,7 +1,7 @@
-import { NodeErrors, printable, UserError } from '@krillmanager/core';
+import { count, NodeErrors, printable, UserError } from '@krillmanager/core';
 import type { RoaUpdate } from '@krillmanager/krill-api';
 import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
-import type { RoaFile } from './roa-csv.ts';
+import type { RoaFile } from './roa-rows.ts';
 
 export interface ObservedCa {
   readonly present: readonly Roa[];
@@ -61,7 +61,7 @@ export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep
     'nothing was changed; correct these rows, and run the command again',
     wrong
       .sort((a, b) => a.line - b.line)
-      .map(({ line, why }) => new UserError(`line ${line}: ${why}`, { exitCode: 2 })),
+      .map(({ line, why }) => new UserError(`${file.unit} ${line}: ${why}`, { exitCode: 2 })),
   );
 }
 
@@ -76,6 +76,15 @@ export const updateOf = ({ added, removed, commented }: RoaStep): RoaUpdate => (
 
 export const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
   `CA ${ca}: ${added.length} to add, ${removed.length} to remove, ${commented.length} with another comment`;
+
+const mostNamed = 10;
+
+/** A row that is commented out loses its ROA, so the operator should see what was skipped. */
+export function describeComments({ commentLines: lines }: RoaFile): readonly string[] {
+  if (lines.length === 0) return [];
+  const named = `${lines.slice(0, mostNamed).join(', ')}${lines.length > mostNamed ? ', …' : ''}`;
+  return [`Skipped as comments: ${count(lines.length, 'line')} (${named})`];
+}
 
 export const describeStep = (step: RoaStep): readonly string[] => [
   stepTitle(step),

@@ -5,7 +5,8 @@ import { mebibyte, messageOf, UserError, usageError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import { parseRoaText, type Roa } from './roa.ts';
-import { parseCsv, type RoaFile } from './roa-csv.ts';
+import { parseRoaList } from './roa-list.ts';
+import type { RoaFile } from './roa-rows.ts';
 
 /** The configured ROAs of a CA. Krill need not run. @param data Krill's data directory */
 export async function readRoas(data: string, ca: string): Promise<readonly Roa[]> {
@@ -28,8 +29,8 @@ const largestMiB = 16;
 export async function readRoaFile(file: string, ca: string | undefined): Promise<RoaFile> {
   const end = largestMiB * mebibyte;
   const bytes = await buffer(createReadStream(file, { end })).catch((cause: unknown) => {
-    throw usageError(`cannot read ${file}: ${errorCode(cause)}`, 'name a CSV file', cause);
+    throw usageError(`cannot read ${file}: ${errorCode(cause)}`, 'name a CSV or JSON file', cause);
   });
-  if (bytes.length <= end) return parseCsv(bytes, ca);
+  if (bytes.length <= end) return parseRoaList(bytes, ca);
   throw usageError(`${file} is larger than ${largestMiB} MiB`, 'use one file for each CA');
 }

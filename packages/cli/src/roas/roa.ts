@@ -1,6 +1,5 @@
-import { printable } from '@krillmanager/core';
+import { prefixBits, printable } from '@krillmanager/core';
 import type { RoaPayload } from '@krillmanager/krill-api';
-import { prefixBits } from './prefixes.ts';
 
 /** One row of the file. */
 export interface Roa extends RoaPayload {

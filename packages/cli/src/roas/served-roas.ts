@@ -6,6 +6,7 @@ import {
   awaitServed,
   type ClusterSettings,
   count,
+  coveringPrefixes,
   messageOf,
   onChange,
   onVolume,
@@ -18,7 +19,6 @@ import { readSnapshotPath } from '@krillmanager/node/read-reports';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import type { ObservedCas } from './plan-roas.ts';
-import { coveringPrefixes } from './prefixes.ts';
 import { parseRoaText, type Roa, roaText } from './roa.ts';
 
 export interface WantedRoas {

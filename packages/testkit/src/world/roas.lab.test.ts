@@ -123,6 +123,24 @@ test("a validator's file keeps the comments", async () => {
   expect(await exported(`--ca ${a}`)).toEqual([header, ...rowsOf(0, 19)]);
 });
 
+test('the JSON of export and of krillc changes nothing', async () => {
+  const lists = [
+    (await run('roas export --json')).stdout,
+    krillc(`--format json roas list --ca ${a}`),
+  ];
+  for (const list of lists)
+    expect((await apply([list], `--ca ${a} --dry-run`)).stdout).toBe('nothing to do\n');
+  await expect(apply([krillc(`roas list --ca ${a}`)])).rejects.toThrow('"krillc roas list"');
+});
+
+test('the plan counts the lines that it takes for comments', async () => {
+  const lines = ['# ours', ...usual.map((row, at) => (at === 1 ? `#${row}` : row))];
+  expect((await apply(lines, '--dry-run')).stdout).toMatch(
+    /1 to remove.*Skipped as comments: 2 lines \(1, 3\)/s,
+  );
+  expect((await apply(lines, '--dry-run --json')).json.commentLines).toEqual([1, 3]);
+});
+
 test('rows that Krill would refuse are named with the malformed ones, and nothing changes', async () => {
   const rows = [
     `${a},1,10.0.0.0/24,,`,

@@ -1,3 +1,5 @@
+declare const URL: new (url: string) => { readonly hostname: string };
+
 /** IPv6 as in RFC 5952. */
 export const canonicalAddress = (address: string): string =>
   address.includes(':') ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
@@ -31,19 +33,31 @@ export function coveringPrefixes(given: readonly { readonly prefix: string }[]) 
   };
 }
 
-/** @param resources as Krill lists them: "192.0.2.0/24, 10.0.0.0-10.0.2.255" */
-export function withinResources(resources: string): (prefix: string) => boolean {
-  const ranges = resources
-    .split(/[\s,]+/)
-    .filter(Boolean)
-    .map(rangeOf);
-  return (prefix) => {
-    const { first, last } = rangeOf(prefix);
+const blocksOf = (resources: string): readonly string[] =>
+  resources.split(/[\s,]+/).filter(Boolean);
+
+/** @param resources as Krill lists them: "192.0.2.0/24, 10.0.0.0-10.0.2.255, AS1-AS9" */
+export function withinResources(resources: string): (block: string) => boolean {
+  const ranges = blocksOf(resources).map(rangeOf);
+  return (block) => {
+    const { first, last } = rangeOf(block);
     return ranges.some((range) => range.first <= first && last <= range.last);
   };
 }
 
+/** As Krill writes it. */
+export type ResourceSet = Readonly<Record<'asn' | 'ipv4' | 'ipv6', string>>;
+
+export const resourcesText = ({ asn, ipv4, ipv6 }: ResourceSet): string =>
+  [asn, ipv4, ipv6].filter(Boolean).join(', ');
+
+export const containsResources = (outer: ResourceSet, inner: ResourceSet): boolean =>
+  blocksOf(resourcesText(inner)).every(withinResources(resourcesText(outer)));
+
+const blockBits = (end: string): string =>
+  end.startsWith('AS') ? `A${Number(end.slice(2)).toString(2).padStart(32, '0')}` : prefixBits(end);
+
 function rangeOf(block: string) {
-  const [from = '', to = from] = block.split('-').map(prefixBits);
+  const [from = '', to = from] = block.split('-').map(blockBits);
   return { first: from.padEnd(129, '0'), last: to.padEnd(129, '1') };
 }

@@ -1,0 +1,116 @@
+import { isIP } from 'node:net';
+import { canonicalAddress, prefixBits, printable, typedWord, usageError } from '@krillmanager/core';
+import { type Roa, roaText } from './roa.ts';
+
+/** Ours, and those of validators and RIRs, without case and punctuation. */
+const columnNames = {
+  ca: /^ca$/,
+  asn: /^(asn?|asnumber|origin(asn?)?)$/,
+  prefix: /^(ip)?prefix$/,
+  max_length: /^max(imum|imal)?(prefix)?len(gth)?$/,
+  comment: /^comments?$/,
+};
+export type Column = keyof typeof columnNames;
+export const columns = Object.keys(columnNames) as Column[];
+
+export function columnOf(name: string): Column | undefined {
+  const plain = name.toLowerCase().replaceAll(/[\W_]/g, '');
+  return columns.find((column) => columnNames[column].test(plain));
+}
+
+export const formHint = `nothing was changed; save it as CSV that begins with ${columns.join()}`;
+
+export type Cells = Partial<Record<Column, string>>;
+
+/** What a reader of CSV or JSON finds. */
+export interface RoaTable {
+  /** What `line` counts, from 1. */
+  readonly unit: 'line' | 'entry';
+  readonly columns: readonly Column[];
+  /** A text says what is wrong with the row. */
+  readonly rows: readonly { readonly line: number; readonly cells: Cells | string }[];
+  readonly commentLines: readonly number[];
+}
+
+export interface RoaFile extends Pick<RoaTable, 'unit' | 'commentLines'> {
+  readonly rows: readonly (Roa & { readonly line: number })[];
+  readonly wrong: readonly { readonly line: number; readonly why: string }[];
+  /** It has the column. */
+  readonly hasComments: boolean;
+}
+
+/**
+ * @param ca the CA of all rows. If the file names CAs, only the rows of this one count
+ * @throws UserError (usage) if a column is missing
+ */
+export function parseRows(table: RoaTable, ca: string | undefined): RoaFile {
+  const { unit, commentLines } = table;
+  checkColumns(table, ca);
+  const givenCa = table.columns.includes('ca') ? undefined : ca;
+  const rows = new Map<string, RoaFile['rows'][number]>();
+  const wrong: RoaFile['wrong'][number][] = [];
+  let hasOthers = false;
+  for (const { line, cells } of table.rows) {
+    const roa = typeof cells === 'string' ? cells : parseRow(cells, givenCa);
+    if (typeof roa === 'string') wrong.push({ line, why: roa });
+    else if (ca !== undefined && roa.ca !== ca) hasOthers = true;
+    else {
+      const key = `${roa.ca} ${roaText(roa)}`;
+      const first = rows.get(key) ?? { ...roa, line };
+      if (first.comment === roa.comment) rows.set(key, first);
+      else wrong.push({ line, why: `${unit} ${first.line} has this ROA with another comment` });
+    }
+  }
+  if (hasOthers && rows.size + wrong.length === 0) {
+    throw usageError(`the file has no row of CA ${ca}`, 'nothing was changed; correct --ca');
+  }
+  const hasComments = table.columns.includes('comment');
+  return { unit, commentLines, rows: [...rows.values()], wrong, hasComments };
+}
+
+/** As Krill writes it: "2001:db8::/32-48". */
+export const hasMaxLength = ({ prefix = '' }: Cells): boolean => /\/\d+[-–]\d/.test(prefix);
+
+function checkColumns({ columns: found, rows }: RoaTable, ca: string | undefined): void {
+  const twice = columns.find((column) => found.indexOf(column) !== found.lastIndexOf(column));
+  if (twice) throw usageError(`the file has the column "${twice}" twice`, formHint);
+  // If max_length were optional, a typo in its name would make more specific routes invalid.
+  const isInPrefix = rows.some(({ cells }) => typeof cells !== 'string' && hasMaxLength(cells));
+  const needed = ['asn', 'prefix', ...(isInPrefix ? [] : ['max_length' as const])] as const;
+  const missing = needed.find((each) => !found.includes(each));
+  if (missing) throw usageError(`the file has no column "${missing}"`, formHint);
+  if (ca !== undefined || found.includes('ca')) return;
+  throw usageError('the file has no column "ca"', 'nothing was changed; name the CA with --ca');
+}
+
+const quoted = (value = ''): string => `"${printable(value).slice(0, 60)}"`;
+const word = (cell = ''): string => typedWord(cell).replace(/^'/, '');
+
+/** @returns the ROA, or what is wrong */
+export function parseRow(cells: Cells, givenCa?: string): Roa | string {
+  const ca = givenCa ?? word(cells.ca);
+  if (ca === '') return 'it names no CA';
+  // With --ca, it would be skipped as a row of another CA.
+  if (ca.startsWith('#'))
+    return `${quoted(ca)} is not the name of a CA; a comment begins with "# "`;
+  const asn = Number(/^(?:AS ?)?(\d+)$/i.exec(word(cells.asn))?.[1]);
+  if (!(asn < 2 ** 32)) return `${quoted(cells.asn)} is not an ASN, such as 64496 or AS64496`;
+
+  const given = word(cells.prefix);
+  if (isIP(given))
+    return `${quoted(given)} is not a prefix: its length belongs in the same field, as in 192.0.2.0/24`;
+  const [, address = '', digits, upTo] = /^([\da-f.:]+)\/(\d+)(?:[-–](\d+))?$/i.exec(given) ?? [];
+  const [length, width] = [Number(digits), isIP(address) === 4 ? 32 : 128];
+  if (!isIP(address) || length > width)
+    return `${quoted(cells.prefix)} is not a prefix, such as 192.0.2.0/24`;
+  const prefix = `${canonicalAddress(address)}/${length}`;
+  if (prefixBits(address).includes('1', 1 + length)) return `${prefix} has host bits set`;
+
+  const longest = word(cells.max_length) || (upTo ?? `${length}`);
+  const max_length = Number(/^\/?(\d+)(?:\.0+)?$/.exec(longest)?.[1]);
+  if (!(length <= max_length && max_length <= width))
+    return `max_length ${quoted(longest)} is not a number from ${length} to ${width}`;
+  if (upTo !== undefined && Number(upTo) !== max_length)
+    return `max_length ${max_length} differs from that in ${quoted(given)}`;
+  return { ca, asn, prefix, max_length, comment: cells.comment ?? '' };
+}
