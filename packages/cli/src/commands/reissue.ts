@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { reissueOnly, reissuePace, timeText } from '@krillmanager/core';
+import { count, reissueOnly, timeText } from '@krillmanager/core';
+import { countReissued, type Manifests } from '../restore/count-reissued.ts';
 import { describeOthers } from '../restore/describe-others.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
@@ -23,16 +24,23 @@ export async function reissueCommand(context: Context): Promise<number> {
     (line) => `After a revert, ${line}.`,
   );
   if (options.dryRun && !options.json) machine.stdout.write(`${[...lost, ...toTell].join('\n')}\n`);
+  let before: Manifests = new Map();
   return changeCluster(context, {
     name: 'reissue',
     scope: reissueOnly(randomUUID(), others.withParents),
     desired: () => presentCluster(machine),
     planFields: { others },
-    confirm: () => context.confirm({ what: 'Reissuing all manifests', lost, word: 'reissue' }),
+    confirm: async () => {
+      await context.confirm({ what: 'Reissuing all manifests', lost, word: 'reissue' });
+      before = await machine.manifests();
+    },
     isConfirmed: () => true,
-    finish: (_desired, steps) =>
-      print({ event: 'finished', ok: true, steps, others }, `${[goesOn, ...toTell].join('\n')}\n`),
+    finish: async (_desired, steps) => {
+      const cas = await countReissued(before, machine);
+      const done = `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
+      const goesOn = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
+      const lines = [done, ...(cas.left > 0 ? [goesOn] : []), ...toTell];
+      print({ event: 'finished', ok: true, steps, others, cas }, `${lines.join('\n')}\n`);
+    },
   });
 }
-
-const goesOn = `Reissued. Beyond ${reissuePace.cas} CAs, Krill goes on by itself, and "krillmanager status" counts those that are left.`;

@@ -23,7 +23,10 @@ export function describeOthers(
       withParents,
       'if a parent has a newer key of CA %, its certificates are revoked and issued anew',
     ],
-    [publishers, 'the publishers % are set back, too: tell them to run "krillc bulk sync"'],
+    [
+      publishers,
+      'the publishers % are set back, too: tell them to publish all their objects again. In Krill, that is "krillc bulk sync"; in rpkid, "rpkic force_publication"',
+    ],
     [
       children,
       'the child CAs % are set back, too: tell them to remove this parent and to add it again, if they have rolled a key since',

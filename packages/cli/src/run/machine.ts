@@ -54,6 +54,7 @@ import { pino } from 'pino';
 import { auditHere } from '../audit/audit-here.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
+import { readManifests } from '../restore/count-reissued.ts';
 import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
 import { rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
@@ -141,6 +142,7 @@ function openParts(machine: Machine) {
     checkData,
     otherParties: (address: string) =>
       findOtherParties(`${paths.volume}/${onVolume.krillData}`, address),
+    manifests: () => readManifests(`${paths.volume}/${onVolume.krillData}`),
     rehearseData: rehearseHere(machine),
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>

@@ -138,6 +138,7 @@ export function simulatedMachine(
     orderAcme: async () => 'the simulated cluster has no ACME server',
     rejoinParents: async () => undefined,
     otherParties: async () => ({ withParents: [], children: [], publishers: [] }),
+    manifests: async () => new Map(),
     checkData: async () => [],
     rehearseData: async ({ data }) => {
       await checkManifests(data);

@@ -179,7 +179,7 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
     onLook: (answers) => {
       if (heldTogether(answers) === null) return;
       throw new UserError(
-        'Krill has reissued, but the nodes hold an update that removes many objects',
+        'the nodes serve no new manifests, because they hold an update that removes many objects',
         { hint },
       );
     },
