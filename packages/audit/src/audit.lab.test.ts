@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import {
+  auditFaults,
   auditFindings,
   type CaAudit,
   hourMs,
@@ -323,6 +324,21 @@ test('a prefix that the parent has taken away is missing', async () => {
   stored.classes[1].keys.current_set.signing_cert.uri = `${repository}testbed/0/gone.cer`;
   writeFileSync(file, JSON.stringify(stored));
   expect((await ofCa(belowRir(tree, data))).resourcesChanged).toBe(false);
+});
+
+test('an ASPA with AS0 beside providers is named, with a command that repairs it', async () => {
+  // Debian 12's rpki-client rejects all ASPAs, so this does not ask whether one is valid.
+  const named = async () =>
+    auditFaults(await bed.audit(later)).filter(({ what }) => what.includes('AS0 beside'));
+  bed.krillc('aspas add --ca testbed --aspa', 'AS64497 => AS0, AS9');
+  const [fault] = await eventually(named, ({ length }) => length > 0, 2 * minuteMs);
+  expect(fault).toMatchObject({
+    code: 'objects-invalid',
+    what: expect.stringContaining('the ASPA AS64497 => AS0, AS9 is not valid'),
+  });
+  bed.krillc(/"krillc (.*)"/.exec(fault?.what ?? '')?.[1] ?? '');
+  expect(await named()).toEqual([]);
+  bed.krillc('aspas remove --ca testbed --customer AS64497');
 });
 
 test("ASPAs, router keys and suspensions are the same in Krill's commands and in its snapshot", async () => {

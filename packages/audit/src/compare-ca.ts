@@ -6,6 +6,7 @@ import {
   interruptedChange,
 } from '@krillmanager/core';
 import type { CaConfiguration, CertifiedKey } from '@krillmanager/krill-data';
+import { findAs0BesideProviders } from './aspa-as0.ts';
 import type { Followed } from './follow-key.ts';
 import { aspaText, isCovered, kindOf } from './payload-text.ts';
 import { iso } from './publication-point.ts';
@@ -116,6 +117,8 @@ function findDifferences(ca: Ca, configured: ReadonlySet<string>, judge: Judge):
   return [...configured.union(takenFrom)].map((payload) => {
     const keys = takenFrom.get(payload)?.map(({ key }) => key) ?? [];
     const [first] = keys;
+    const flaw = configured.has(payload) ? findAs0BesideProviders(payload, ca.handle) : null;
+    if (flaw !== null) return { payload, state: 'missing', ...flaw };
     if (first === undefined) return findLacking(payload);
     if (!configured.has(payload)) {
       return differs(payload, first, unlessLatest(first, 'extra', 'it is still published'));

@@ -65,7 +65,9 @@ function nameCas(cas: readonly CaAudit[]): string {
   return `CA ${cas[0]?.handle}${others > 0 ? ` (and ${count(others, 'more CA')})` : ''}`;
 }
 
-function describeDifference({ noun, missing, extra, why }: AuditDifference): string {
+function describeDifference({ noun, reason, missing, extra, why }: AuditDifference): string {
+  // Relying parties may well have it, and that does the harm.
+  if (reason === 'as0') return `the ASPA ${missing[0]} is not valid: ${why}`;
   if (missing.length > 0) {
     return `relying parties lack ${count(missing.length, noun)}, such as ${missing[0]}: ${why}`;
   }

@@ -7,6 +7,7 @@ export const auditReasons = [
   'parent',
   'no-certificate',
   'object',
+  'as0',
   'cannot-sign',
   'unpublished',
   'interrupted',
