@@ -1,9 +1,11 @@
 // The parts of Krill 0.16's answers that we use.
 
+import type { ResourceSet } from '@krillmanager/core';
+
 export interface CaInfo {
   readonly repo_info: object | null;
   readonly parents: readonly { readonly handle: string }[];
-  readonly resources: { readonly ipv4: string; readonly ipv6: string };
+  readonly resources: ResourceSet;
   readonly resource_classes: Readonly<Record<string, ResourceClass>>;
   readonly children: readonly unknown[];
 }
@@ -19,6 +21,17 @@ interface ActiveKey {
     readonly key: string;
     readonly validity: { readonly not_after: string };
   };
+}
+
+export interface ChildInfo {
+  readonly state: 'active' | 'suspended';
+  readonly entitled_resources: ResourceSet;
+}
+
+/** It also has the child's identity, and its key. */
+export interface ExportedChild {
+  readonly name: string;
+  readonly resources: ResourceSet;
 }
 
 export interface RoaPayload {

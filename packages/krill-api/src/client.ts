@@ -2,7 +2,9 @@ import type {
   BgpEntry,
   CaInfo,
   CaIssues,
+  ChildInfo,
   Exchanges,
+  ExportedChild,
   ParentContact,
   ParentStatus,
   RepositoryDetails,
@@ -47,6 +49,17 @@ export function krillApi(send: KrillTransport) {
     sync: (ca: string, whom: 'parents' | 'repo') => post(`cas/${ca}/sync/${whom}`),
     repository: (ca: string) => get<RepositoryDetails>(`cas/${ca}/repo`),
     repositoryStatus: (ca: string) => get<Exchanges>(`cas/${ca}/repo/status`),
+
+    child: (ca: string, child: string) => get<ChildInfo>(`cas/${ca}/children/${child}`),
+    suspendChild: (ca: string, child: string, suspend: boolean) =>
+      post(`cas/${ca}/children/${child}`, { suspend }),
+    /** Only for a CA with one resource class, and a child with one certificate. */
+    exportChild: (ca: string, child: string) =>
+      get<ExportedChild>(`cas/${ca}/children/${child}/export`),
+    importChild: (ca: string, child: ExportedChild) =>
+      post(`cas/${ca}/children/${child.name}/import`, child),
+    removeChild: (ca: string, child: string) =>
+      send(`/api/v1/cas/${ca}/children/${child}`, 'DELETE'),
 
     parentStatuses: (ca: string) =>
       get<Readonly<Record<string, ParentStatus>>>(`cas/${ca}/parents`),

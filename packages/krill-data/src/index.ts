@@ -18,6 +18,7 @@ export {
   listCas,
 } from './cas.ts';
 export { checkData } from './check-data.ts';
+export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { findEmptyFiles } from './empty-files.ts';
 export { readNotification, snapshotBytes } from './published-files.ts';
 export {

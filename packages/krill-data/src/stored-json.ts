@@ -23,16 +23,29 @@ function keepLargeNumber(_key: string, value: unknown, found?: { source?: string
  * @param file names it in an error
  * @throws UnknownData
  */
-export function parseStored<T>(text: string, schema: ZodType<T>, file: string): T {
+export const parseStored = <T>(text: string, schema: ZodType<T>, file: string): T =>
+  parse(text, schema, file, /\d{16}/.test(text) ? keepLargeNumber : undefined).whole;
+
+/** The same for a file that is only read: quicker, and with only the fields of the schema. */
+export const readStored = <T>(text: string, schema: ZodType<T>, file: string): T =>
+  parse(text, schema, file).named;
+
+function parse<T>(
+  text: string,
+  schema: ZodType<T>,
+  file: string,
+  reviver?: typeof keepLargeNumber,
+) {
   let value: unknown;
   try {
-    value = JSON.parse(text, /\d{16}/.test(text) ? keepLargeNumber : undefined);
+    value = JSON.parse(text, reviver);
   } catch {
     throw new UnknownData(file, 'it is no JSON');
   }
-  const [issue] = schema.safeParse(value).error?.issues ?? [];
-  if (issue === undefined) return value as T;
-  throw new UnknownData(file, `${issue.path.join('.') || 'its content'} is missing or unknown`);
+  const result = schema.safeParse(value);
+  if (result.success) return { whole: value as T, named: result.data };
+  const path = result.error.issues[0]?.path.join('.');
+  throw new UnknownData(file, `${path || 'its content'} is missing or unknown`);
 }
 
 /** With Krill's own indentation. */

@@ -19,6 +19,8 @@ export function placesBelow(root: string) {
     former: join(guard, 'former.json'),
     reissueOrder: join(guard, 'reissue-order.json'),
     reissue: join(guard, 'reissue.json'),
+    /** Exists between the two calls that repair a child. */
+    childRepair: join(guard, 'child-repair.json'),
     trustAnchor: join(krill, 'ta'),
     childRequest: join(guard, 'child-request.xml'),
     publisherRequest: join(guard, 'publisher-request.xml'),

@@ -14,6 +14,7 @@ import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
 import { Reissuer } from './reissue/reissuer.ts';
 import type { Supervision, Task } from './supervision.ts';
+import { StaleSuspensions } from './suspensions/stale-suspensions.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
 import { watchKrill } from './watch-krill.ts';
@@ -50,19 +51,22 @@ export async function runKrill(
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const publishes = task.settings.krill.mode !== 'third-party';
   const reissuer = new Reissuer({ ...supervision, publishes }, over);
+  const suspensions = new StaleSuspensions(supervision, over);
   const watched = watchKrill(supervision, task, over, async () => {
-    const { faults, notes } = reissuer.findings;
-    return { faults, notes: [...notes, ...(await dump.notes())] };
+    const found = [reissuer.findings, suspensions.findings];
+    const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
+    return { faults: found.flatMap((each) => each.faults), notes };
   });
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
   const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
   const reissued = failure === undefined ? reissuer.run(supervision.lookEveryMs) : null;
+  const repaired = failure === undefined ? suspensions.run(supervision.lookEveryMs) : null;
   const { code, how } = await krill.ended;
   keeper.lost.throwIfAborted();
   if (failure !== undefined) throw unfinished(failure, task);
-  await Promise.all([watched, caWatched, reissued]);
+  await Promise.all([watched, caWatched, reissued, repaired]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;

@@ -368,6 +368,10 @@ const table = {
     means: 'Krill has the objects of a CA, but not its directory',
     manual: 'troubleshooting.md#the-directory-of-a-ca-is-missing',
   },
+  'child-certificate-lost': {
+    means: 'A child that was suspended once has no certificate, and the repair fails',
+    manual: 'host-a-customer.md#after-a-suspension',
+  },
   'ca-exchange-fails': {
     means: 'A CA does not reach its parent or repository',
     manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',

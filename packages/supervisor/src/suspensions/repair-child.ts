@@ -1,0 +1,125 @@
+import { rm } from 'node:fs/promises';
+import {
+  containsResources,
+  dayMs,
+  field,
+  messageOf,
+  recordOf,
+  resourcesText,
+} from '@krillmanager/core';
+import { writeDurably } from '@krillmanager/host';
+import type { ExportedChild } from '@krillmanager/krill-api';
+import type { StaleSuspension } from '@krillmanager/krill-data';
+import { readGuarded } from '../records.ts';
+import type { Supervision } from '../supervision.ts';
+
+export type Repairer = Pick<Supervision, 'places' | 'api' | 'say'>;
+
+/** A repair is two calls, and the child has no certificate between them. So it is stored first. */
+interface Repair {
+  readonly ca: string;
+  readonly child: string;
+  /** Null if the child is suspended and unsuspended. Otherwise it is removed and imported. */
+  readonly exported: ExportedChild | null;
+}
+
+const repairSchema = recordOf<Repair>(() => ({
+  ca: field.text,
+  child: field.text,
+  exported: field.object({ name: field.text, resources: field.object() }).nullable(),
+}));
+
+/** Why Krill's API allows no repair. */
+export interface Obstacle {
+  readonly why: string;
+  readonly todo: string;
+}
+
+const rollKey = 'let the child do a key rollover';
+
+/**
+ * Gives a child its lost certificate back. If it has one, makes Krill forget the suspended one: only
+ * the removal of the child does that, and only an import certifies the same key again.
+ * @returns null if nothing is in the way
+ */
+export async function repairChild(
+  krill: Repairer,
+  ca: string,
+  stale: StaleSuspension,
+  wanted: AbortSignal,
+): Promise<Obstacle | null> {
+  const { api, places, say } = krill;
+  const { child, isLost } = stale;
+  const obstacle = await (isLost ? checkUnsuspend : checkImport)(krill, ca, stale);
+  if (obstacle !== null) return obstacle;
+  // This repair must not overwrite the record of one that has failed.
+  await resumeRepair(krill);
+  // The operator may have suspended it just now.
+  if ((await api.child(ca, child)).state !== 'active') return null;
+  const repair = { ca, child, exported: isLost ? null : await api.exportChild(ca, child) };
+  await writeDurably(places.childRepair, JSON.stringify(repair), { mode: 0o600, wanted });
+  try {
+    await (isLost ? api.suspendChild(ca, child, true) : api.removeChild(ca, child));
+  } catch (error) {
+    // The operator has removed it just now, so it must not come back.
+    if (messageOf(error).includes('ca-child-unknown')) await rm(places.childRepair);
+    throw error;
+  }
+  await secondCall(krill, repair);
+  await rm(places.childRepair);
+  const done = isLost ? 'has its lost certificate back' : 'is imported anew';
+  say(`child ${child} of CA ${ca} ${done}, because it was suspended once`);
+  return null;
+}
+
+const secondCall = ({ api }: Repairer, { ca, child, exported }: Repair) =>
+  exported === null ? api.suspendChild(ca, child, false) : api.importChild(ca, exported);
+
+/** Finishes a repair that a crash or an error has interrupted. @throws Error that names the child */
+export async function resumeRepair(krill: Repairer): Promise<void> {
+  const { api, places, say } = krill;
+  const repair = await readGuarded(places.childRepair, repairSchema);
+  if (repair === null) return;
+  const { ca, child, exported } = repair;
+  try {
+    const info = (await api.cas()).includes(ca) ? await api.ca(ca) : null;
+    if (info?.children.includes(child) === (exported === null)) {
+      // Krill would store each refusal in the CA's history.
+      if (exported && !containsResources(info.resources, exported.resources))
+        throw new Error(`the CA does not hold all of ${resourcesText(exported.resources)}`);
+      await secondCall(krill, repair);
+      say(`the interrupted repair of child ${child} of CA ${ca} is finished`);
+    }
+  } catch (cause) {
+    throw new Error(`child ${child} of CA ${ca}: ${messageOf(cause)}`, { cause });
+  }
+  await rm(places.childRepair);
+}
+
+/** With such a suspended certificate, an unsuspension would revoke the key for good. */
+async function checkUnsuspend({ api }: Repairer, ca: string, stale: StaleSuspension) {
+  const { entitled_resources: entitled } = await api.child(ca, stale.child);
+  const isUsable = stale.certificates.every(
+    ({ resources, expiresMs }) =>
+      containsResources(entitled, resources) && expiresMs > Date.now() + 2 * dayMs,
+  );
+  const why = 'the one that Krill has kept expires, or has resources that the child has returned';
+  return isUsable ? null : { why, todo: rollKey };
+}
+
+/** Krill would remove such a child, but not import it. */
+async function checkImport(
+  { api }: Repairer,
+  ca: string,
+  { child, keys, classes }: StaleSuspension,
+) {
+  if (classes !== 1) return { why: 'the CA has several resource classes', todo: rollKey };
+  if (keys !== 1) return { why: 'the child has two keys', todo: 'let it finish its key rollover' };
+  const { resources } = await api.ca(ca);
+  const { entitled_resources: entitled } = await api.child(ca, child);
+  if (resourcesText(entitled) !== '' && containsResources(resources, entitled)) return null;
+  return {
+    why: 'the child is entitled to no resources, or to some that the CA does not hold',
+    todo: `correct them with "krillc children update --ca ${ca} --child ${child}"`,
+  };
+}
