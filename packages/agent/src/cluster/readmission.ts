@@ -22,6 +22,9 @@ export interface ReadmissionPorts {
 /** A token that is unused for this long becomes invalid. The node asks again when it is back. */
 const openMs = 60_000;
 
+/** On a former manager's old entry, because an interruption may come right after its demotion. */
+const wasManager = 'krillmanager.was-manager';
+
 export type Readmission = ReturnType<typeof readmission>;
 
 /**
@@ -66,9 +69,12 @@ export function readmission(
       const label = gone.labels[krillLabel];
       if (label !== undefined) await swarm.setLabel(back.id, krillLabel, 'ok');
       if (gone.role === 'manager') {
+        await swarm.setLabel(gone.id, wasManager, 'yes');
+        // Demoted first: with one manager more, the quorum would depend on the new one.
         await swarm.setRole(gone.id, 'worker');
-        await swarm.setRole(back.id, 'manager');
       }
+      if (gone.role === 'manager' || wasManager in gone.labels)
+        await swarm.setRole(back.id, 'manager');
       await swarm.removeNode(gone.id);
     }
     await close(ip);

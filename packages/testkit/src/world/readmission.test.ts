@@ -83,6 +83,35 @@ describe('a node that lost its Swarm membership', () => {
     expect((await swarmOf(h1).joinToken()).reveal()).not.toBe(token);
   });
 
+  test.each([1, 2, 3, 4, 5])('is a manager again if change %i of that fails', async (nth) => {
+    await lose(h2);
+    await advance(h2);
+    await comeBack(h2);
+    let changes = 0;
+    const real = swarmOf(h1);
+    const failing =
+      <Given extends unknown[]>(change: (...given: Given) => Promise<void>) =>
+      (...given: Given) =>
+        ++changes === nth ? Promise.reject(new Error('interrupted')) : change.apply(real, given);
+    const swarm = {
+      nodes: () => real.nodes(),
+      setLabel: failing(real.setLabel),
+      setRole: failing(real.setRole),
+      removeNode: failing(real.removeNode),
+    } as Swarm;
+    const interrupted = readmission(
+      {
+        swarm,
+        volume: fakeVolumeFiles(() => tree),
+        volumeLock: () => ({ tryLock: async () => ({ held: true, release: async () => {} }) }),
+      },
+      () => undefined,
+    );
+    await expect(interrupted.advance(h2, h1, nodes, 0)).rejects.toThrow('interrupted');
+    await advance(h2);
+    expect(await nodeOf(h2)).toMatchObject([{ ready: true, role: 'manager' }]);
+  });
+
   test('that does not use its token loses it, and may ask again', async () => {
     await lose(h4);
     await advance(h4, 0);
