@@ -34,7 +34,7 @@ export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean
 
 /**
  * The agent's plain-HTTP port for load balancers and other nodes. It needs no Host header, does not
- * redirect or cache, and accepts no body. Its routes do not change the cluster.
+ * redirect or cache, and accepts no body. Only /recruit changes anything (docs/security.md).
  */
 export function serveHttp(
   routes: Routes,
