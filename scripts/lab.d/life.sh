@@ -60,10 +60,17 @@ has_daemons() {
 # close its connections.
 end_host() {
   unplug "$1"
+  thaw_disk "$1"
   within 20 has_no_processes "$1" || fail "cannot end the processes of $1" "left: $(host_processes "$1" | tr '\n' ' ')"
   remove_link "$(host_link "$1")"
   remove_cgroups "$1"
   rm -f "$LAB_DIR/$1/pid"
+}
+
+# An interrupted drill may leave the file system frozen. Then no process that writes to it can end.
+thaw_disk() {
+  find_host_pid "$1"
+  [[ -z $host_pid ]] || fsfreeze --unfreeze "/proc/$host_pid/root/var/lib/containerd" 2>/dev/null || true
 }
 
 # If pid 1 dies, the kernel kills all others. A frozen process dies only after it is thawed.
