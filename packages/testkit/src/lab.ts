@@ -175,6 +175,11 @@ export class Lab {
     await this.#must(['starve', host, String(percent)]);
   }
 
+  /** The host's disk takes only this many writes a second. 0 ends the limit. */
+  async throttle(host: LabHost, writes: number): Promise<void> {
+    await this.#must(['throttle', host, String(writes)]);
+  }
+
   /** Each round trip of the host takes this much longer, also after a boot. 0 ends that. */
   async delay(host: LabHost, ms: number): Promise<void> {
     await this.#must(['delay', host, String(ms)]);

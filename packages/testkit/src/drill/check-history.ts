@@ -1,17 +1,20 @@
-import type { Entry } from './history.ts';
-
-export interface Violation {
-  readonly atMs: number;
-  readonly what: string;
-}
+import { changesGoOn, healthyNodesStay } from './check-progress.ts';
+import type { Entry, Violation } from './history.ts';
 
 type Rule = (entries: readonly Entry[]) => Iterable<Violation>;
 
 /** The one checker of the drill. It reads nothing but the history. */
 export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
-  [nothingIsLost, oneKrill, nodesAnswer, nothingGoesBack, allBecomesWell, statusIsTrue].flatMap(
-    (rule: Rule) => [...rule(entries)],
-  );
+  [
+    nothingIsLost,
+    oneKrill,
+    nodesAnswer,
+    nothingGoesBack,
+    allBecomesWell,
+    statusIsTrue,
+    changesGoOn,
+    healthyNodesStay,
+  ].flatMap((rule: Rule) => [...rule(entries)]);
 
 /** A change without an answer may have happened or not. The next listing decides. */
 function* nothingIsLost(entries: readonly Entry[]): Iterable<Violation> {

@@ -1,17 +1,39 @@
 import { disagreements } from './disagreements.ts';
 import { type Fault, faults } from './faults.ts';
+import { lastingFaults } from './lasting-faults.ts';
 import type { Random } from './random.ts';
 import { reverts } from './reverts.ts';
 import { tasks } from './tasks.ts';
 
-export const allFaults: readonly Fault[] = [...faults, ...tasks, ...disagreements, ...reverts];
+export const allFaults: readonly Fault[] = [
+  ...faults,
+  ...tasks,
+  ...disagreements,
+  ...reverts,
+  ...lastingFaults,
+];
 
 export const faultsNamed = (...names: readonly string[]): readonly Fault[] =>
-  names.map((wanted) => {
+  names.flatMap((wanted) => {
+    if (wanted === 'lasting') return lastingFaults;
     const fault = allFaults.find(({ name }) => name === wanted);
     if (fault === undefined) throw new Error(`there is no fault "${wanted}"`);
     return fault;
   });
+
+/** One lasting fault takes half of this. */
+const longDrillMinutes = 10;
+
+export interface Choice {
+  readonly among: readonly Fault[];
+  /** No round begins after this time. */
+  readonly minutes: number;
+  /** The user has named these faults. Otherwise a short drill leaves the lasting ones out. */
+  readonly areChosen?: boolean;
+}
+
+export const faultsFor = ({ among, minutes, areChosen }: Choice): readonly Fault[] =>
+  among.filter(({ lastsAt }) => !lastsAt || areChosen || minutes >= longDrillMinutes);
 
 /**
  * The faults of each round, in the order in which they strike. They come from a shuffled deck, so
@@ -43,6 +65,8 @@ const mayMeet = (one: Fault, other: Fault): boolean =>
   one !== other &&
   !one.isAlone &&
   !other.isAlone &&
+  !one.lastsAt &&
+  !other.lastsAt &&
   !(one.isLast && other.isLast) &&
   !(one.does && other.does && one.does !== other.does) &&
   !(one.destroys && other.destroys);

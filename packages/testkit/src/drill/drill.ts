@@ -1,20 +1,29 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { addMirror } from '../proof/add-mirror.ts';
 import type { Cluster } from '../proof/cluster.ts';
 import { eventually } from '../proof/until.ts';
 import { awaitWell } from './await-well.ts';
-import { checkHistory, type Violation } from './check-history.ts';
-import type { Fault, Scene } from './faults.ts';
-import type { History } from './history.ts';
+import { ChangeTimer, type TimedNode } from './change-timer.ts';
+import { checkHistory } from './check-history.ts';
+import { type Waits, waitsIn } from './check-progress.ts';
+import type { Fault, Roles, Scene } from './faults.ts';
+import type { History, Violation } from './history.ts';
 import { type KrillApi, krillApi, readFacts } from './krill-api.ts';
 import { KrillWitness } from './krill-witness.ts';
 import { type Random, seeded } from './random.ts';
 import { Reader } from './reader.ts';
 import { Validators } from './validators.ts';
+import { watchShutOuts } from './watch-shut-outs.ts';
 import { Writer } from './writer.ts';
 
 const mirrorsRoundTripMs = 150;
+const lastingMs = 3 * minuteMs;
+/** They tell how long a change takes without the fault. */
+const changesBefore = 6;
+/** A call that hangs is repeated at another node after this time. */
+const timedCallMs = 20_000;
 
 export interface Round {
   readonly faults: readonly string[];
@@ -22,6 +31,8 @@ export interface Round {
   readonly wellAfterMs: number;
   /** The commands that `status` has named, and that were run. */
   readonly cures: readonly string[];
+  /** Only after a lasting fault. */
+  readonly waits?: Waits;
 }
 
 /** Strikes a formed test bed with faults, while a writer changes it and readers and validators read it. */
@@ -34,6 +45,9 @@ export class Drill {
   readonly #readers: ReadonlyMap<LabHost, Reader>;
   readonly #writer: Writer;
   readonly #validators: Validators;
+  readonly #timer: ChangeTimer;
+  readonly #timed: readonly TimedNode[];
+  readonly #id: string;
   #payloads: readonly string[] = [];
 
   /** @param mirrors running hosts that become distant mirrors. They are read, and never struck */
@@ -53,14 +67,15 @@ export class Drill {
       );
       await cluster.lab.delay(mirror, mirrorsRoundTripMs);
     }
-    return new Drill(cluster, hosts, mirrors, { seed, history, token: await cluster.adminToken() });
+    const [token, { id }] = [await cluster.adminToken(), (await cluster.status('h1')).cluster];
+    return new Drill(cluster, hosts, mirrors, { seed, history, token, id });
   }
 
   private constructor(
     cluster: Cluster,
     hosts: readonly LabHost[],
     mirrors: readonly LabHost[],
-    { seed, history, token }: { seed: number; history: History; token: string },
+    { seed, history, token, id }: { seed: number; history: History; token: string; id: string },
   ) {
     this.history = history;
     this.#cluster = cluster;
@@ -71,6 +86,13 @@ export class Drill {
     this.#readers = new Map(serving.map((host) => [host, new Reader(cluster, host, history)]));
     this.#writer = new Writer(this.#apis, history, seeded(`writer ${seed}`));
     this.#validators = new Validators(cluster, serving, history);
+    this.#timer = new ChangeTimer(history);
+    this.#timed = hosts.map((host) => ({
+      host,
+      api: krillApi(cluster, host, token, timedCallMs),
+      reader: this.#readers.get(host) as Reader,
+    }));
+    this.#id = id;
   }
 
   /** The requests to nodes that were up. */
@@ -85,21 +107,32 @@ export class Drill {
   /** Lets the faults strike and end. Then the cluster has to become well, with all its ROAs. */
   async round(faults: readonly Fault[]): Promise<Round> {
     const witness = new KrillWitness((await this.#cluster.lab.status()).cgroup);
-    const writes = !faults.some(({ isAlone }) => isAlone);
-    const stops = [...(writes ? [this.#writer.start()] : []), this.#validators.start()];
+    const lasting = faults.find(({ lastsAt }) => lastsAt);
+    const writes = !lasting && !faults.some(({ isAlone }) => isAlone);
+    const stops = [
+      ...(writes ? [this.#writer.start()] : []),
+      this.#validators.start(),
+      watchShutOuts(this.#cluster, { hosts: this.#hosts, id: this.#id }, this.history),
+    ];
     const cures: string[] = [];
     try {
-      await this.#strike(faults, witness);
+      await (lasting ? this.#strikeLasting(lasting, witness) : this.#strike(faults, witness));
       const mendedMs = Date.now();
       const problems = await awaitWell(this.#cluster, this.#hosts, faults, (host, line) => {
         cures.push(line);
         return this.#command(host, /init|accept/.test(line) ? `${line} --yes` : line, true);
       });
       const wellAfterMs = Date.now() - mendedMs;
-      this.history.record({ kind: 'settled', problems });
       await Promise.all(stops.map((stop) => stop()));
+      this.history.record({ kind: 'settled', problems });
       if (problems.length === 0) await this.#compare();
-      return { faults: faults.map(({ name }) => name), wellAfterMs, cures };
+      const waits = lasting && waitsIn(this.history.entries).at(-1);
+      return {
+        faults: faults.map(({ name }) => name),
+        wellAfterMs,
+        cures,
+        ...(waits && { waits }),
+      };
     } finally {
       await Promise.all(stops.map((stop) => stop()));
       const { two, late } = witness.testify();
@@ -128,33 +161,68 @@ export class Drill {
     const random = this.#random;
     const krill = witness.living?.host ?? 'h1';
     const mends: (() => Promise<void>)[] = [];
-    for (const { name, strikes = 1, endsServing, strike } of faults) {
+    for (const fault of faults) {
       await sleep(random.between(1000, 6000));
       const shuffled = random.shuffle(this.#hosts);
       // Most can go wrong where Krill runs.
-      const hosts = [...new Set(random.happens(0.3) ? [krill, ...shuffled] : shuffled)];
-      const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
-      const excuses = endsServing ? struck.map((host) => this.#readers.get(host)?.excuse()) : [];
-      this.history.record({ kind: 'struck', fault: name, hosts: struck });
-      const mend = await strike({
-        cluster: this.#cluster,
-        random,
-        history: this.history,
-        hosts: hosts as unknown as Scene['hosts'],
-        krill,
-        change: () => this.#change(),
-        frozen: (host, is) => witness.frozen(host, is),
-        command: (host, line) => this.#command(host, line, false),
-      });
-      mends.unshift(async () => {
-        await mend?.();
-        this.history.record({ kind: 'mended', fault: name, hosts: struck });
-        for (const end of excuses) end?.();
-      });
+      const first = random.happens(0.3) ? [krill] : [];
+      mends.unshift(await this.#begin(fault, [...first, ...shuffled], { krill }, witness));
     }
     // Some faults end before the cluster notices them, and some after Krill has moved.
     await sleep(random.pick([1, 4, 8, 15, 25, 40]) * 1000);
     for (const mend of mends) await mend();
+  }
+
+  async #strikeLasting(fault: Fault, witness: KrillWitness): Promise<void> {
+    await this.#timer.run(this.#timed, (done) => done >= changesBefore);
+    const [krill, leader] = [witness.living?.host ?? 'h1', await this.#leader()];
+    const others = this.#random.shuffle(this.#hosts).filter((host) => host !== krill);
+    const [next, other] = new Set([...(leader === krill ? [] : [leader]), ...others]);
+    const roles = { krill, leader: next, other } as Roles;
+    const struck = (fault.lastsAt ?? []).map((role) => roles[role]);
+    const healthy = this.#timed.filter(({ host }) => !(fault.sparesHost && struck.includes(host)));
+    const mend = await this.#begin(fault, [...struck, ...this.#hosts], { krill, leader }, witness);
+    const endMs = Date.now() + lastingMs;
+    await this.#timer.run(healthy, () => Date.now() > endMs).finally(mend);
+  }
+
+  async #leader(): Promise<LabHost> {
+    const argv = ['docker', 'node', 'ls', '--format', '{{.ManagerStatus}} {{.Hostname}}'];
+    const ask = async () => {
+      const all = await Promise.all(
+        this.#hosts.map((each) => this.#cluster.lab.tryExec(each, argv)),
+      );
+      return /^Leader (h\d+)/m.exec(all.map(({ stdout }) => stdout).join('\n'))?.[1];
+    };
+    return (await eventually(ask, Boolean, minuteMs)) as LabHost;
+  }
+
+  /** @param order the fault strikes the first hosts @returns a function that ends it */
+  async #begin(
+    { name, strikes = 1, endsServing, strike }: Fault,
+    order: readonly LabHost[],
+    { krill, ...leading }: { readonly krill: LabHost; readonly leader?: LabHost },
+    witness: KrillWitness,
+  ): Promise<() => Promise<void>> {
+    const hosts = [...new Set(order)];
+    const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
+    const excuses = endsServing ? struck.map((host) => this.#readers.get(host)?.excuse()) : [];
+    this.history.record({ kind: 'struck', fault: name, hosts: struck, ...leading });
+    const mend = await strike({
+      cluster: this.#cluster,
+      random: this.#random,
+      history: this.history,
+      hosts: hosts as unknown as Scene['hosts'],
+      krill,
+      change: () => this.#change(),
+      frozen: (host, is) => witness.frozen(host, is),
+      command: (host, line) => this.#command(host, line, false),
+    });
+    return async () => {
+      await mend?.();
+      this.history.record({ kind: 'mended', fault: name, hosts: struck });
+      for (const end of excuses) end?.();
+    };
   }
 
   async #change(): Promise<void> {

@@ -20,6 +20,9 @@ export interface Scene {
   readonly command: (host: LabHost, line: string) => Promise<boolean>;
 }
 
+/** `leader` leads the Swarm, unless that is `krill`. Then it is just another host. */
+export type Roles = Readonly<Record<'krill' | 'leader' | 'other', LabHost>>;
+
 type Mend = () => Promise<unknown>;
 
 export interface Fault {
@@ -38,6 +41,10 @@ export interface Fault {
   readonly destroys?: true;
   /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
   readonly isAlone?: true;
+  /** It strikes these hosts for three minutes, and meets no other fault. Changes are timed meanwhile. */
+  readonly lastsAt?: readonly (keyof Roles)[];
+  /** The host that it strikes need not pass on or serve these changes. */
+  readonly sparesHost?: true;
   /** A mirror then needs a command that only its own `status` names. */
   readonly stopsMirrors?: true;
   /** How long the cluster may take to become well, if that is longer than after other faults. */

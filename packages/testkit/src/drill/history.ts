@@ -3,7 +3,12 @@ import type { LabHost } from '../lab.ts';
 
 /** What happened in a drill, or what was seen. */
 export type Happening = Readonly<
-  | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[] }
+  /** Only a lasting fault has `leader`: the host that led the Swarm. */
+  | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[]; leader?: LabHost }
+  /** A change, from its first call until all healthy nodes served it, or the drill gave up. */
+  | { kind: 'timed'; beganMs: number; isServed: boolean }
+  /** The cluster took a node, a brick or a link for degraded. */
+  | { kind: 'shut-out'; part: string; hosts: readonly LabHost[] }
   | { kind: 'snapshot'; hosts: readonly LabHost[] }
   /** These hosts have their disks of the last snapshot again. */
   | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }
@@ -28,6 +33,11 @@ export type Happening = Readonly<
 >;
 
 export type Entry = Happening & { readonly atMs: number };
+
+export interface Violation {
+  readonly atMs: number;
+  readonly what: string;
+}
 
 /** It outlasts the lab. */
 const directory = '/var/tmp/krillmanager-drills';

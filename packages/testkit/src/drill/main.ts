@@ -19,6 +19,7 @@ LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
   --minutes N     no fault begins after this time (default: 10)
   --seed N        the same seed gives the same faults (default: a random one)
   --only FAULT,…  these faults only: ${allFaults.map(({ name }) => name).join(' ')}
+                  "lasting" stands for all from ${faultsNamed('lasting')[0]?.name} on. Without --only, they need 10 minutes or more
   --mirror        also read a mirror that is 150 ms away
   --release FILE  the archive of another release
 
@@ -52,7 +53,7 @@ function readOptions() {
   );
   if (among.length === 0) throw new Error('these faults need three nodes, or no mirror');
   const [minutes, seed] = [whole('minutes', 10), whole('seed', randomInt(1_000_000))];
-  return { ...values, nodes, minutes, seed, among };
+  return { ...values, nodes, minutes, seed, among, areChosen: only !== null };
 }
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);

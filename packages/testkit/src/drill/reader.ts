@@ -23,6 +23,7 @@ export class Reader {
   readonly #running: Promise<void>;
   readonly #manifests = new Map<string, number>();
   #served = '';
+  #snapshot = '';
   #isStopped = false;
   #isUp = true;
   /** Faults that keep the host from serving. */
@@ -44,6 +45,11 @@ export class Reader {
     return () => {
       this.#excuses -= 1;
     };
+  }
+
+  /** Whether the host's newest snapshot has an object whose name ends so. */
+  serves(name: string): boolean {
+    return this.#snapshot.includes(`${name}"`);
   }
 
   stop(): Promise<void> {
@@ -77,6 +83,7 @@ export class Reader {
     if (hash === this.#served) return;
     const snapshot = await this.#fetch(new URL(uri).pathname);
     this.#served = hash;
+    this.#snapshot = snapshot;
     this.#history.record({ kind: 'served', host, session, serial, hash });
     for (const [, uri = '', text = ''] of snapshot.matchAll(/uri="([^"]+\.mft)">([^<]+)</g)) {
       const number = manifestNumber(Buffer.from(text, 'base64'));

@@ -1,17 +1,14 @@
 import { minuteMs } from '@krillmanager/core';
-import type { Violation } from './check-history.ts';
-import { dealFaults } from './deal-faults.ts';
+import { describeWaits } from './check-progress.ts';
+import { type Choice, dealFaults, faultsFor } from './deal-faults.ts';
 import type { Drill, Round } from './drill.ts';
-import type { Fault } from './faults.ts';
+import type { Violation } from './history.ts';
 import { seeded } from './random.ts';
 
-export interface DrillPlan {
+export interface DrillPlan extends Choice {
   readonly seed: number;
-  /** No round begins after this time. */
-  readonly minutes: number;
-  /** But rounds go on until Krill has accepted this many changes. A busy machine needs longer. */
+  /** Rounds go on after `minutes`, until Krill has accepted this many changes. A busy machine needs longer. */
   readonly leastChanges?: number;
-  readonly among: readonly Fault[];
   readonly say: (line: string) => void;
   /** No round begins after it, and the last checks follow. */
   readonly stop?: AbortSignal;
@@ -21,20 +18,23 @@ export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
 /** Runs rounds until the time is over, or until a rule is broken. */
 export async function runDrill(drill: Drill, plan: DrillPlan) {
-  const { seed, minutes, leastChanges = 0, among, say, stop } = plan;
+  const { seed, minutes, leastChanges = 0, say, stop } = plan;
   const countOf = (outcome: string): number =>
     drill.history.entries.filter((each) => each.kind === 'write' && each.outcome === outcome)
       .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
-  for (const faults of dealFaults(among, seeded(`faults ${seed}`))) {
+  for (const faults of dealFaults(faultsFor(plan), seeded(`faults ${seed}`))) {
     const isDone = Date.now() > endMs && countOf('accepted') >= leastChanges;
     if (isDone || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);
     const cured = round.cures.map((line) => `, by "${line}"`).join('');
+    const waits = round.waits ? `; ${describeWaits(round.waits)}` : '';
     const time = new Date().toISOString().slice(11, 19);
-    say(`${time} ${round.faults.join(' + ')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}`);
+    say(
+      `${time} ${round.faults.join(' + ')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}${waits}`,
+    );
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;
