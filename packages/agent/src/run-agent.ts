@@ -25,6 +25,7 @@ import { healthRoute } from './api/health-route.ts';
 import { krillMetrics } from './api/metrics/krill-metrics.ts';
 import { monitoringRoutes } from './api/metrics/monitoring-routes.ts';
 import { serviceUsage } from './api/metrics/service-usage.ts';
+import { readyRoute } from './api/ready-route.ts';
 import { serveHttp } from './api/serve.ts';
 import { statusPage } from './api/status-page/status-page.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
@@ -37,6 +38,7 @@ import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillsEnd } from './reconcile/watch-krills-end.ts';
 import { historySchema } from './status/history.ts';
 import { greetRsyncd } from './status/served-content.ts';
+import { servingWatch } from './status/serving-watch.ts';
 import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import type { Shared } from './tasks/shared.ts';
@@ -64,9 +66,10 @@ export async function runAgent(
     log,
     () => wakeUp.request(),
   );
-  const [probes, contextOf] = [openProbes(machine, reverts.check), keptContext()];
+  const probes = openProbes(machine, reverts.check);
+  const serving = servingWatch(machine, keptContext());
   const status = (): Promise<NodeStatus | null> =>
-    agentStatus(known, { machine, release: release.release, tasks, link, contextOf });
+    agentStatus(known, { machine, release: release.release, tasks, link, serving });
   const tasks = await startTasks({
     ...machine,
     ...probes,
@@ -117,9 +120,19 @@ export async function runAgent(
     history: (ip) => askForRecord(historySchema, ip, agentPort, '/history', busyMs),
     ownHistory: () => shared.history,
   });
+  const ready = readyRoute({
+    serving,
+    status,
+    view: () => known.tick?.view ?? null,
+    isForeign: () => shared.peers.isForeign,
+    faults: () => shared.faults,
+    doing: () => known.doing,
+    clock: machine.clock,
+  });
   const server = await serveHttp(
     {
       ...routes,
+      ...ready,
       ...monitoring,
       ...page,
       ...healthRoute({ ...machine, status, agents: httpAgents() }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { nextAnswer, sharedAnswer } from './limit-answers.ts';
+import { lastIfLate, nextAnswer, sharedAnswer } from './limit-answers.ts';
 
 const world = () => {
   const questions: { resolve: (text: string) => void; reject: (error: Error) => void }[] = [];
@@ -115,4 +115,16 @@ test('a clock that was set back makes no request wait longer', async () => {
   time.now = 1000;
   await answer();
   expect(askedAt).toEqual([3_600_000, 1250]);
+});
+
+test('a question that hangs gets the last answer, and is not repeated meanwhile', async () => {
+  const open: ((text: string) => void)[] = [];
+  const ask = lastIfLate(() => new Promise<string>((resolve) => open.push(resolve)), 1);
+  const first = ask();
+  open[0]?.('old');
+  expect([await first, await ask(), await ask()]).toEqual(['old', 'old', 'old']);
+  expect(open).toHaveLength(2);
+  const last = ask();
+  open[1]?.('new');
+  expect(await last).toBe('new');
 });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '@krillmanager/core';
 import { isFresh } from '@krillmanager/core';
 
@@ -57,5 +58,26 @@ export function nextAnswer<T>(
   return () => {
     next ??= askInTurn();
     return next;
+  };
+}
+
+/**
+ * Gives the last answer if a new one takes longer than this. Only the first caller waits without a
+ * limit. A question that hangs is not asked a second time.
+ */
+export function lastIfLate<T>(ask: () => Promise<T>, withinMs: number): () => Promise<T> {
+  let last: { readonly answer: T } | null = null;
+  let open: Promise<T> | null = null;
+  const askAndKeep = async (): Promise<T> => {
+    const answer = await ask();
+    last = { answer };
+    return answer;
+  };
+  return () => {
+    open ??= askAndKeep().finally(() => {
+      open = null;
+    });
+    if (last === null) return open;
+    return Promise.race([open, sleep(withinMs, last.answer, { ref: false })]);
   };
 }

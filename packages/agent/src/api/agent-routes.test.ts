@@ -6,7 +6,7 @@ const nothing = async () => null;
 const none = async () => [];
 
 /** An agent that counts the questions to its Docker. */
-function scene(problem?: string, spare: Spare | null = null) {
+function scene(spare: Spare | null = null) {
   const asked = { facts: 0, status: 0 };
   const machine = {
     clock: { now: () => 0, sleep: nothing },
@@ -27,7 +27,7 @@ function scene(problem?: string, spare: Spare | null = null) {
   };
   const status = async () => {
     asked.status += 1;
-    return problem === undefined ? null : { problems: [problem], serving: { ready: true } };
+    return null;
   };
   const rest = {
     spare: async () => spare,
@@ -37,7 +37,6 @@ function scene(problem?: string, spare: Spare | null = null) {
   };
   return {
     asked,
-    machine,
     routes: agentRoutes({ machine, status, ...rest } as unknown as AgentAnswers),
   };
 }
@@ -52,24 +51,6 @@ test.each([
   expect(asked[what]).toBe(1);
 });
 
-test('/ready, which every client may read, does not contain the id of the cluster', async () => {
-  const { routes } = scene('the volume belongs to cluster 8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11');
-  expect(await routes['/ready']?.(null, new URLSearchParams())).toEqual({
-    status: 200,
-    body: { ready: true, problems: ['the volume belongs to cluster 8a9c2a2e…'] },
-  });
-});
-
-test('/ready fails on a drained node, and says why', async () => {
-  const status = async () => ({ problems: [], drained: true, serving: { ready: true } });
-  const { machine } = scene();
-  const routes = agentRoutes({ machine, status } as unknown as AgentAnswers);
-  expect(await routes['/ready']?.(null, new URLSearchParams())).toMatchObject({
-    status: 503,
-    body: { ready: false, problems: [expect.stringMatching(/^drained: .*undrain/)] },
-  });
-});
-
 const waits = new UserError('7 files are not on all bricks yet', { hint: 'wait' });
 
 test.each<readonly [Spare | null, number, readonly string[]]>([
@@ -82,7 +63,7 @@ test.each<readonly [Spare | null, number, readonly string[]]>([
   ],
   [null, 412, ['starting']],
 ])('/cluster says whether this node can be spared', async (spare, status, problems) => {
-  const { routes } = scene(undefined, spare);
+  const { routes } = scene(spare);
   expect(await routes['/cluster']?.(null, new URLSearchParams())).toEqual({
     status,
     body: { canSpare: status === 200, problems },

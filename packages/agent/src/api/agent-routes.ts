@@ -3,22 +3,13 @@ import { nextAnswer, sharedAnswer } from '@krillmanager/node/limit-answers';
 import { collectFacts, type Machine } from '@krillmanager/node/machine';
 import { learnNames, rejoinPool } from '@krillmanager/node/recruitment';
 import type { WakeUp } from '../reconcile/loop.ts';
-import { drainedNote } from '../status/node-status.ts';
 import type { Routes } from './serve.ts';
 import { mayRecruit, takeTrust } from './take-trust.ts';
 
-const stopped = 'the cluster is stopped: "krillmanager start" starts it';
-
-/** The maximum age of an answer to a load balancer. Commands get a current status. */
-const readyForMs = 1000;
 /** Any machine can send requests, and each look starts processes and asks Docker. */
 const lookEveryMs = 250;
 /** This question also goes to glusterd, whose commands lock the whole cluster. */
 const spareForMs = 5000;
-
-/** Any machine can read these texts, and the cluster's full id gives access to more. */
-const shortIds = (text: string): string =>
-  text.replaceAll(/\b([\da-f]{8})-[\da-f]{4}-[\da-f-]{22}\b/g, '$1…');
 
 export interface AgentAnswers {
   readonly machine: Machine;
@@ -43,7 +34,6 @@ export function agentRoutes(agent: AgentAnswers): Routes {
     return { status: 200, body: await factsNow() };
   };
   const status = nextAnswer(agent.status, clock, lookEveryMs);
-  const recentStatus = sharedAnswer(status, clock, readyForMs);
   const spare = sharedAnswer(agent.spare, clock, spareForMs);
   return {
     '/facts': facts,
@@ -61,13 +51,6 @@ export function agentRoutes(agent: AgentAnswers): Routes {
       return body === null ? { status: 503, body: { doing: doing() } } : { status: 200, body };
     },
     '/live': () => ({ status: 200, body: { live: true } }),
-    '/ready': async () => {
-      const now = await recentStatus();
-      const ready = now?.serving.ready === true && now.drained !== true;
-      const drained = now?.drained ? [drainedNote] : [];
-      const problems = now?.stopped ? [stopped] : [...drained, ...(now?.problems ?? [doing()])];
-      return { status: ready ? 200 : 503, body: { ready, problems: problems.map(shortIds) } };
-    },
     '/cluster': async () => {
       const found = await spare();
       const problems = found === null ? [doing()] : spareProblems(found);

@@ -9,11 +9,11 @@ import {
   ownAddress,
   type Spare,
 } from '@krillmanager/core';
-import type { ContextOf } from '@krillmanager/host';
 import { httpAgents } from '@krillmanager/node/agents-client';
 import type { Machine } from '@krillmanager/node/machine';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
 import type { Tick } from '../reconcile/loop.ts';
+import type { ServingWatch } from '../status/serving-watch.ts';
 import { statusNow } from '../status/status-now.ts';
 import type { Tasks } from '../tasks/all-tasks.ts';
 
@@ -40,7 +40,7 @@ export async function spareNow({ pool }: Machine, tick: Tick | null): Promise<Sp
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
   { tick, blind, doing }: Known,
-  { machine, release, tasks, link, contextOf }: Reporters,
+  { machine, release, tasks, link, serving }: Reporters,
 ): Promise<NodeStatus | null> {
   if (tick === null) return null;
   const found = tasks.sources();
@@ -50,7 +50,7 @@ export async function agentStatus(
     release,
     tick,
     doing,
-    contextOf,
+    serving,
     swarmDrained: link.swarmDrained(),
     faults: blind === null ? found.faults : [blind, ...found.faults],
     notes: distance === null ? found.notes : [...found.notes, distance],
@@ -64,5 +64,5 @@ interface Reporters {
   readonly release: string;
   readonly tasks: Tasks;
   readonly link: ClusterLink;
-  readonly contextOf: ContextOf;
+  readonly serving: ServingWatch;
 }

@@ -15,7 +15,7 @@ import {
 import { isStack } from '../reconcile/next-serving.ts';
 import { isDrained, selfOf, type View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
-import type { StatusSources } from './status-sources.ts';
+import type { Serving, StatusSources } from './status-sources.ts';
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { release, view, storage, copies, content, brick, copyCount, swarmDrained = [] } = sources;
@@ -125,17 +125,19 @@ const runsAs = (spec: ContainerSpec, { containers }: View): boolean =>
 /** Whether NGINX uses the present files, and not those before them. */
 const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.hash;
 
-const isReached = ({ content }: StatusSources): boolean =>
+type ReadySources = Serving & Pick<StatusSources, 'foreign' | 'faults'>;
+
+const isReached = ({ content }: Serving): boolean =>
   content.httpProblem === null && content.rsyncProblem === null;
 
 /** Old content is better than none, as long as some of it is valid. */
-const isReady = (sources: StatusSources): boolean =>
+export const isReady = (sources: ReadySources): boolean =>
   isReached(sources) &&
   sources.foreign !== true &&
   (!sources.ageing?.expired || isWayToKrill(sources));
 
 /** If content has expired everywhere, publishers still need a node through which they can renew it. */
-const isWayToKrill = ({ krillAnswers, faults = [] }: StatusSources): boolean =>
+const isWayToKrill = ({ krillAnswers, faults = [] }: ReadySources): boolean =>
   krillAnswers && !faults.some(({ code }) => code === 'node-behind');
 
 function partsOf({ containers }: View, krillAnswers: boolean): readonly PartStatus[] {

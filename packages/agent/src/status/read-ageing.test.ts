@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
+import { readReport } from '@krillmanager/node/read-reports';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { readAgeing } from './read-ageing.ts';
+import { ageingOf } from './read-ageing.ts';
 
 const nowMs = Date.UTC(2026, 0, 2, 12);
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1000).toISOString();
@@ -16,6 +17,9 @@ const expired = expect.objectContaining({
   code: 'content-expired',
   what: `all that is served here expired at ${ago(0)}`,
 });
+
+const readAgeing = async (atMs: number, state: string, warningMs?: number, isMirror?: boolean) =>
+  ageingOf(await readReport(join(state, 'health.json')), atMs, warningMs, isMirror);
 
 let dir: string;
 beforeEach(() => {

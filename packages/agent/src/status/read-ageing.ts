@@ -1,6 +1,4 @@
-import { join } from 'node:path';
-import { count, type Fault, fault, hourMs, paths, printable } from '@krillmanager/core';
-import { readReport } from '@krillmanager/node/read-reports';
+import { count, type Fault, fault, hourMs, printable } from '@krillmanager/core';
 import { volumeFault } from '../reconcile/explain-error.ts';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
@@ -27,14 +25,13 @@ export interface Ageing {
   readonly skipped?: string;
 }
 
-/** Reads krillsync's last report, even if it has ended, because its content is still served. */
-export async function readAgeing(
+/** @param health krillsync's last report, even if it has ended, because its content is still served */
+export function ageingOf(
+  health: Health,
   nowMs: number,
-  directory: string = join(paths.publish, 'state'),
   warningMs = usualWarningMs,
   isMirror = false,
-): Promise<Ageing> {
-  const health = await readReport(join(directory, 'health.json'));
+): Ageing {
   const { validUntil } = health;
   return {
     behind: behind(health, nowMs, isMirror),

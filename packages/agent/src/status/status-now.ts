@@ -1,16 +1,6 @@
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type ClusterSettings,
-  type Fault,
-  type HeldUpdate,
-  krillPortOf,
-  manifestWarningMs,
-  type NodeStatus,
-  ownAddress,
-  paths,
-} from '@krillmanager/core';
-import type { ContextOf } from '@krillmanager/host';
+import type { Fault, HeldUpdate, NodeStatus } from '@krillmanager/core';
 import type { Machine } from '@krillmanager/node/machine';
 import {
   readCaReport,
@@ -20,20 +10,10 @@ import {
   readKrillTroubles,
   readRsyncVersion,
 } from '@krillmanager/node/read-reports';
-import { tcpAnswers } from '@krillmanager/node/tcp-answers';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeStatus, nodesRead } from './node-status.ts';
-import { readAgeing } from './read-ageing.ts';
-import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
+import { hasServices, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
-
-const nothingServed: ServedContent = {
-  session: null,
-  serial: null,
-  httpProblem: 'nothing is served yet',
-  certificateProblem: null,
-  rsyncProblem: null,
-};
 
 /** What the agent already knows. */
 interface Found
@@ -51,7 +31,7 @@ interface Found
   readonly tick: Tick;
   /** What the agents add to krillsync's report of a held update. */
   readonly hold: Partial<HeldUpdate>;
-  readonly contextOf: ContextOf;
+  readonly serving: ServingWatch;
   readonly faults: readonly Fault[];
   readonly notes: readonly string[];
 }
@@ -59,42 +39,33 @@ interface Found
 /** The agent's own findings, and the current answers of Docker, NGINX, rsyncd and Krill. */
 export async function statusNow(machine: Machine, found: Found): Promise<NodeStatus> {
   const { view } = found.tick;
-  const { settings, serving } = view.memory;
-  const self = ownAddress(settings?.nodes ?? [], view.addresses);
-  const serves = (serving?.spec.containers.length ?? 0) > 0 && settings !== null;
+  const serves = hasServices(view);
   const answers = view.mount.mounted && view.mount.answering;
   const now = machine.clock.now();
-  const [content, krillAnswers, krillRefusal, krillStart, troubles, judged, ...rest] =
-    await Promise.all([
-      serves ? lookAtContent(machine, settings, found.contextOf) : nothingServed,
-      self === null || settings === null ? false : tcpAnswers(self, krillPortOf(settings)),
-      readKrillRefusal(now),
-      readKrillStart(now),
-      readKrillTroubles(now),
-      readCaReport(now),
-      serves ? readHeldUpdate() : null,
-      serves
-        ? readAgeing(now, undefined, manifestWarningMs(settings), view.role === 'mirror')
-        : undefined,
-      allContainers(machine),
-      answers ? machine.mount.copies() : undefined,
-      serves ? readRsyncVersion() : null,
-      // A disk that fails may never answer.
-      Promise.race([machine.brick.report(), sleep(dockerMs, undefined, { ref: false })]),
-    ]);
-  const [held, ageing, containers, copies, rsync, brick] = rest;
+  const [serving, krillRefusal, krillStart, troubles, judged, ...rest] = await Promise.all([
+    found.serving.look(view),
+    readKrillRefusal(now),
+    readKrillStart(now),
+    readKrillTroubles(now),
+    readCaReport(now),
+    serves ? readHeldUpdate() : null,
+    allContainers(machine),
+    answers ? machine.mount.copies() : undefined,
+    serves ? readRsyncVersion() : null,
+    // A disk that fails may never answer.
+    Promise.race([machine.brick.report(), sleep(dockerMs, undefined, { ref: false })]),
+  ]);
+  const [held, containers, copies, rsync, brick] = rest;
   const status = nodeStatus({
     ...found,
     faults: [...found.faults, ...troubles.faults, ...judged.faults],
     notes: [...found.notes, ...troubles.notes, ...judged.notes],
     stuck: isStuck(found.tick),
     view: { ...view, containers },
-    content,
-    krillAnswers,
+    ...serving,
     krillRefusal,
     krillStart,
     held: held && { ...held, ...found.hold },
-    ageing,
     copies,
     // A removed copy stays on its disk.
     brick: found.storage === 'client' ? null : brick,
@@ -121,19 +92,4 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
     () => null,
   );
   return Promise.race([listed, sleep(dockerMs, null, { ref: false })]);
-}
-
-async function lookAtContent(
-  { local }: Machine,
-  { ports, krill, domains, uris, rsync }: ClusterSettings,
-  contextOf: ContextOf,
-): Promise<ServedContent> {
-  // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
-  const files = ['authority.pem', 'server.pem'];
-  const found = await Promise.all(files.map((name) => local.read(`${paths.serving}/tls/${name}`)));
-  const ca = found.filter((text) => text !== null).join('\n');
-  const trust = contextOf(ca === '' ? {} : { ca, allowPartialTrustChain: true });
-  return krill.mode === 'third-party'
-    ? servedFrontDoor(domains.krill, trust, ports)
-    : servedContent(domains.rrdp, trust, ports, { uris, rsync });
 }

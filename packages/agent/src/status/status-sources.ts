@@ -38,3 +38,6 @@ export interface StatusSources {
   readonly notes?: readonly string[];
   readonly fields?: Partial<NodeStatus>;
 }
+
+/** What clients get on this node. */
+export type Serving = Pick<StatusSources, 'content' | 'ageing' | 'krillAnswers'>;

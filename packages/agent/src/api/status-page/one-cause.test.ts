@@ -1,8 +1,5 @@
-import { rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, type NodeStatus, servingNames, summarise } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../../testkit/src/temporary-directory.ts';
 import {
   container,
   running,
@@ -12,7 +9,7 @@ import {
 } from '../../reconcile/testing/settled-node.ts';
 import type { View } from '../../reconcile/view.ts';
 import { nodeStatus } from '../../status/node-status.ts';
-import { readAgeing } from '../../status/read-ageing.ts';
+import { ageingOf } from '../../status/read-ageing.ts';
 import type { StatusSources } from '../../status/status-sources.ts';
 import { pageView } from './page-view.ts';
 import { first, ips, nowMs, second, third } from './testing/example-cluster.ts';
@@ -31,13 +28,11 @@ interface Seen {
 
 /** What the agent of a node reports if it sees this. */
 async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: Seen = {}) {
-  const state = temporaryDirectory();
   // Each node notices it at another moment.
   const errorSince = ago(300 + ips.indexOf(ip));
   const failure = syncError && { fault: 'source', error: syncError, errorSince };
   const health = { at: ago(1), validUntil, ...failure };
-  await writeFile(join(state, 'health.json'), JSON.stringify(health));
-  const ageing = await readAgeing(nowMs, state).finally(() => rm(state, { recursive: true }));
+  const ageing = ageingOf(health, nowMs);
   return nodeStatus({
     release: 'r',
     storage: 'ok',

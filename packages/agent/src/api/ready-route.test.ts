@@ -1,0 +1,75 @@
+import { expect, test } from '@jest/globals';
+import { fault } from '@krillmanager/core';
+import { settled } from '../reconcile/testing/settled-node.ts';
+import type { View } from '../reconcile/view.ts';
+import type { Serving } from '../status/status-sources.ts';
+import { type ReadyPorts, readyRoute } from './ready-route.ts';
+
+const never = () => new Promise<never>(() => undefined);
+const served = (httpProblem: string | null): Serving => ({
+  content: { session: 's', serial: 1, httpProblem, certificateProblem: null, rsyncProblem: null },
+  krillAnswers: false,
+});
+const looking = (found: Serving) => ({ look: async () => found, last: () => null });
+const withSettings = (more: object) => () =>
+  ({ ...settled, memory: { settings: { ...settled.memory.settings, ...more } } }) as View;
+
+const routeWith = (change: Partial<ReadyPorts>) => {
+  const { '/ready': route } = readyRoute({
+    view: () => settled,
+    serving: looking(served(null)),
+    isForeign: () => false,
+    status: async () => ({ problems: [] }),
+    faults: () => [],
+    doing: () => 'starting',
+    clock: { now: () => 0 },
+    ...change,
+  });
+  return async () => route?.(null, new URLSearchParams());
+};
+
+const silent = fault('volume-silent', 'the volume does not answer', 'wait');
+const refused = served('NGINX: refused');
+
+test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
+  ['it serves', {}, 200, []],
+  ['Docker or the volume hang', { status: never, faults: () => [silent] }, 200, [/the volume/]],
+  ['its status fails', { status: () => Promise.reject(new Error('no')) }, 200, []],
+  ['NGINX fails meanwhile', { status: never, serving: looking(refused) }, 503, [/NGINX: refused/]],
+  ['NGINX is late', { serving: { look: never, last: () => served(null) } }, 200, []],
+  ['NGINX is late again', { serving: { look: never, last: () => refused } }, 503, []],
+  ['nothing is known', { status: never, serving: { look: never, last: () => null } }, 503, [/yet/]],
+  ['the agent starts', { view: () => null }, 503, [/starting/]],
+  ['it is in another cluster', { isForeign: () => true }, 503, []],
+  ['it is drained', { view: withSettings({ drained: settled.addresses }) }, 503, [/undrain/]],
+  [
+    'it is stopped',
+    { view: withSettings({ stopped: true }), serving: looking(refused) },
+    503,
+    [/krillmanager start/],
+  ],
+])('/ready answers if %s', async (_case, change, status, problems) => {
+  expect(await routeWith(change)()).toEqual({
+    status,
+    body: { ready: status === 200, problems: problems.map((each) => expect.stringMatching(each)) },
+  });
+});
+
+test('/ready, which every client may read, does not contain the id of the cluster', async () => {
+  const problems = ['the volume belongs to cluster 8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11'];
+  expect(await routeWith({ status: async () => ({ problems }) })()).toMatchObject({
+    body: { problems: ['the volume belongs to cluster 8a9c2a2e…'] },
+  });
+});
+
+test('many requests cause one look at the node', async () => {
+  let looks = 0;
+  const look = async () => {
+    looks += 1;
+    return served(null);
+  };
+  await Promise.all(
+    Array.from({ length: 100 }, routeWith({ serving: { look, last: () => null } })),
+  );
+  expect(looks).toBe(1);
+});

@@ -1,0 +1,76 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Clock, describeFault, type Fault, type NodeStatus } from '@krillmanager/core';
+import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import { isDrained, type View } from '../reconcile/view.ts';
+import { drainedNote, isReady } from '../status/node-status.ts';
+import type { ServingWatch } from '../status/serving-watch.ts';
+import type { Serving } from '../status/status-sources.ts';
+import type { Answer, Routes } from './serve.ts';
+
+const stopped = 'the cluster is stopped: "krillmanager start" starts it';
+
+/** The maximum age of a look for a load balancer. Commands get a current status. */
+const sharedForMs = 1000;
+/** Balancers often wait for one second only. */
+const answerWithinMs = 500;
+
+export interface ReadyPorts {
+  /** Null before the agent's first look at its node. */
+  readonly view: () => View | null;
+  readonly serving: ServingWatch;
+  /** Most nodes of its list are in another cluster. */
+  readonly isForeign: () => boolean;
+  /** It may wait for Docker and the volume, so it only adds to the list of problems. */
+  readonly status: () => Promise<Pick<NodeStatus, 'problems'> | null>;
+  /** Those of the last status. */
+  readonly faults: () => readonly Fault[];
+  readonly doing: () => string;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+/** Whether clients get answers here. If NGINX or rsyncd are late, their last answers count. */
+export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
+  const { view, serving, isForeign, faults, doing, clock } = ports;
+  const look = async () => {
+    const now = view();
+    return now && serving.look(now);
+  };
+  const recentLook = sharedAnswer(look, clock, sharedForMs);
+  const recentStatus = sharedAnswer(ports.status, clock, sharedForMs);
+
+  const judge = async (): Promise<Answer> => {
+    const now = view();
+    if (now === null) return answer(false, [doing()]);
+    const late = sleep(answerWithinMs, null, { ref: false });
+    const [found, status] = await Promise.all([
+      Promise.race([recentLook(), late]),
+      // The task "history" reports a status that keeps failing.
+      Promise.race([recentStatus().catch(() => null), late]),
+    ]);
+    const served = found ?? serving.last();
+    const ready = served !== null && isReady({ ...served, foreign: isForeign(), faults: faults() });
+    const problems = status?.problems ?? [...reasons(served), ...faults().map(describeFault)];
+    const drained = isDrained(now) ? [drainedNote] : [];
+    const told = now.memory.settings?.stopped ? [stopped] : [...drained, ...problems];
+    return answer(ready && drained.length === 0, told);
+  };
+  return { '/ready': judge };
+}
+
+const reasons = (served: Serving | null): readonly string[] =>
+  served === null
+    ? ['NGINX and rsyncd have not answered yet']
+    : [
+        served.content.httpProblem,
+        served.content.rsyncProblem,
+        served.ageing?.expired?.what,
+      ].filter((reason) => reason != null);
+
+const answer = (ready: boolean, problems: readonly string[]): Answer => ({
+  status: ready ? 200 : 503,
+  body: { ready, problems: problems.map(shortIds) },
+});
+
+/** Any machine can read these texts, and the cluster's full id gives access to more. */
+const shortIds = (text: string): string =>
+  text.replaceAll(/\b([\da-f]{8})-[\da-f]{4}-[\da-f-]{22}\b/g, '$1…');

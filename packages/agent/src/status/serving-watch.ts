@@ -1,0 +1,70 @@
+import { type ClusterSettings, krillPortOf, manifestWarningMs, paths } from '@krillmanager/core';
+import type { ContextOf } from '@krillmanager/host';
+import { lastIfLate } from '@krillmanager/node/limit-answers';
+import type { Machine } from '@krillmanager/node/machine';
+import { readReport } from '@krillmanager/node/read-reports';
+import { tcpAnswers } from '@krillmanager/node/tcp-answers';
+import { selfOf, type View } from '../reconcile/view.ts';
+import { ageingOf } from './read-ageing.ts';
+import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
+import type { Serving } from './status-sources.ts';
+
+const nothingServed: ServedContent = {
+  session: null,
+  serial: null,
+  httpProblem: 'nothing is served yet',
+  certificateProblem: null,
+  rsyncProblem: null,
+};
+
+/** A stalled disk may block all of the agent's threads for files, while NGINX and rsyncd serve. */
+const filesWithinMs = 250;
+
+export const hasServices = ({ memory }: View): boolean =>
+  (memory.serving?.spec.containers.length ?? 0) > 0 && memory.settings !== null;
+
+export type ServingWatch = ReturnType<typeof servingWatch>;
+
+/** Looks at this node as a client does. It needs neither Docker nor the volume. */
+export function servingWatch(
+  { local, clock }: Pick<Machine, 'local' | 'clock'>,
+  contextOf: ContextOf,
+) {
+  const readHealth = lastIfLate(
+    () => readReport(`${paths.publish}/state/health.json`),
+    filesWithinMs,
+  );
+  const readTrusted = lastIfLate(async () => {
+    // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
+    const files = ['authority.pem', 'server.pem'].map((name) => `${paths.serving}/tls/${name}`);
+    const found = await Promise.all(files.map((file) => local.read(file)));
+    return found.filter((text) => text !== null).join('\n');
+  }, filesWithinMs);
+
+  const readContent = async ({ ports, krill, domains, uris, rsync }: ClusterSettings) => {
+    const ca = await readTrusted();
+    const trust = contextOf(ca === '' ? {} : { ca, allowPartialTrustChain: true });
+    return krill.mode === 'third-party'
+      ? servedFrontDoor(domains.krill, trust, ports)
+      : servedContent(domains.rrdp, trust, ports, { uris, rsync });
+  };
+  const readAgeing = async (settings: ClusterSettings, { role }: View) =>
+    ageingOf(await readHealth(), clock.now(), manifestWarningMs(settings), role === 'mirror');
+
+  let last: Serving | null = null;
+  return {
+    /** The result of the last look that has ended, whoever asked for it. */
+    last: () => last,
+    look: async (view: View): Promise<Serving> => {
+      const [self, { settings }] = [selfOf(view), view.memory];
+      const serves = settings !== null && hasServices(view);
+      const [content, ageing, krillAnswers] = await Promise.all([
+        serves ? readContent(settings) : nothingServed,
+        serves ? readAgeing(settings, view) : undefined,
+        self !== null && settings !== null && tcpAnswers(self, krillPortOf(settings)),
+      ]);
+      last = { content, ageing, krillAnswers };
+      return last;
+    },
+  };
+}
