@@ -48,3 +48,13 @@ test.each([true, false])(
     expect(hasLeft).toBe(haveLeader);
   },
 );
+
+test("dockerd's data root is remembered while dockerd can be asked", async () => {
+  const roots: string[] = [];
+  const { after } = tryTasks(repairSwarmState, {
+    containers: { info: async () => ({ rootDir: '/data/docker' }) as never },
+    raftState: { rememberRoot: async (root) => void roots.push(root) },
+  });
+  await after(0);
+  expect(roots).toEqual(['/data/docker']);
+});

@@ -12,13 +12,14 @@ const outdated = fault(
   'start the other managers: this node rejoins the Swarm by itself once they have a quorum',
 );
 
-type SwarmPorts = Pick<TaskPorts, 'raftState' | 'swarm' | 'link' | 'say'>;
+type SwarmPorts = Pick<TaskPorts, 'raftState' | 'containers' | 'swarm' | 'link' | 'say'>;
 
 /** Longer than an election. */
 const leftOutMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
-export function repairSwarmState({ raftState, swarm, link, say }: SwarmPorts): readonly Task[] {
+export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
+  const { raftState, containers, swarm, link, say } = ports;
   const othersHaveQuorum = (view: View): boolean => {
     // A manager says so only while it has a leader. One alone may not have noticed a change yet.
     const managers = Object.values(link.seen().nodes).filter(
@@ -26,6 +27,15 @@ export function repairSwarmState({ raftState, swarm, link, say }: SwarmPorts): r
     );
     const settings = settingsOf(view);
     return managers.length > managersFor(settings, settings.nodes.length) / 2;
+  };
+
+  const rememberRoot: Task = {
+    name: 'docker-root',
+    roles: membersOnly,
+    everyMs: 10 * minuteMs,
+    deadlineMs: 5 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers !== null,
+    run: async () => void (await raftState.rememberRoot((await containers.info()).rootDir)),
   };
 
   const afterCrash: Task = {
@@ -62,7 +72,7 @@ export function repairSwarmState({ raftState, swarm, link, say }: SwarmPorts): r
       await swarm.leave();
     },
   };
-  return [afterCrash, leftOut];
+  return [rememberRoot, afterCrash, leftOut];
 }
 
 const lacksLeader = ({ swarm }: View): boolean =>
