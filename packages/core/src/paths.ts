@@ -152,6 +152,10 @@ export const supervisorReports = {
   ca: 'ca.json',
   /** The progress of a Krill that does not answer yet. */
   start: 'start.json',
+  /** Why a running Krill does not answer. */
+  silence: 'silence.json',
+  /** When a hanging Krill was last replaced. */
+  replaced: 'replaced.json',
   /** Why Krill was killed, written at that moment. */
   killed: 'killed',
   /** The socket of a running Krill's supervisor that gives exports of Krill's data. */

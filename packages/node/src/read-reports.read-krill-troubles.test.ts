@@ -5,7 +5,7 @@ import { fault } from '@krillmanager/core';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportTroubles } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { readCaReport, readKrillTroubles } from './read-reports.ts';
+import { hasFreshTroubles, readCaReport, readKrillTroubles } from './read-reports.ts';
 
 let directory: string;
 const file = () => join(directory, 'troubles.json');
@@ -25,6 +25,22 @@ test('problems of the supervisor are read while they last', async () => {
   await report('a\u001b[2Jb');
   expect(await read()).toEqual({ faults: [ends('a [2Jb')], notes: [] });
   expect(await read(Date.now() + 100_000)).toEqual(nothing);
+});
+
+test('a report without problems differs from an old one, and from none', async () => {
+  expect(await hasFreshTroubles(Date.now(), directory)).toBe(false);
+  await report();
+  expect(await hasFreshTroubles(Date.now(), directory)).toBe(true);
+  expect(await hasFreshTroubles(Date.now() + 100_000, directory)).toBe(false);
+});
+
+test("Krill's silence is read while it is repeated, and its replacement for an hour", async () => {
+  const faults = [fault('krill-silent', 'silent', 'wait')];
+  await writeFile(join(directory, 'silence.json'), JSON.stringify({ faults, atMs: 0 }));
+  await writeFile(join(directory, 'replaced.json'), '{"notes":["hung"],"atMs":0}');
+  expect(await read(0)).toEqual({ faults, notes: ['hung'] });
+  expect(await read(3_000_000)).toEqual({ faults: [], notes: ['hung'] });
+  expect(await read(3_600_000)).toEqual(nothing);
 });
 
 test('of many problems, some are listed', async () => {

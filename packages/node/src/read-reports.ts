@@ -6,6 +6,7 @@ import {
   type Fault,
   type HeldLoss,
   type HeldUpdate,
+  hourMs,
   type KrillRefusal,
   otherFault,
   paths,
@@ -47,6 +48,8 @@ export async function readReport(
 const everySecond = { freshMs: 15_000, largestBytes: 4096 };
 /** The supervisor repeats its report every 20 s, and may wait for Krill's answers meanwhile. */
 const everyLook = { freshMs: 90_000, largestBytes: 16 * 1024 };
+/** An event stays in `status` until the operator who was paged has looked. */
+const once = { freshMs: hourMs, largestBytes: 4096 };
 
 /** A report of Krill's supervisor; one without keys if it is older. */
 async function readFresh(path: string, nowMs: number, limits: typeof everySecond) {
@@ -84,15 +87,29 @@ export async function readKrillStart(
   return typeof done === 'string' ? printable(done) : undefined;
 }
 
-/** The supervisor's report on a Krill that runs, or that ends repeatedly. */
+/** The supervisor's reports on a Krill that runs, is silent, or ends repeatedly. */
 export async function readKrillTroubles(nowMs: number, directory: string = paths.supervisor) {
-  const file = join(directory, supervisorReports.troubles);
-  const { faults, problems, notes, damage } = await readFresh(file, nowMs, everyLook);
+  const read = (name: string, limits: typeof everySecond) =>
+    readFresh(join(directory, name), nowMs, limits);
+  const reports = await Promise.all([
+    read(supervisorReports.troubles, everyLook),
+    read(supervisorReports.silence, everySecond),
+    read(supervisorReports.replaced, once),
+  ]);
+  const [{ damage }] = reports;
   return {
-    faults: faultsIn(faults, problems),
-    notes: textsIn(notes),
+    faults: reports.flatMap(({ faults, problems }) => faultsIn(faults, problems)),
+    notes: reports.flatMap(({ notes }) => textsIn(notes)),
     ...(typeof damage === 'string' && { damage: printable(damage) }),
   };
+}
+
+/** If not, the problems of a running Krill are unknown. */
+export async function hasFreshTroubles(
+  nowMs: number,
+  directory: string = paths.supervisor,
+): Promise<boolean> {
+  return 'atMs' in (await readFresh(join(directory, supervisorReports.troubles), nowMs, everyLook));
 }
 
 /** The supervisor's report on Krill's CA; `ca` is absent if there is none. */

@@ -33,7 +33,7 @@ export function placesBelow(root: string) {
     majority: join(root, 'run/krillmanager/heartbeats/majority.json'),
     clock: join(root, paths.heartbeats, agentReports.clock),
     krillSeen: join(root, paths.heartbeats, agentReports.krillSeen),
-    /** Exists while the supervisor waits for the locks or a remedy, which counts as healthy. */
+    /** Exists while the supervisor waits for the locks, a remedy or a busy Krill, which counts as healthy. */
     waiting: join(root, krillWaiting),
     /** Why Krill does not start, for the node's agent. */
     refusal: join(root, supervisorReports.inside, supervisorReports.refusal),
@@ -43,6 +43,10 @@ export function placesBelow(root: string) {
     ca: join(root, supervisorReports.inside, supervisorReports.ca),
     /** The progress of a Krill that does not answer yet, for the node's agent. */
     start: join(root, supervisorReports.inside, supervisorReports.start),
+    /** Why a running Krill does not answer, for the node's agent. */
+    silence: join(root, supervisorReports.inside, supervisorReports.silence),
+    /** When a hanging Krill was last replaced, for the node's agent. */
+    replaced: join(root, supervisorReports.inside, supervisorReports.replaced),
     /** A record that each supervisor on this node leaves for the next one. */
     ends: join(root, supervisorReports.inside, 'ends.json'),
     /** The socket that gives exports of Krill's data. */

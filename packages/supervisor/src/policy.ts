@@ -45,6 +45,21 @@ export const lastingLooks = 36;
 export const lateLooks = 5;
 /** After this many answers (2 minutes), Krill counts as recovered from its earlier ends. */
 export const steadyLooks = 6;
+/** After this many looks (5 minutes) without Krill's answers, its state counts as unknown. */
+export const unansweredLooks = 15;
+/** The same for looks that fail. A single one may fail because another node is lost. */
+export const failedLooks = 3;
+
+/** How often Krill is asked whether it lives. */
+export const hangLookEveryMs = 2000;
+/** A longer silence is reported. The loss of a node stalls Krill for 6 s, and an export for 10 s. */
+export const silenceToldMs = 12_000;
+/** A silent Krill hangs if none of its threads has run for this long. */
+export const hangMs = 20_000;
+/** A silent Krill that works is a fault after this time. NGINX has given up the call by then. */
+export const busyFaultMs = 300_000;
+/** After this time, it is taken to be in an endless loop. */
+export const busyHopelessMs = 3_600_000;
 
 /** How often the progress of a Krill that does not answer yet is checked. */
 export const progressEveryMs = 1000;

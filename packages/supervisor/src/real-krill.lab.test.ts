@@ -1,20 +1,25 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rename, writeFile } from 'node:fs/promises';
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
+import { ifAnswered, krillApi, overSocket } from '@krillmanager/krill-api';
 import { isFull } from '../../testkit/src/counts.ts';
 import { eventually } from '../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { unpacked } from '../../testkit/src/unpacked.ts';
+import { placesBelow } from './paths.ts';
+import { hangLookEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
 import { dumpWatch } from './watch-dump.ts';
+import { watchHang } from './watch-hang.ts';
 
 jest.setTimeout(3 * minuteMs);
 beforeAll(useRealKrill, 30 * minuteMs);
@@ -108,6 +113,80 @@ test('the list of issues needs no file of a CA, because the supervisor asks for 
   const { api, data } = await start(settingsWith({}));
   await rename(join(data, 'cas/benchmark-0/command-0.json'), join(dir, 'aside'));
   expect(await api.issues()).toEqual({});
+});
+
+describe('a Krill that does not answer', () => {
+  async function watched(environment = {}) {
+    // With one worker, one large call is sure to keep Krill from answering any other.
+    const settings = settingsWith({ environment: { ...environment, TOKIO_WORKER_THREADS: '1' } });
+    const krill = await start(settings);
+    const places = placesBelow(dir);
+    for (const file of [places.waiting, places.silence])
+      await mkdir(dirname(file), { recursive: true });
+    const over = new AbortController();
+    void krill.process.ended.then(() => over.abort());
+    const supervision = { places, api: krill.api, say: () => undefined };
+    const hung = watchHang(supervision, { settings }, krill.process, over.signal);
+    const tells = (words: RegExp) =>
+      eventually(
+        () => readFile(places.silence, 'utf8'),
+        (text) => words.test(text),
+        2 * minuteMs,
+      );
+    // The watch must have had an answer, too.
+    await pause(hangLookEveryMs);
+    return { krill, places, hung, tells };
+  }
+
+  type Started = Awaited<ReturnType<typeof start>>;
+
+  /** Another process takes the lock of a CA, and Krill waits for it. */
+  async function deadlock({ data, api }: Started): Promise<void> {
+    const locks = globSync(`${data}/.locks/cas/benchmark-0/*`);
+    expect(locks).toHaveLength(1);
+    const holder = spawn('flock', ['--no-fork', ...locks, 'sh', '-c', 'echo; exec sleep 300']);
+    ends.push(() => holder.kill());
+    await once(holder.stdout, 'data');
+    void ifAnswered(api.ca('benchmark-0'));
+  }
+
+  test.each([
+    ['is stopped', async ({ process }: Started) => process.freeze()],
+    ['waits for a lock for ever', deadlock],
+  ])('is killed if it %s', async (_how, hang) => {
+    const { krill, places, hung, tells } = await watched();
+    await hang(krill);
+    await tells(/and does nothing/);
+    expect(existsSync(places.waiting)).toBe(false);
+    expect(await hung).toBe(true);
+    expect(await readFile(places.replaced, 'utf8')).toContain('it did nothing for 20 s');
+  });
+
+  test(
+    'goes on if it works on a call with 10,000 ROAs',
+    async () => {
+      // Real keys make the call long on any machine. With quick ones, it comes to its end.
+      const { krill, places, hung, tells } = await watched(isFull ? {} : { LD_PRELOAD: '' });
+      // Each AS gets an object, and each object a key.
+      const added = Array.from({ length: 10_000 }, (_, at) => ({
+        asn: 100_000 + at,
+        prefix: '10.0.0.0/24',
+        max_length: 24,
+      }));
+      const api = krillApi(overSocket(krill.socket, hourMs));
+      const call = ifAnswered(api.updateRoas('benchmark-0', { added, removed: [] }));
+      await tells(/for (2[4-9]|[3-9]\d) s, because it is busy/);
+      // Docker's health check passes meanwhile.
+      expect(existsSync(places.waiting)).toBe(true);
+      if (isFull) {
+        await call;
+        expect((await api.roas('benchmark-0')).length).toBeGreaterThan(10_000);
+      }
+      await krill.stop();
+      expect(await hung).toBe(false);
+    },
+    hourMs,
+  );
 });
 
 describe('the comparison with BGP', () => {

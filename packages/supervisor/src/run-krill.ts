@@ -17,6 +17,7 @@ import type { Supervision, Task } from './supervision.ts';
 import { StaleSuspensions } from './suspensions/stale-suspensions.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
+import { watchHang } from './watch-hang.ts';
 import { watchKrill } from './watch-krill.ts';
 
 /**
@@ -57,15 +58,17 @@ export async function runKrill(
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
     return { faults: found.flatMap((each) => each.faults), notes };
   });
+  const hung = watchHang(supervision, task, krill, over);
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
   const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
   const reissued = failure === undefined ? reissuer.run(supervision.lookEveryMs) : null;
   const repaired = failure === undefined ? suspensions.run(supervision.lookEveryMs) : null;
-  const { code, how } = await krill.ended;
+  const { code, how: exit } = await krill.ended;
   keeper.lost.throwIfAborted();
   if (failure !== undefined) throw unfinished(failure, task);
+  const how = (await hung) ? killedForHang : exit;
   await Promise.all([watched, caWatched, reissued, repaired]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
@@ -82,6 +85,8 @@ export async function runKrill(
   return code ?? 1;
 }
 
+const killedForHang = 'it hung, and was killed';
+
 /** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
 async function reportEnd(
   { places }: Supervision,
@@ -89,8 +94,8 @@ async function reportEnd(
   wanted: AbortSignal,
 ): Promise<void> {
   const isRepeated = await countEnd(places, how).catch(() => false);
-  // A full disk or too little memory is no reason to go back to a backup, whatever file is empty.
-  const hasOtherCause = code === failedWriteCode || how === 'SIGKILL';
+  // A full disk, too little memory or a hang is no reason for a restore, whatever file is empty.
+  const hasOtherCause = code === failedWriteCode || how === 'SIGKILL' || how === killedForHang;
   // A single end may happen, and the search would delay the next Krill.
   const empty = isRepeated && !hasOtherCause ? await findEmptyFiles(places.data, wanted) : [];
   const ends = empty.length > 0 ? [] : await repeatedEnds(places).catch(() => []);

@@ -97,6 +97,28 @@ test.each([
   expect(existsSync(stage.places.refusal)).toBe(false);
 });
 
+test('a check that keeps failing is logged and reported, until it succeeds', async () => {
+  const answers = answersOfKrill({});
+  for (const [path, text] of answers) await stage.answers(path, text);
+  const notification = join(stage.places.data, 'repo/rrdp/notification.xml');
+  const { supervisor } = await stage.running();
+  await mkdir(notification, { recursive: true });
+  await supervisor.says('the supervisor cannot check Krill: EISDIR');
+  await waitUntil(async () => (await troubles()).includes('krill-unchecked'), 'the report');
+  await rm(notification, { recursive: true });
+  await stage.published(answers.get('/rrdp/notification.xml') ?? '');
+  await waitUntil(async () => !(await troubles()).includes('krill-unchecked'), 'its end');
+});
+
+test('if Krill stops listing its issues, the known ones stay, and the rest is not known', async () => {
+  for (const [path, text] of answersOfKrill({})) await stage.answers(path, text);
+  await stage.running();
+  await waitUntil(async () => (await troubles()).includes('krill-not-publishing'), 'a fault');
+  await rm(join(stage.root, 'answers/api'), { recursive: true });
+  await waitUntil(async () => (await troubles()).includes('does not list its issues'), 'the doubt');
+  expect(await troubles()).toContain('krill-not-publishing');
+});
+
 test('an interrupted deletion is reported until it is finished', async () => {
   for (const [path, text] of answersOfKrill({})) await stage.answers(path, text);
   const ca = join(stage.places.data, 'cas/old');

@@ -1,9 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Fault, fault } from '@krillmanager/core';
+import { type Fault, fault, messageOf } from '@krillmanager/core';
 import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
 import { checkup } from './checkup.ts';
-import { steadyLooks } from './policy.ts';
+import { failedLooks, steadyLooks, unansweredLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
 import type { Supervision, Task } from './supervision.ts';
 
@@ -19,33 +19,77 @@ export async function watchKrill(
   let answered = 0;
   let empty: readonly string[] = [];
   let halfDeleted: readonly string[] = [];
+  /** What a look cannot find out stays as it was last known. */
+  let troubles: readonly Fault[] = [];
+  let deletions: readonly Fault[] = [];
+  let others: Awaited<ReturnType<typeof ofOthers>> = { faults: [], notes: [] };
+  let searchState: 'due' | 'running' | 'done' = 'due';
+  // Checks fail when Krill ends.
+  const log = (line: string): void => (over.aborted ? undefined : say(line));
+  const answers = failures('Krill', log, unansweredLooks);
+  const looks = failures('Krill', log, failedLooks);
+  const searches = failures("Krill's files", log, failedLooks);
+  const reports = failures('Krill', log, failedLooks);
+
   const search = async (): Promise<void> => {
-    empty = await findEmptyFiles(places.data, over);
-    halfDeleted = await findHalfDeleted(places.data, await listCas(places.data));
+    searchState = 'running';
+    const isDone = await searches.attempt(async () => {
+      empty = await findEmptyFiles(places.data, over);
+      halfDeleted = await findHalfDeleted(places.data, await listCas(places.data));
+    });
+    searchState = isDone ? 'done' : 'due';
   };
   const look = async (): Promise<void> => {
-    const troubles = await check();
-    if (troubles !== null) answered += 1;
-    // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
-    if (troubles !== null && answered === 1) void search().catch(() => undefined);
-    const deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
-    if (answered === steadyLooks) await rm(places.ends, { force: true });
-    const { faults, notes } = await ofOthers();
-    await reportTroubles(
-      places,
-      [...(await repeatedEnds(places)), ...faults, ...deletions, ...(troubles ?? [])],
-      empty,
-      notes,
-    );
+    const found = await check();
+    if (found !== null) {
+      troubles = found;
+      answered += 1;
+      // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
+      if (searchState === 'due') void search();
+    }
+    // A starting Krill has its own report.
+    if (answered > 0) answers.count(found === null ? 'it does not list its issues' : null);
+    deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
+    if (answered >= steadyLooks) await rm(places.ends, { force: true });
+    others = await ofOthers();
+  };
+  const report = async (): Promise<void> => {
+    const unknown = [answers, looks, searches].flatMap((each) => each.faults());
+    const ends = await repeatedEnds(places);
+    const faults = [...ends, ...unknown, ...others.faults, ...deletions, ...troubles];
+    await reportTroubles(places, faults, empty, others.notes);
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.
     const pauseMs = answered < 2 ? lookEveryMs / 4 : lookEveryMs;
     await pause(pauseMs, undefined, { signal: over }).catch(() => undefined);
     if (over.aborted) return;
-    // Krill continues to run after any failure here, and the next look may succeed.
-    await look().catch(() => undefined);
+    // Krill continues to run after any failure here. Without a report, the agent has a fault.
+    await looks.attempt(look);
+    await reports.attempt(report);
   }
+}
+
+/** Logs each new failure of one kind of check. After `limit` in a row, it is a fault. */
+function failures(subject: string, say: Supervision['say'], limit: number) {
+  let [times, what] = [0, ''];
+  /** @param why null after a success */
+  const count = (why: string | null): void => {
+    const before = what;
+    times = why === null ? 0 : times + 1;
+    what = why === null ? '' : `the supervisor cannot check ${subject}: ${why}`;
+    if (what !== '' && what !== before) say(what);
+  };
+  return {
+    count,
+    /** @returns whether it has succeeded */
+    attempt: async (work: () => Promise<void>): Promise<boolean> => {
+      count(await work().then(() => null, messageOf));
+      return times === 0;
+    },
+    faults: (): readonly Fault[] =>
+      times < limit ? [] : [fault('krill-unchecked', what, 'see "krillmanager logs krill"')],
+  };
 }
 
 /** The supervisor does not finish it, because the data may be a backup that was restored to undo it. */

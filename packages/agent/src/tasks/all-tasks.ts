@@ -17,6 +17,7 @@ import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { reviewHold } from './hold.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
+import { checkKrillReport } from './krill-report.ts';
 import { recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
 import { copyLogs, countRequests, rotateLogs } from './logs.ts';
@@ -77,6 +78,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   checkSettings,
   checkKrillFiles,
   checkKrillMemory,
+  checkKrillReport,
   followRelease,
   keepHistory,
 ];

@@ -20,7 +20,7 @@ import { uploadBackups } from '@krillmanager/node/backup/off-site';
 import { logRotation } from '@krillmanager/node/logs/log-rotation';
 import { requestCounts } from '@krillmanager/node/logs/request-counts';
 import { type Machine, ourselves } from '@krillmanager/node/machine';
-import { servedBelow } from '@krillmanager/node/read-reports';
+import { hasFreshTroubles, servedBelow } from '@krillmanager/node/read-reports';
 import { installationOf } from '@krillmanager/node/release/installation';
 import { tcpAnswers, tcpReaches } from '@krillmanager/node/tcp-answers';
 import { missingFiles } from '@krillmanager/node/trial/missing-files';
@@ -32,6 +32,7 @@ export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown
   resolve: resolveName,
   reaches: tcpReaches,
   answers: tcpAnswers,
+  hasFreshTroubles,
   readTimeSync,
   raftState: raftState(machine.local),
   checkReverts,

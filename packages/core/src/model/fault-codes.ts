@@ -355,6 +355,15 @@ const table = {
     manual: 'troubleshooting.md#none-of-these',
     explains: ['krill-not-running'],
   },
+  'krill-silent': {
+    means: 'Krill runs, and does not answer',
+    manual: 'troubleshooting.md#krill-hangs',
+    explains: ['krill-unchecked', 'krill-not-publishing', 'krill-not-running'],
+  },
+  'krill-unchecked': {
+    means: 'Krill runs, and its problems are not known',
+    manual: 'troubleshooting.md#the-state-of-krill-is-not-known',
+  },
   'krill-not-publishing': {
     means: 'Krill accepts changes, and does not publish them',
     manual: 'troubleshooting.md#krill-accepts-changes-but-does-not-publish-them',

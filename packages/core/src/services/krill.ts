@@ -17,7 +17,7 @@ export const krillLabel = 'krill';
 /** The label on a node that may run Krill, and on one that is spared as the Swarm's leader. */
 export const krillLabelValues = { ok: 'ok', leads: 'leads' } as const;
 
-/** Exists in Krill's container while the supervisor waits for locks, a remedy or Krill's start. */
+/** Exists in Krill's container while the supervisor waits for locks, a remedy or a busy Krill. */
 export const krillWaiting = '/tmp/waiting';
 
 /** How long Krill may take to end by itself. The next Krill waits for the locks meanwhile. */
@@ -107,8 +107,8 @@ export function krillSpec(
       timeoutSeconds: 5 + checkPauseSeconds,
       // While Krill starts, however long, the supervisor keeps the file that marks it as waiting.
       startSeconds: 300,
-      // A call with thousands of ROAs may keep Krill from answering anything else. 31 hanging
-      // checks take longer than the 300 s that NGINX waits for the call.
+      // The supervisor replaces a hanging Krill, and marks a busy one as waiting. This limit is for
+      // a Krill that waits for the volume or an HSM. It is above the 300 s that NGINX waits.
       retries: 31,
     },
     requireLabels: { [krillLabel]: krillLabelValues.ok },

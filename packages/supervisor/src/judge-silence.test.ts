@@ -1,0 +1,70 @@
+import { expect, test } from '@jest/globals';
+import { nothingToTell, silenceJudge, type Verdict } from './judge-silence.ts';
+import type { Activity } from './krill-activity.ts';
+
+type Look = 'answers' | 'progresses' | Activity['state'];
+
+/** The verdict after these phases, which last for some seconds each. */
+function after(phases: readonly (readonly [Look, number])[], hasHsm = false): Verdict {
+  const judge = silenceJudge(1000, hasHsm);
+  let switches = 0;
+  const looks = phases.flatMap(([look, seconds]) => Array<Look>(seconds).fill(look));
+  const verdicts = looks.map((look) => {
+    if (look === 'answers') return judge(null);
+    if (look === 'progresses') switches += 1;
+    return judge({ switches, state: look === 'progresses' ? 'asleep' : look });
+  });
+  return verdicts.find(({ hangs }) => hangs) ?? verdicts.at(-1) ?? nothingToTell;
+}
+
+const answers = ['answers', 1] as const;
+
+test.each(['stopped', 'asleep'] as const)(
+  'a Krill that stays %s is named, then replaced',
+  (state) => {
+    expect(after([answers, [state, 11]])).toEqual(nothingToTell);
+    expect(after([answers, [state, 19]])).toEqual({
+      faults: [
+        expect.objectContaining({ what: 'Krill has not answered for 19 s, and does nothing' }),
+      ],
+      notes: [],
+    });
+    expect(after([answers, [state, 20]]).hangs).toBe('it did nothing for 20 s');
+  },
+);
+
+test.each(['running', 'progresses'] as const)('a Krill that is %s has an hour', (look) => {
+  expect(after([answers, [look, 299]])).toMatchObject({ isBusy: true, faults: [] });
+  expect(after([answers, [look, 3599]])).toMatchObject({
+    isBusy: true,
+    faults: [{ code: 'krill-silent' }],
+  });
+  expect(after([answers, [look, 3600]]).hangs).toContain('busy for 60 min');
+});
+
+test('a start may take any time, but may not hang', () => {
+  expect(after([['progresses', 4000]])).toEqual(nothingToTell);
+  expect(after([['stopped', 20]]).hangs).toBeDefined();
+});
+
+test.each(['answers', 'progresses', 'storage'] as const)(
+  'the count begins anew at "%s"',
+  (look) => {
+    const pause = ['stopped', 19] as const;
+    expect(after([answers, pause, [look, 1], pause]).hangs).toBeUndefined();
+  },
+);
+
+test.each([
+  ['storage', false, 'waits for the volume'],
+  ['asleep', true, 'waiting for its HSM'],
+] as const)('a Krill that waits (%s) is left to the health check', (state, hasHsm, words) => {
+  expect(after([answers, [state, 4000]], hasHsm)).toEqual({
+    faults: [expect.objectContaining({ what: expect.stringContaining(words) })],
+    notes: [],
+  });
+});
+
+test('an HSM does not excuse a stopped process', () => {
+  expect(after([answers, ['stopped', 20]], true).hangs).toBeDefined();
+});

@@ -1,0 +1,48 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { orWhenMissing } from '@krillmanager/host';
+
+/** What the kernel knows of a process's threads. */
+export interface Activity {
+  /** How often its threads have left a processor. It changes with any work, however little. */
+  readonly switches: number;
+  /**
+   * - `running`: a thread has a processor, or waits for one.
+   * - `storage`: a thread waits for the volume or a disk, or the kernel does not say for what.
+   * - `stopped`: by a signal or a debugger.
+   * - `asleep`: all wait for something else, such as a lock or a socket.
+   */
+  readonly state: 'running' | 'storage' | 'stopped' | 'asleep';
+}
+
+const byPrecedence = ['running', 'storage', 'asleep', 'stopped'] as const;
+
+/** @throws Error if the process has ended */
+export async function readActivity(pid: number, proc = '/proc'): Promise<Activity> {
+  const tasks = `${proc}/${pid}/task`;
+  const threads = await Promise.all((await readdir(tasks)).map((id) => read(`${tasks}/${id}`)));
+  return {
+    switches: threads.reduce((sum, { switches }) => sum + switches, 0),
+    state: byPrecedence.find((each) => threads.some(({ state }) => state === each)) ?? 'running',
+  };
+}
+
+async function read(thread: string): Promise<Activity> {
+  const status = await orWhenMissing('', readFile(`${thread}/status`, 'utf8'));
+  const waitsIn = await readFile(`${thread}/wchan`, 'utf8').catch(() => unknownPlace);
+  const counts = [...status.matchAll(/voluntary_ctxt_switches:\s+(\d+)/g)];
+  return {
+    switches: counts.reduce((sum, [, count]) => sum + Number(count), 0),
+    state: stateOf(/^State:\s+(\S)/m.exec(status)?.[1], waitsIn),
+  };
+}
+
+const unknownPlace = '0';
+
+/** A call on a FUSE mount is an ordinary sleep. Only the kernel's function tells it from others. */
+function stateOf(letter: string | undefined, waitsIn: string): Activity['state'] {
+  if (letter === 'T' || letter === 't') return 'stopped';
+  if (letter === 'D') return 'storage';
+  if (letter !== 'S') return 'running';
+  const isStorage = waitsIn === unknownPlace || /fuse|request_wait_answer/.test(waitsIn);
+  return isStorage ? 'storage' : 'asleep';
+}
