@@ -136,6 +136,7 @@ describe('krillsync', () => {
       '--max-removal=20',
       '--max-removal-least=10',
       '--hold-margin=14400',
+      '--rrdp-max-deltas=300',
       '--gzip',
       '--watch',
     ]);

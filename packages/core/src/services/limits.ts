@@ -30,4 +30,9 @@ export const limits = {
   },
   /** Far above the needs of many validators behind one address, far below a worker's capacity. */
   requestsPerAddress: 1000,
+  /**
+   * In a notification. rpki-client never takes more, and Routinator takes none at all from a list of
+   * more than 500. Krill's own limit does not apply to young deltas.
+   */
+  deltas: 300,
 } as const;

@@ -189,6 +189,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     '--rsync-skip-bad',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
     ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings.hold)]),
+    ...(settings.publication ? [] : [`--rrdp-max-deltas=${limits.deltas}`]),
     '--gzip',
     '--watch',
   ],
