@@ -110,6 +110,21 @@ test('a CA that changes while the data is copied gets a new manifest, too', asyn
   expect(await revisionOf('b.json')).toEqual(revision);
 });
 
+test.each([
+  ['before', () => raise()],
+  ['during', () => outdateChanged(join(root, 'old'), join(root, 'present'), Date.now())],
+])(
+  'the next manifest follows the date that a burst %s the copy has reached',
+  async (_, restore) => {
+    const this_update = '2030-01-01T00:00:07Z';
+    const keys = { type: 'current', current_set: { revision: { ...revision, this_update } } };
+    await put('old');
+    await put('present', { 'ca_objects/ca.json': { classes: { 0: { keys } } } });
+    await restore();
+    expect(await revisionOf('ca.json')).toMatchObject({ this_update });
+  },
+);
+
 test('all objects of a repository of several megabytes are found', async () => {
   const uris = Array.from({ length: 2000 }, (_, at) => `rsync://s.test/repo/ca/0/${at}.roa`);
   const objects = Object.fromEntries(uris.map((uri) => [uri, 'MI+/'.repeat(600)]));

@@ -49,8 +49,9 @@ export async function raiseManifests(
   // Those that are known to be outdated take the first turns, and the others the last.
   let [first, last] = [0, (await filesIn(data, layout.caObjects)).length - 1];
   for await (const { file, revisions, text } of manifestsOfCas(data)) {
-    const served = numbersOf(await readCa(present, file).catch(() => ({ revisions: [] })));
-    const isServed = served.join() === numbersOf({ revisions }).join();
+    const latest = await presentRevisions(present, file);
+    const served = numbersOf(latest);
+    const isServed = served.join() === numbersOf(revisions).join();
     const round = Math.floor((isServed ? last-- : first++) / reissuePace.cas);
     const endMs = nowMs + issuedBeforeMs + round * reissuePace.everyMs;
     // These are never put off. The date of a deleted CA's file shows `findLostCas` that it is a leftover.
@@ -60,6 +61,7 @@ export async function raiseManifests(
       endMs,
     );
     raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
+    followDates(revisions, latest);
     await write(join(data, file), text());
   }
   for await (const { file, revisions, text } of manifestsOfAnchor(data)) {
@@ -86,12 +88,26 @@ export async function outdateChanged(data: string, present: string, sinceMs: num
     if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
     const { revisions, text } = await readCa(data, file);
     letEnd(revisions, sinceMs);
+    followDates(revisions, await presentRevisions(present, file));
     await writeFile(join(data, file), text(), { flush: true });
   }
 }
 
-const numbersOf = ({ revisions }: { readonly revisions: readonly Revision[] }): number[] =>
+const presentRevisions = async (present: string, file: string): Promise<readonly Revision[]> =>
+  (await readCa(present, file).catch(() => null))?.revisions ?? [];
+
+const numbersOf = (revisions: readonly Revision[]): number[] =>
   revisions.map(({ number }) => number).toSorted();
+
+/** In a burst of changes, the dates of manifests run ahead. Krill dates the next one after the stored one. */
+function followDates(revisions: readonly Revision[], served: readonly Revision[]): void {
+  for (const { this_update } of served) {
+    for (const revision of revisions) {
+      if (Date.parse(this_update) > Date.parse(revision.this_update))
+        revision.this_update = this_update;
+    }
+  }
+}
 
 function letEnd(revisions: readonly Revision[], atMs: number): void {
   for (const revision of revisions) revision.next_update = new Date(atMs).toISOString();
