@@ -39,6 +39,8 @@ export interface ReissueRecord {
   readonly because: 'boot' | 'clock' | 'order' | null;
   /** The id of the last order that has begun. */
   readonly order: string | null;
+  /** All nodes were down, and no RRDP session has begun since. */
+  readonly needsSession?: boolean;
 }
 
 export const reissueSchema = recordOf<ReissueRecord>(() => ({

@@ -21,11 +21,12 @@ export const writeReissue = (places: Places, record: ReissueRecord, wanted: Abor
   writeDurably(places.reissue, JSON.stringify(record), { mode: 0o600, wanted });
 
 /**
- * Nothing shows whether servers that were all down have been reverted to a snapshot. So the CAs reissue.
- * Call it with the locks held, before Krill answers.
+ * Nothing shows whether servers that were all down have been reverted to a snapshot. So an RRDP session
+ * begins, and the CAs reissue. Call it with the locks held, before Krill answers.
  */
 export async function recordColdStart(places: Places, wanted: AbortSignal): Promise<void> {
   if (existsSync(places.krillSeen) || (await readClock(places)) === null) return;
   const record = await readReissue(places);
-  if (record.because === null) await writeReissue(places, { ...record, because: 'boot' }, wanted);
+  const because = record.because ?? 'boot';
+  await writeReissue(places, { ...record, because, needsSession: true }, wanted);
 }

@@ -12,7 +12,7 @@ import { Reissuer } from './reissuer.ts';
 
 const never = new AbortController().signal;
 
-function krillWith(count: number) {
+function krillWith(count: number, publishes = true) {
   const places = placesBelow(temporaryDirectory());
   const put = (path: string, record: object | string = ''): void => {
     mkdirSync(dirname(path), { recursive: true });
@@ -21,6 +21,9 @@ function krillWith(count: number) {
   put(places.state);
   const state = {
     serialAtMs: Date.now(),
+    session: 1,
+    /** Krill begins the session, but its answer comes too late. */
+    isSlow: false,
     failing: '',
     cas: Array.from({ length: count }, (_, at) => ({ handle: `c${at}` })),
   };
@@ -28,10 +31,14 @@ function krillWith(count: number) {
   const api = apiWith(async (path, method) => {
     if (path.includes(`/${state.failing}/`)) return null;
     if (method === 'POST') calls.push(path.replace(/^.api.v1.\w+./, ''));
-    if (path.endsWith('session_reset')) state.serialAtMs = Date.now();
-    return Buffer.from(JSON.stringify({ cas: state.cas, last_update: new Date(state.serialAtMs) }));
+    if (path.endsWith('session_reset')) {
+      [state.serialAtMs, state.session] = [Date.now(), state.session + 1];
+      if (state.isSlow) return null;
+    }
+    const { cas, session, serialAtMs } = state;
+    return Buffer.from(JSON.stringify({ cas, session, last_update: new Date(serialAtMs) }));
   });
-  const start = () => new Reissuer({ places, api, publishes: true, say: () => undefined }, never);
+  const start = () => new Reissuer({ places, api, publishes, say: () => undefined }, never);
   let reissuer = start();
   const clockIs = (state: ClockState, jumpedMs = 0) =>
     put(places.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });
@@ -55,15 +62,47 @@ function krillWith(count: number) {
 }
 
 const round = ['ta/reissue', 'c0/reissue'];
+const afterBoot = ['session_reset', ...round];
 const inNewSession = ['session_reset', ...round, 'c0/sync/parents'];
 
-test('after all nodes were down, each CA reissues twice, more than five minutes apart', async () => {
+test('after all nodes were down, a session begins, and each CA reissues twice', async () => {
   const { start, at } = krillWith(1);
   await start();
-  expect([await at(0), await at(5), await at(7), await at(60)]).toEqual([round, [], round, []]);
+  expect([await at(0), await at(5), await at(7), await at(60)]).toEqual([afterBoot, [], round, []]);
 });
 
-test('a failover reissues nothing, but takes up an interrupted reissue', async () => {
+test('a second power cut during the reissue begins another session', async () => {
+  const { start, at } = krillWith(1);
+  await start();
+  await at(0);
+  await start();
+  expect(await at(1)).toEqual(afterBoot);
+});
+
+test('a session that takes longer than its answer may is not begun again', async () => {
+  const { start, at, state } = krillWith(1);
+  state.isSlow = true;
+  await start();
+  expect([await at(0), await at(1)]).toEqual([['session_reset'], round]);
+});
+
+test("with a third party's repository, there is no session to begin", async () => {
+  const { start, at } = krillWith(1, false);
+  await start();
+  expect(await at(0)).toEqual(round);
+});
+
+test("the session waits for a clock that is behind Krill's data", async () => {
+  const { start, at, state, clockIs } = krillWith(1);
+  state.serialAtMs += 2 * hourMs;
+  clockIs('unsynchronised');
+  await start();
+  expect(await at(0)).toEqual([]);
+  clockIs('synchronised');
+  expect(await at(1)).toEqual(inNewSession);
+});
+
+test('a failover reissues nothing, but takes up an interrupted reissue in its session', async () => {
   const [calm, busy] = [krillWith(1), krillWith(1)];
   await busy.start();
   await busy.at(0);
@@ -77,7 +116,7 @@ test('a failover reissues nothing, but takes up an interrupted reissue', async (
 test('many CAs reissue at the pace of a restore', async () => {
   const { start, at, findings } = krillWith(149);
   await start();
-  expect([(await at(0)).length, (await at(4)).length]).toEqual([100, 0]);
+  expect([(await at(0)).length, (await at(4)).length]).toEqual([1 + 100, 0]);
   expect(findings().notes).toEqual(['Krill reissues its manifests: 50 CAs to go']);
   expect(await at(5)).toHaveLength(50);
 });
@@ -92,7 +131,7 @@ test.each<[ClockState, number]>([
     const { start, at, findings, clockIs, put, places } = krillWith(1);
     clockIs(state, jumpedMs);
     await start();
-    expect(await at(0)).toEqual([]);
+    expect(await at(0)).toEqual(['session_reset']);
     expect(findings()).toEqual({
       faults: [],
       notes: [expect.stringContaining('"krillmanager reissue"')],
@@ -101,7 +140,7 @@ test.each<[ClockState, number]>([
     expect(await at(1)).toEqual([]);
     put(places.reissueOrder, { id: 'now', atMs: Date.now() });
     expect([await at(2), await at(9), await at(20)]).toEqual([inNewSession, round, []]);
-    expect(await readReissue(places)).toEqual({ because: null, order: 'now' });
+    expect(await readReissue(places)).toMatchObject({ because: null, order: 'now' });
   },
 );
 
@@ -133,7 +172,7 @@ test('a CA that fails holds up no other, and is a fault until it is gone', async
   const { start, at, state, findings } = krillWith(2);
   state.failing = 'c0';
   await start();
-  expect(await at(0)).toEqual(['ta/reissue', 'c1/reissue']);
+  expect(await at(0)).toEqual(['session_reset', 'ta/reissue', 'c1/reissue']);
   for (const minutes of [1, 2, 3, 4]) await at(minutes);
   expect(findings().faults).toMatchObject([
     { code: 'reissue-fails', what: expect.stringContaining('c0') },
@@ -148,5 +187,5 @@ test('a damaged record does not keep Krill from starting', async () => {
   const { start, at, put, places } = krillWith(1);
   put(places.reissue, 'damaged');
   await start();
-  expect(await at(0)).toEqual(round);
+  expect(await at(0)).toEqual(afterBoot);
 });

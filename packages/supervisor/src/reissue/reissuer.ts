@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { ReissueRecord } from '@krillmanager/core';
 import {
   count,
@@ -22,8 +23,7 @@ import { readReissue, writeReissue } from './reissue-record.ts';
 const toleratedMs = minuteMs;
 /**
  * Relying parties also want a later thisUpdate, and Krill dates it back by five minutes. So they may
- * refuse the first round. The second one also brings a delta to those that saw the first one's serial
- * before a revert.
+ * refuse the first round.
  */
 const repeatAfterMs = 5 * minuteMs + 10_000;
 /** An older order says nothing about the clock. */
@@ -44,7 +44,7 @@ interface Round {
 }
 
 /**
- * Lets all CAs reissue after Krill's data or the clock may have gone back (docs/adr/0035). It does
+ * Lets all CAs reissue after Krill's data or the clock may have gone back (docs/adr/0035). It signs
  * nothing while the clock is in doubt. The next Krill begins an interrupted reissue again.
  */
 export class Reissuer {
@@ -57,6 +57,8 @@ export class Reissuer {
   #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
   /** These are tried at each look, beside the round. */
   readonly #failed = new Set<string>();
+  /** The session that Krill was told to leave, as long as it has not answered. */
+  #leaving: string | null = null;
   #aheadMs = 0;
   #isInDoubt = false;
   #failure: { readonly why: string; readonly times: number } | null = null;
@@ -105,17 +107,44 @@ export class Reissuer {
     const serialAheadMs = stats === null ? 0 : Date.parse(stats.last_update) - Date.now();
     this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(places.data)) - Date.now());
     if (this.#aheadMs > toleratedMs) await this.#demand('clock');
-    if (this.#record.because === null) this.#failure = null;
-    if (this.#record.because === null || !(await this.#trustsClock())) return;
+    const { because } = this.#record;
+    if (because === null) {
+      this.#failure = null;
+      return;
+    }
+    const isTrusted = await this.#trustsClock();
+    if (stats !== null && this.#needsSession(isTrusted, serialAheadMs))
+      await this.#beginSession(stats.session);
+    this.#leaving = null;
+    if (!isTrusted) return;
     if (this.#round === null) {
-      say(`reissuing all manifests: ${reasons[this.#record.because]}`);
-      const isOrdered = this.#order !== null && this.#order.id !== this.#record.order;
-      // Krill makes no serial before the time of its last one, except in a new session.
-      if (serialAheadMs > toleratedMs || (isOrdered && publishes)) await api.resetSession();
+      say(`reissuing all manifests: ${reasons[because]}`);
       if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
       this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
     await this.#continueRound(this.#round, nowMs);
+  }
+
+  #needsSession(trustsClock: boolean, serialAheadMs: number): boolean {
+    // Krill makes no serial before the time of its last one, except in a new session.
+    if (!trustsClock) return this.#record.needsSession === true && this.#aheadMs <= toleratedMs;
+    if (this.#record.needsSession) return true;
+    const isOrdered = this.#order !== null && this.#order.id !== this.#record.order;
+    return this.#round === null && (isOrdered || serialAheadMs > toleratedMs);
+  }
+
+  /**
+   * It comes before the reissue. A Krill without our patches may lose files if it makes a serial at the
+   * same moment, and the serials of the reissue replace them.
+   */
+  async #beginSession(present: string): Promise<void> {
+    this.#leaving ??= present;
+    // With a large repository, Krill answers too late. Each further call would be one more session.
+    if (this.#leaving === present) {
+      this.#krill.say('beginning a new RRDP session');
+      await this.#krill.api.resetSession();
+    }
+    await this.#store({ needsSession: false });
   }
 
   async #takeOrder(): Promise<void> {
@@ -182,7 +211,7 @@ export class Reissuer {
 
   async #store(change: Partial<ReissueRecord>): Promise<void> {
     const record = { ...this.#record, ...change };
-    if (record.because === this.#record.because && record.order === this.#record.order) return;
+    if (isDeepStrictEqual(record, this.#record)) return;
     await writeReissue(this.#krill.places, record, this.#over);
     this.#record = record;
   }

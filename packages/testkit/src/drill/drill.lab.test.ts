@@ -3,7 +3,6 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
-import { sessionAt } from '../proof/added-roas.ts';
 import { Cluster } from '../proof/cluster.ts';
 import { probeLiveness } from '../proof/liveness.ts';
 import { eventually } from '../proof/until.ts';
@@ -163,7 +162,7 @@ testIfFull('data that an earlier release has damaged is named, and its cure last
 test('two servers are lost for good: recover goes on with every ROA', async () => {
   const whole = async () => (await cluster.status('h1')).copiesWhole;
   await eventually(whole, Boolean, 2 * minuteMs);
-  const [before, session] = [await payloads(), await sessionAt(cluster, 'h1')];
+  const before = await payloads();
   await cluster.krillc(
     'h1',
     'roas',
@@ -177,7 +176,7 @@ test('two servers are lost for good: recover goes on with every ROA', async () =
   await lab.kill(...hosts);
   await lab.boot('h1');
   await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { deadlineMs: 8 * minuteMs });
-  expect((await cluster.wellAgain()).nodes).toMatchObject([{ ip: cluster.ip('h1'), session }]);
+  expect((await cluster.wellAgain()).nodes).toMatchObject([{ ip: cluster.ip('h1') }]);
   const wanted = [...before, '10.0.0.0/24 => AS64998'].toSorted().join();
   await eventually(payloads, (found) => found.join() === wanted, minuteMs);
 });

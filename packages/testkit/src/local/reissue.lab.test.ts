@@ -46,10 +46,7 @@ beforeAll(async () => {
     reissueOrder: `${dir}/order`,
   };
   places = { ...placesBelow(dir), ...records, data: krill.data };
-  validators = (['rpki-client', 'routinator'] as const).map(
-    (name) => new RelyingParty(name, 'rrdp', node.repository),
-  );
-  for (const each of validators) ends.defer(() => each.remove());
+  validators = newValidators();
   await validatorsAgree();
 });
 afterAll(() => ends.disposeAsync());
@@ -89,7 +86,11 @@ async function awaitServed(aheadMs = 0): Promise<void> {
   }
   const { session, serial } = await krill.api.repositoryStats();
   const served = () => readFileSync(`${krill.data}/../../publish/rrdp/notification.xml`, 'utf8');
-  await waitUntil(() => served().includes(`${session}/${serial}/`));
+  await eventually(
+    async () => served(),
+    (text) => text.includes(`${session}/${serial}/`),
+    minuteMs,
+  );
 }
 
 /** The kinds of published file whose certificate is not valid yet. VRPs show neither ASPAs nor router keys. */
@@ -108,29 +109,66 @@ const clockIs = (state: ClockState) =>
 const newReissuer = () =>
   new Reissuer({ places, api: krill.api, publishes: true, say: () => undefined }, never);
 
-test('after a revert, validators take the ROAs of the new history, in the same session', async () => {
+const newValidators = (): readonly RelyingParty[] =>
+  (['rpki-client', 'routinator'] as const).map((name) =>
+    ends.adopt(new RelyingParty(name, 'rrdp', node.repository), (each) => each.remove()),
+  );
+
+test("after a revert, validators with any lead have Krill's ROAs at their next run", async () => {
   const { data } = krill;
   await restart({}, () => execFileSync('cp', ['-a', data, `${data}.snapshot`]));
-  const { session } = await krill.api.repositoryStats();
-  for (const as of [65101, 65102, 65103]) roa('add', as);
-  await validatorsAgree();
-  const { serial } = await krill.api.repositoryStats();
-  await restart({}, () => execFileSync('sh', ['-c', `rm -r ${data}; mv ${data}.snapshot ${data}`]));
-  roa('add', 65111);
-  // krillsync is not reverted here. Another CA brings the serial past the one that it has.
-  for (let as = 65120; (await krill.api.repositoryStats()).serial <= serial; as += 1) {
-    krillc(`roas update --ca benchmark-1 --add 10.0.1.0/24=>${as}`);
-    await sleep(1000);
+  const ahead: RelyingParty[] = [];
+  for (let lead = 0; lead <= 10; lead += 1) {
+    if (lead > 0) roa('add', 65_100 + lead);
+    await awaitServed();
+    const pair = newValidators();
+    for (const { vrps } of await Promise.all(pair.map((each) => each.run())))
+      expect(vrps).toEqual(await configured());
+    ahead.push(...pair);
   }
-  await awaitServed();
-  for (const each of validators)
-    expect((await each.run()).vrps).toContain('10.0.0.0/24 => AS65101');
-
+  await validatorsAgree();
+  // Without its notification, krillsync takes the older serial, as if it had been reverted, too.
+  const revert = `rm -r ${data}; mv ${data}.snapshot ${data}; rm ${data}/../../publish/rrdp/notification.xml`;
+  await restart({}, () => execFileSync('sh', ['-c', revert]));
   clockIs('synchronised');
   await recordColdStart(places, never);
+  roa('add', 65_111);
   await newReissuer().look();
+  await awaitServed();
+  const wanted = await configured();
+  for (const each of [...ahead, ...validators]) expect((await each.run()).vrps).toEqual(wanted);
+});
+
+const addThroughApi = (asn: number) =>
+  krill.api.updateRoas('benchmark-1', {
+    added: [{ asn, prefix: '10.0.1.0/24', max_length: 24 }],
+    removed: [],
+  });
+
+test('each manifest of a burst has a later date and signing time than the one before', async () => {
+  const dates: string[][] = [];
+  for (let asn = 65_200; asn < 65_210; asn += 1) {
+    await addThroughApi(asn);
+    const stored = readFileSync(`${krill.data}/ca_objects/benchmark-1.json`, 'utf8');
+    const { base64 } = JSON.parse(stored).classes[0].keys.current_set.manifest;
+    const der = Buffer.from(base64, 'base64').toString('latin1');
+    dates.push([/\d{14}Z/.exec(der)?.[0] ?? '', der.match(/\d{12}Z/g)?.at(-1) ?? '']);
+  }
+  for (const each of [dates.map(([date]) => date), dates.map(([, signed]) => signed)])
+    expect(each).toEqual([...new Set(each)].toSorted());
   await validatorsAgree();
-  expect(await krill.api.repositoryStats()).toMatchObject({ session });
+});
+
+test('Krill survives new sessions while it publishes', async () => {
+  const changes = async () => {
+    for (let asn = 65_300; asn < 65_320; asn += 1) await addThroughApi(asn);
+  };
+  const resets = async () => {
+    for (let at = 0; at < 20; at += 1) await krill.api.resetSession();
+  };
+  await Promise.all([changes(), resets(), resets()]);
+  await awaitServed();
+  await validatorsAgree();
 });
 
 test.each([2, 48, 2400])(

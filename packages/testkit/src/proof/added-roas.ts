@@ -58,7 +58,8 @@ export async function expectRoas(
   cluster: Cluster,
   hosts: readonly LabHost[],
   wanted: {
-    readonly session: string | undefined;
+    /** Absent if the volume was down, so that a new one may have begun. */
+    readonly session?: string | undefined;
     readonly first: number;
     readonly added: readonly string[];
   },
@@ -66,7 +67,7 @@ export async function expectRoas(
   const { session, first, added } = wanted;
   const missing = (vrps: readonly string[]) => added.filter((roa) => !vrps.includes(roa));
   for (const host of hosts) {
-    expect(await sessionAt(cluster, host)).toBe(session);
+    if ('session' in wanted) expect(await sessionAt(cluster, host)).toBe(session);
     // Krill may have taken more than it acknowledged, so the number alone proves nothing.
     const { vrps } = await eventually(
       () => cluster.validate(host, 'rpki-client', 'rrdp'),

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { testIfFull } from '../test-if-full.ts';
-import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
+import { addRoas, expectRoas } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
 import { inStep, killCommand } from './kill-command.ts';
 import { smallTestbed } from './small-testbed.ts';
@@ -13,7 +13,6 @@ const place = { dir: '/var/tmp/krillmanager-lab-recover', net: '10.82.0', net6: 
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const first = smallTestbed.cas * smallTestbed.roas;
-let session: string | undefined;
 let added: readonly string[] = [];
 
 jest.setTimeout(20 * minuteMs);
@@ -57,7 +56,6 @@ test('a cluster with its quorum is not recovered', async () => {
 test('two of four servers go on with every ROA, and their clients notice nothing', async () => {
   const roas = addRoas(cluster, ['h1']);
   await new Promise((resolve) => setTimeout(resolve, 5000));
-  session = await sessionAt(cluster, 'h1');
   added = await roas.stop();
   await lab.kill('h2', 'h3');
   expect(added.length).toBeGreaterThan(0);
@@ -74,7 +72,7 @@ test('two of four servers go on with every ROA, and their clients notice nothing
   expect(status.cluster.epoch).toBe(2);
   expect(status.nodes).toHaveLength(left.length);
   await bricksComplete('h4');
-  await expectRoas(cluster, left, { session, first, added });
+  await expectRoas(cluster, left, { first, added });
 });
 
 test('old servers that boot together stop serving, and say why', async () => {
@@ -103,7 +101,7 @@ test('two new servers make it four again', async () => {
   }
   await cluster.initWith([...lost, 'h4'], '--yes');
   await cluster.wellAgain('h1', 5 * minuteMs);
-  await expectRoas(cluster, [...left, ...lost], { session, first, added });
+  await expectRoas(cluster, [...left, ...lost], { first, added });
 });
 
 // The simulated cluster has a recover that dies, too.
@@ -117,5 +115,5 @@ testIfFull('a recover that is killed in three of its steps can be run again', as
     expect(await recover('--yes')).toMatchObject({ code: 0 });
   });
   expect((await cluster.wellAgain('h1')).cluster.epoch).toBe(3);
-  await expectRoas(cluster, ['h1'], { session, first, added });
+  await expectRoas(cluster, ['h1'], { first, added });
 });

@@ -37,14 +37,16 @@ export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): v
       });
       await krillc('roas', 'update', '--ca=benchmark-1', `--add=${added.replace('AS', '')}`);
       await expectVrps(others, added);
+      for (const host of others) expect(await sessionAt(cluster, host)).toBe(session);
     });
 
-    test('a power cut of all servers, with the same session', async () => {
+    test('a power cut of all servers, after which a new session begins', async () => {
       await lab.kill(...hosts);
       await lab.up(hosts.length);
       await cluster.wellAgain('h1', 4 * minuteMs);
+      const isNew = (now?: string) => now !== undefined && now !== session;
+      for (const host of hosts) await eventually(() => sessionAt(cluster, host), isNew, minuteMs);
       await expectVrps(hosts, added);
-      expect(await sessionAt(cluster, 'h1')).toBe(session);
     });
 
     test('a restore, as they were at the backup', async () => {

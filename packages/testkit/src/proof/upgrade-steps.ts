@@ -28,9 +28,9 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
 let origin = 64_990;
 
-/** No request fails meanwhile, no ROA is lost, and the session stays. */
-async function undisturbed(work: () => Promise<unknown>): Promise<void> {
-  const session = await sessionAt(cluster, 'h1');
+/** No request fails meanwhile, and no ROA is lost. The session stays, unless the volume stops. */
+async function undisturbed(work: () => Promise<unknown>, stopsVolume = false): Promise<void> {
+  const same = stopsVolume ? {} : { session: await sessionAt(cluster, 'h1') };
   const adding = addRoas(cluster, hosts, origin);
   origin += 1;
   const { requests, failures } = await whileAsking(cluster, hosts, work).finally(adding.stop);
@@ -40,7 +40,7 @@ async function undisturbed(work: () => Promise<unknown>): Promise<void> {
   expect(added.length).toBeGreaterThan(1);
   await adding.repeatUnanswered();
   await cluster.wellAgain();
-  await expectRoas(cluster, hosts, { session, first: smallTestbed.cas * smallTestbed.roas, added });
+  await expectRoas(cluster, hosts, { ...same, first: smallTestbed.cas * smallTestbed.roas, added });
 }
 
 const upgrade = (...words: readonly string[]) =>
@@ -144,7 +144,7 @@ export function changesToTls(): void {
       const beganMs = performance.now();
       await cluster.init('--yes');
       tookMs = performance.now() - beganMs;
-    });
+    }, true);
     process.stdout.write(`the change to TLS took ${(tookMs / 1000).toFixed(1)} s\n`);
     expect(await keyCrossesCable(cluster, 'h2', 'secret')).toBe(false);
     expect(await ordinaryUserGetsKey(cluster, 'h2')).toBe(false);
