@@ -1,6 +1,6 @@
 export { isShare } from '@krillmanager/krillsync/objects';
 export { type Audited, auditCas } from './audit-cas.ts';
-export { isPlainUri } from './published-files.ts';
+export { type Followed, type Following, followRrdp } from './follow/follow-rrdp.ts';
 export { reviewHold } from './review-hold.ts';
 export { configuredRoa, publishedRoa } from './roa-text.ts';
 export { makeDirectory, type Shell } from './shell.ts';

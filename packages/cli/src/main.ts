@@ -109,8 +109,7 @@ async function regularAudit(): Promise<number> {
 /** The agent starts this process itself. */
 async function probeSelf(): Promise<number> {
   const { probeSelfHere } = await import('./audit/probe-self-here.ts');
-  const problem = await probeSelfHere(await openMachine(), await import('@krillmanager/krillsync'));
-  output.stdout(JSON.stringify(problem));
+  output.stdout(JSON.stringify(await probeSelfHere(await openMachine())));
   return 0;
 }
 

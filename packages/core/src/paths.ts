@@ -11,6 +11,8 @@ export const paths = {
   local: '/var/lib/krillmanager/local',
   /** The identity of this node's agent towards other agents. */
   identity: '/var/lib/krillmanager/local/agent',
+  /** The cache of the rpki-client that follows this node's RRDP. */
+  probeCache: '/var/lib/krillmanager/local/probe-cache',
   /** What the operator set for this server only. It outlasts any cluster. */
   told: '/var/lib/krillmanager/told',
   /** This server's key for GlusterFS, and the certificates that it trusts. */

@@ -203,7 +203,7 @@ const deeds: {
 };
 
 async function removeServed(local: NodePorts['local']): Promise<void> {
-  for (const path of [paths.serving, paths.publish]) await local.remove(path);
+  for (const path of [paths.serving, paths.publish, paths.probeCache]) await local.remove(path);
 }
 
 const deedOf = (action: Action): Deed<Action> => deeds[action.do];

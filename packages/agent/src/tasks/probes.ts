@@ -54,9 +54,12 @@ export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown
   /** Lines as in /etc/passwd, also from a directory service. Exit code 2: there is no such account. */
   accountsOf: async (ids: readonly string[]): Promise<string> =>
     (await runCommand(['getent', 'passwd', ...ids], { accept: [2] })).stdout,
-  /** What clients do not get here, or null. In a process of its own, so that the agent stays small. */
-  probeSelf: async (): Promise<string | null> =>
-    JSON.parse((await runCommand(ourselves('probe-self'), { deadlineMs: 5 * minuteMs })).stdout),
+  /**
+   * What clients do not get here. In a process of its own, so that the agent stays small. rpki-client
+   * gives a repository 15 minutes.
+   */
+  probeSelf: async (): Promise<{ problem: string | null; deltaProblem?: string | null }> =>
+    JSON.parse((await runCommand(ourselves('probe-self'), { deadlineMs: 20 * minuteMs })).stdout),
   refreshParents: async (ca: string): Promise<void> => {
     await krillApi(throughNginx(machine.files)).sync(ca, 'parents');
   },

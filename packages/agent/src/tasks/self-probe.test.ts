@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fault, minuteMs } from '@krillmanager/core';
 import { settled } from '../reconcile/testing/settled-node.ts';
+import type { Probes } from './probes.ts';
 import { checkServing } from './self-probe.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
@@ -9,7 +10,8 @@ const running = (...names: string[]) => ({
 });
 
 function failingNode() {
-  const scene = { probe: async (): Promise<string | null> => 'NGINX: 404', serves: true };
+  const probe: Probes['probeSelf'] = async () => ({ problem: 'NGINX: 404' });
+  const scene = { probe, serves: true };
   const tried = tryTasks(checkServing, {
     probeSelf: () => scene.probe(),
     served: { rrdp: async () => (scene.serves ? { session: 's', serial: 1 } : null) },
@@ -26,8 +28,24 @@ test('the third failure in a row is a fault, and one success ends it', async () 
   const { scene, codesAfter } = failingNode();
   expect(await codesAfter(3)).toEqual([]);
   expect(await codesAfter(1)).toEqual(['not-served']);
-  scene.probe = async () => null;
+  scene.probe = async () => ({ problem: null });
   expect(await codesAfter(1)).toEqual([]);
+});
+
+test('deltas that fail at two updates in a row are a note, until deltas fit again', async () => {
+  const { scene, tried, codesAfter } = failingNode();
+  const notesAfter = async (deltaProblem?: string | null) => {
+    scene.probe = async () => ({
+      problem: null,
+      ...(deltaProblem !== undefined && { deltaProblem }),
+    });
+    expect(await codesAfter(5)).toEqual([]);
+    return tried.notes.join();
+  };
+  expect([await notesAfter('404'), await notesAfter()]).toEqual(['', '']);
+  expect(await notesAfter('403')).toContain('whole snapshot: 403');
+  expect(await notesAfter()).toContain('403');
+  expect(await notesAfter(null)).toBe('');
 });
 
 test('a probe that cannot run is not healthy, and does not blame the services', async () => {

@@ -1,6 +1,7 @@
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Shell } from '../shell.ts';
 
 /** The directory of each module of each host. Other hosts do not answer. */
@@ -23,6 +24,21 @@ export const localShell = (directory: string, more: object = {}): Shell => ({
     });
   },
 });
+
+/** As in the container: without root, and this process can answer requests meanwhile. */
+export function unprivilegedShell(directory: string): Shell {
+  const user = isRoot ? { uid: 65_534, gid: 65_534 } : {};
+  return {
+    directory,
+    ...user,
+    run: async (script, input) => {
+      const options = { cwd: directory, env: { PATH: process.env['PATH'] }, ...user };
+      const running = promisify(execFile)('sh', ['-c', `exec 2>&1; ${script}`], options);
+      running.child.stdin?.on('error', () => undefined).end(input);
+      return (await running).stdout;
+    },
+  };
+}
 
 /** The real rsync, with a daemon on a pipe. So nothing goes to the network. */
 function serve(prefix: string, servers: Servers, more = '') {

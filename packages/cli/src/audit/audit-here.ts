@@ -81,7 +81,7 @@ const nobody = 65_534;
 
 /** These programs read what others have made. So they run without privileges, in one directory. */
 const shellIn =
-  (image: 'rsyncd' | 'krillsync') =>
+  (image: 'rsyncd' | 'krillsync', network: 'online' | 'offline') =>
   (containers: Pick<Containers, 'runOnce'>, directory: string): Shell => ({
     directory,
     uid: nobody,
@@ -89,7 +89,7 @@ const shellIn =
       const spec = {
         name: `audit-${process.pid}`,
         image: (await installedRelease()).images[image],
-        ...(image === 'krillsync' && { isOffline: true as const }),
+        ...(network === 'offline' && { isOffline: true as const }),
         argv: ['sh', '-c', `exec 2>&1; ${script}`],
         directory: '/mnt',
         env: { LC_ALL: 'C' },
@@ -107,5 +107,6 @@ const shellIn =
     },
   });
 
-export const rsyncContainer = shellIn('rsyncd');
-const validatorContainer = shellIn('krillsync');
+export const rsyncContainer = shellIn('rsyncd', 'online');
+export const followerContainer = shellIn('krillsync', 'online');
+const validatorContainer = shellIn('krillsync', 'offline');

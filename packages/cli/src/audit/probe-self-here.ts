@@ -1,23 +1,25 @@
 import { join } from 'node:path';
 import { makeDirectory } from '@krillmanager/audit';
-import { paths, UserError } from '@krillmanager/core';
+import { notificationName, paths, UserError } from '@krillmanager/core';
 import { withWorkDirectory } from '@krillmanager/host';
 import { localStore } from '@krillmanager/node/local-store';
 import type { Machine } from '@krillmanager/node/machine';
-import type { RrdpReader } from '../probe/probe.ts';
+import { servedBelow } from '@krillmanager/node/read-reports';
 import { probeSelf } from '../probe/probe-self.ts';
-import { rsyncContainer } from './audit-here.ts';
+import { followerContainer, rsyncContainer } from './audit-here.ts';
 
-/** A server need not have rsync, so this takes the image's. It works below /run, because the disk may be full. */
-export async function probeSelfHere(
-  { local, containers }: Pick<Machine, 'local' | 'containers'>,
-  reader: RrdpReader,
-): Promise<string | null> {
+/** A server need not have rsync or rpki-client, so this takes those of the images. */
+export async function probeSelfHere({ local, containers }: Pick<Machine, 'local' | 'containers'>) {
   const { settings } = await localStore(local).recall();
   if (settings === null) throw new UserError('this server has no settings');
   return withWorkDirectory(paths.run, (work) => {
     const shell = rsyncContainer(containers, join(work, 'fetched'));
     makeDirectory(shell);
-    return probeSelf(settings, reader, shell.run);
+    return probeSelf(settings, {
+      address: '127.0.0.1',
+      served: () => servedBelow(paths.publish).rrdp(notificationName(settings)),
+      validator: followerContainer(containers, paths.probeCache),
+      rsync: shell.run,
+    });
   });
 }

@@ -68,7 +68,7 @@ export async function askOverRrdp(
 }
 
 /** @throws Error if there is no answer */
-export async function fetchNotification(address: string, { uri, read }: Source, client: Client) {
+async function fetchNotification(address: string, { uri, read }: Source, client: Client) {
   // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
   const answer = await fetchFrom(
     address,

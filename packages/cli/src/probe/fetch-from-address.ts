@@ -10,9 +10,6 @@ export interface Client {
   readonly trust: SecureContext;
   /** Ends the whole probe. */
   readonly stop: AbortSignal;
-  /** Where the server listens, if that is not the port of its URIs. */
-  readonly port?: number;
-  readonly userAgent?: string;
 }
 
 /** Milliseconds from the beginning of a request to the end of each step. */
@@ -78,7 +75,7 @@ function redirectOf({ statusCode = 0, headers }: IncomingMessage, from: string):
 async function fetchOnce<T>(
   address: string,
   { url, method, gzip = false }: Request,
-  { trust, stop, port, userAgent = 'krillmanager-probe' }: Client,
+  { trust, stop }: Client,
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<Answer<T>> {
   const signal = AbortSignal.any([stop, AbortSignal.timeout(deadlineMs)]);
@@ -90,9 +87,8 @@ async function fetchOnce<T>(
     signal,
     lookup: alwaysTo(address),
     secureContext: trust,
-    ...(port !== undefined && { port }),
     agent: false,
-    headers: { 'user-agent': userAgent, ...(gzip && { 'accept-encoding': 'gzip' }) },
+    headers: { 'user-agent': 'krillmanager-probe', ...(gzip && { 'accept-encoding': 'gzip' }) },
     rejectUnauthorized: false,
   };
   const asked = request(url, options);

@@ -1,54 +1,41 @@
-import type { IncomingMessage } from 'node:http';
-import { createSecureContext } from 'node:tls';
-import type { Shell } from '@krillmanager/audit';
-import { isPlainUri } from '@krillmanager/audit';
-import {
-  type ClusterSettings,
-  messageOf,
-  notificationUri,
-  repositoryUris,
-} from '@krillmanager/core';
+import { type Followed, type Following, followRrdp, type Shell } from '@krillmanager/audit';
+import { type ClusterSettings, notificationUri, repositoryUris } from '@krillmanager/core';
 import { shown } from './address-result.ts';
-import { fetchNotification } from './ask-over-rrdp.ts';
 import { rsyncOptions } from './ask-over-rsync.ts';
-import { fetchFrom } from './fetch-from-address.ts';
-import type { RrdpReader } from './probe.ts';
 
-type Reader = Pick<RrdpReader, 'notificationReader'>;
-
-const headBytes = 64 * 1024;
+interface Node extends Pick<Followed, 'served'> {
+  readonly address: string;
+  /** It has rpki-client, and keeps its cache. */
+  readonly validator: Shell;
+  /** Runs a script that has rsync. */
+  readonly rsync: Shell['run'];
+}
 
 /**
  * Asks this node's NGINX and rsyncd by the published names and paths. Other tasks judge the TLS
  * certificate, and how new the content is.
- * @param run runs a script that has rsync
- * @returns what clients do not get, or null
  */
 export async function probeSelf(
   settings: ClusterSettings,
-  reader: Reader,
-  run: Shell['run'],
-  address = '127.0.0.1',
-): Promise<string | null> {
-  let head: string;
-  try {
-    head = await fetchSnapshotHead(settings, reader, address);
-  } catch (error) {
-    return `NGINX: ${shown(messageOf(error))}`;
-  }
-  // One of them is enough, because rsync may not have the newest object yet.
-  const uris = [...head.matchAll(/uri=["']([^"']+)["']/g)]
-    .map(([, uri = '']) => uri)
-    .filter((uri) => uri.startsWith(repositoryUris(settings).rsync) && isPlainUri(uri))
-    .slice(0, 3);
-  if (uris.length === 0) return null;
+  { address, served, validator, rsync }: Node,
+): Promise<Omit<Following, 'objects'>> {
+  const { objects, ...found } = await followRrdp({
+    notification: notificationUri(settings),
+    rsync: repositoryUris(settings).rsync,
+    server: { address, port: settings.uris.rrdpPort ?? settings.ports.https },
+    served,
+    shell: validator,
+  });
+  // One of them is enough, because rsync may not have the newest objects yet.
+  const uris = objects.slice(0, 3);
+  if (found.problem !== null || uris.length === 0) return found;
   const here = uris.map(
     (uri) => `rsync://${address}:${settings.ports.rsync}${new URL(uri).pathname}\n`,
   );
-  const said = await run(script, here.join(''));
-  return /^fetched$/m.test(said)
-    ? null
-    : `rsyncd, for ${uris[0]}: ${shown(said.split('\n')[0] || 'no content')}`;
+  const said = await rsync(script, here.join(''));
+  if (/^fetched$/m.test(said)) return found;
+  const why = shown(said.split('\n')[0] || 'no content');
+  return { ...found, problem: `rsyncd, for ${uris[0]}: ${why}` };
 }
 
 /** rsyncd does not log connections from 127.0.0.2. */
@@ -56,32 +43,3 @@ const script = `while read -r uri; do
   rsync ${rsyncOptions.join(' ')} --address=127.0.0.2 -- "$uri" object 2>&1 </dev/null &&
     [ -s object ] && echo fetched && break
 done; true`;
-
-async function fetchSnapshotHead(settings: ClusterSettings, reader: Reader, address: string) {
-  const client = {
-    trust: createSecureContext({ ca: [] }),
-    stop: new AbortController().signal,
-    port: settings.uris.rrdpPort ?? settings.ports.https,
-    // NGINX neither logs nor counts these requests.
-    userAgent: 'krillmanager-agent',
-  };
-  const uri = notificationUri(settings);
-  const source = { uri, read: reader.notificationReader(uri) };
-  const { notified, problem } = await fetchNotification(address, source, client);
-  if (notified === null) throw new Error(`${problem}`);
-  const asked = { url: notified.snapshot.uri, method: 'GET' } as const;
-  const { status, body } = await fetchFrom(address, asked, client, readHead);
-  if (status !== 200) throw new Error(`HTTP status ${status} for the snapshot`);
-  const [root = ''] = /<(?:\w+:)?snapshot\s[^>]*/.exec(body) ?? [];
-  if (root.toLowerCase().includes(notified.session.toLowerCase())) return body;
-  throw new Error('it answers with something else than the snapshot');
-}
-
-async function readHead(response: IncomingMessage): Promise<string> {
-  let head = '';
-  for await (const chunk of response) {
-    head += chunk.toString('latin1');
-    if (head.length >= headBytes) break;
-  }
-  return head;
-}

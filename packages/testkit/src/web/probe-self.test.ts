@@ -1,19 +1,22 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import {
   type ClusterSettings,
   minuteMs,
+  notificationUri,
   parseIp,
   repositoryUris,
   usualSettings,
 } from '@krillmanager/core';
-import { localShell } from '../../../audit/src/testing/programs.ts';
+import { servedBelow } from '@krillmanager/node/read-reports';
+import { localShell, unprivilegedShell } from '../../../audit/src/testing/programs.ts';
 import { probeSelf } from '../../../cli/src/probe/probe-self.ts';
-import { notificationReader } from '../../../krillsync/src/index.ts';
 import { freePorts } from '../local/local-node.ts';
 import { eventually } from '../proof/until.ts';
+import { RrdpRepository } from '../rrdp-repository.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { LocalNginx } from './local-nginx.ts';
 import { servingCertificates } from './serving-certificates.ts';
@@ -21,7 +24,6 @@ import { servingCertificates } from './serving-certificates.ts';
 jest.setTimeout(3 * minuteMs);
 
 const ip = '127.0.38.1';
-const session = '9df4b597-af9e-4dca-bdda-719cce2c4e28';
 const certificates = servingCertificates(['rrdp.lab']);
 
 interface Scene {
@@ -31,9 +33,10 @@ interface Scene {
   readonly rsyncd?: string;
 }
 
-/** Probes a real NGINX with our configuration, whose certificate nobody trusts, and a real rsyncd. */
-async function probeWith({ settings: more, objects = ['a.roa'], rsyncd = '' }: Scene) {
+/** A real NGINX with our configuration, whose certificate nobody trusts, and a real rsyncd. */
+async function startNode({ settings: more, objects = ['a.roa'], rsyncd = '' }: Scene = {}) {
   const dir = temporaryDirectory();
+  chmodSync(dir, 0o755);
   const [http, https, rsync, balancers] = await freePorts(4);
   const settings = {
     ...usualSettings,
@@ -46,14 +49,16 @@ async function probeWith({ settings: more, objects = ['a.roa'], rsyncd = '' }: S
   } as ClusterSettings;
   const uris = repositoryUris(settings);
   const [module, ...below] = settings.uris.rsyncModule.split('/');
-  const root = `xmlns="http://www.ripe.net/rpki/rrdp" version="1" session_id="${session}" serial="1"`;
-  const snapshot = `${session}/1/0123456789abcdef/snapshot.xml`;
-  const published = objects.map(
-    (name) => `<publish uri="${uris.rsync}${name}">${'A'.repeat(4000)}</publish>`,
-  );
+  const rrdp = join(dir, 'publish/rrdp');
+  const repository = new RrdpRepository({ dir: rrdp, notificationUri: notificationUri(settings) });
+  let seconds = Math.floor(Date.now() / 1000);
+  /** As krillsync does, it gives each serial a later date. */
+  const publish = (names: readonly string[], content: Buffer = Buffer.alloc(200)): void => {
+    for (const name of names) repository.publish(`${uris.rsync}${name}`, content);
+    repository.commit().touch(seconds++);
+  };
+  publish(objects);
   const files = {
-    'publish/rrdp/notification.xml': `<notification ${root}><snapshot uri="${uris.rrdp}${snapshot}" hash="${'0'.repeat(64)}"/></notification>`,
-    [`publish/rrdp/${snapshot}`]: `<snapshot ${root}>${published.join('')}</snapshot>`,
     [join('tree', ...below, 'a.roa')]: 'a',
     'rsyncd.conf': `use chroot = no\nreverse lookup = no\n${process.getuid?.() === 0 ? 'uid = 0' : ''}\n[${module}]\npath = ${dir}/tree\n${rsyncd}\n`,
   };
@@ -64,19 +69,37 @@ async function probeWith({ settings: more, objects = ['a.roa'], rsyncd = '' }: S
   const listen = [`--address=${ip}`, `--port=${rsync}`, `--config=${dir}/rsyncd.conf`];
   const daemon = spawn('rsync', ['--daemon', '--no-detach', ...listen], { stdio: 'ignore' });
   const nginx = new LocalNginx(ip, dir);
+  const stop = async (): Promise<void> => {
+    daemon.kill();
+    await nginx.stop();
+  };
+  const { run } = localShell(dir);
   try {
     await nginx.start(settings, await certificates);
-    const { run } = localShell(dir);
     await eventually(
       () => run(`rsync rsync://${ip}:${rsync}/ 2>&1`, ''),
       () => true,
       minuteMs,
     );
-    return await probeSelf(settings, { notificationReader }, run, ip);
-  } finally {
-    daemon.kill();
-    await nginx.stop();
+  } catch (error) {
+    await stop();
+    throw error;
   }
+  const validator = unprivilegedShell(join(dir, 'follower'));
+  const served = servedBelow(join(dir, 'publish')).rrdp;
+  return {
+    rrdp,
+    repository,
+    publish,
+    validator,
+    probe: () => probeSelf(settings, { address: ip, served, validator, rsync: run }),
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+async function probeWith(scene: Scene) {
+  await using node = await startNode(scene);
+  return (await node.probe()).problem;
 }
 
 const forSnapshots = (answer: string) => ({
@@ -84,7 +107,6 @@ const forSnapshots = (answer: string) => ({
 });
 
 test.each<[string, Scene]>([
-  ['a long snapshot', { objects: Array(500).fill('a.roa') }],
   ['an empty repository', { objects: [] }],
   ['an object that rsync does not have yet', { objects: ['new.roa', 'a.roa'] }],
   ['other URIs', { settings: { uris: { rrdpPath: '/', rsyncModule: 'rpki/below' } } }],
@@ -102,8 +124,49 @@ test.each<[string, Scene]>([
     { settings: { nginx: { server: 'deny all;' } } },
   ],
   ['NGINX: HTTP status 404 for the snapshot', { settings: forSnapshots('404') }],
-  ['NGINX: it answers with something else', { settings: forSnapshots('200 welcome') }],
+  ['rpki-client refuses it: ', { settings: forSnapshots('200 welcome') }],
   ['rsyncd, for rsync://rsync.lab/repo/a.roa', { rsyncd: 'exclude = *.roa' }],
 ])('it finds "%s"', async (problem, scene) => {
   expect(await probeWith(scene)).toContain(problem);
+});
+
+test('rpki-client keeps its cache, and says why it cannot follow', async () => {
+  await using node = await startNode();
+  const { rrdp, repository, publish, probe, validator } = node;
+  expect(await probe()).toEqual({ problem: null });
+  // rpki-client 9 drops a cache that it has begun in the same second.
+  await sleep(1000);
+  publish(['b.roa']);
+  expect(await probe()).toEqual({ problem: null, deltaProblem: null });
+
+  const before = readFileSync(join(rrdp, 'notification.xml'));
+  publish(['c.roa']);
+  repository.writeDelta('<damaged');
+  expect(await probe()).toEqual({
+    problem: null,
+    deltaProblem: expect.stringMatching(/^rpki-client refuses it: .*(digest|XML)/),
+  });
+
+  writeFileSync(join(rrdp, 'notification.xml'), before);
+  expect((await probe()).problem).toBe(
+    'rpki-client stays at serial 3, while this node has serial 2',
+  );
+
+  for (const [name, content, why] of [
+    ['.hidden/a.roa', Buffer.alloc(200), "(hidden/a.roa|attribute 'uri')"],
+    [`${'n'.repeat(252)}.roa`, Buffer.alloc(200), 'File name too long: rsync://rsync.lab/repo/nnn'],
+    ['big.roa', Buffer.alloc(9_000_000), 'parse failed'],
+  ] as const) {
+    repository.resetSession();
+    publish([name], content);
+    expect((await probe()).problem).toMatch(new RegExp(`^rpki-client refuses it: .*${why}`));
+    repository.withdraw(`rsync://rsync.lab/repo/${name}`);
+  }
+  publish([]);
+  expect((await probe()).problem).toBeNull();
+
+  // Its own trouble is no fault of the repository.
+  publish(['d.roa']);
+  await validator.run('chmod 555 cache/.rrdp/*/rsync.lab/repo', '');
+  await expect(probe()).rejects.toThrow('Permission denied');
 });

@@ -66,7 +66,7 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     requests: { look: async () => undefined, metrics: () => [] },
     firewall: { apply: async () => undefined, isLoaded: async () => true },
     accountsOf: async () => '',
-    probeSelf: async () => null,
+    probeSelf: async () => ({ problem: null }),
     refreshParents: async () => undefined,
     served: {
       rrdp: async () => published(),

@@ -1,0 +1,73 @@
+import { once } from 'node:events';
+import { createServer as createProxy, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer, request } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { type Duplex, pipeline } from 'node:stream';
+import { makeTlsPair } from './throw-away-certificates.ts';
+
+export interface WebServer {
+  readonly address: string;
+  readonly port: number;
+}
+
+export const anchorPath = '/throw-away-anchor.cer';
+
+/**
+ * A proxy on loopback that takes every request to one web server, whatever DNS says. It ends TLS with a
+ * certificate of its own, because the server's may be from a TLS CA that this machine does not know.
+ * @param anchor it answers with this at `anchorPath`
+ */
+export async function openRelay(notification: URL, { address, port }: WebServer, anchor: Buffer) {
+  const pair = await makeTlsPair(notification.hostname);
+  /** What the server did not deliver. */
+  const failures: string[] = [];
+
+  const forward = ({ url: path = '', headers }: IncomingMessage, answer: ServerResponse): void => {
+    if (path === anchorPath) return void answer.end(anchor);
+    const asked = request({
+      host: address,
+      port,
+      path,
+      servername: notification.hostname,
+      // NGINX neither logs nor counts these requests.
+      headers: { ...headers, 'user-agent': 'krillmanager-agent' },
+      rejectUnauthorized: false,
+      agent: false,
+    });
+    asked.on('response', (response) => {
+      const { statusCode: status = 0 } = response;
+      if (status >= 400) failures.push(`HTTP status ${status} ${describeFile(path, notification)}`);
+      pipeline(response, answer.writeHead(status, response.headers), () => undefined);
+    });
+    asked.on('error', ({ message }) => {
+      if (!answer.destroyed) failures.push(message);
+      answer.destroy();
+    });
+    answer.on('close', () => asked.destroy());
+    asked.end();
+  };
+
+  const tls = createServer(pair, forward);
+  const tunnels = new Set<Duplex>();
+  const proxy = createProxy((_, answer) => answer.writeHead(405).end());
+  proxy.on('connect', (_, tunnel: Duplex) => {
+    tunnels.add(tunnel.on('error', () => undefined));
+    tunnel.write('HTTP/1.1 200 OK\r\n\r\n');
+    tls.emit('connection', tunnel);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  return {
+    uri: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+    certificate: pair.cert,
+    failures,
+    [Symbol.dispose]: (): void => {
+      proxy.close().closeAllConnections();
+      for (const tunnel of tunnels) tunnel.destroy();
+    },
+  };
+}
+
+function describeFile(path: string, notification: URL): string {
+  if (path === notification.pathname) return 'instead of a notification';
+  return `for ${path.endsWith('snapshot.xml') ? 'the snapshot' : path}`;
+}

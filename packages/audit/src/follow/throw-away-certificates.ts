@@ -1,0 +1,39 @@
+import { execFile } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { promisify } from 'node:util';
+
+/** @returns the key and the certificate, in PEM. The key is never stored. */
+async function selfSigned(key: string, extensions: readonly string[]) {
+  const request = `req -x509 -config /dev/null -subj /CN=throw-away -days 2 -nodes -keyout - -newkey ${key}`;
+  const argv = [...request.split(' '), ...extensions.flatMap((each) => ['-addext', each])];
+  const { stdout } = await promisify(execFile)('openssl', argv);
+  const at = stdout.indexOf('-----BEGIN CERTIFICATE');
+  return { key: stdout.slice(0, at), cert: stdout.slice(at) };
+}
+
+export const makeTlsPair = (name: string) =>
+  selfSigned('ec -pkeyopt ec_paramgen_curve:P-256', [`subjectAltName=DNS:${name}`]);
+
+/** No such file exists, so a validator fetches the repository and then has nothing to validate. */
+export const absentManifest = 'throw-away-anchor.mft';
+
+/** A trust anchor that leads a validator to one repository, and to no other. */
+export async function makeAnchor(notification: string, rsync: string) {
+  const access = [
+    `caRepository;URI:${rsync}`,
+    `rpkiManifest;URI:${rsync}${absentManifest}`,
+    `rpkiNotify;URI:${notification}`,
+  ];
+  // Three primes are found much faster than two.
+  const { cert } = await selfSigned('rsa:2048 -pkeyopt rsa_keygen_primes:3', [
+    'basicConstraints=critical,CA:true',
+    'keyUsage=critical,keyCertSign,cRLSign',
+    'subjectKeyIdentifier=hash',
+    'authorityKeyIdentifier=none',
+    'certificatePolicies=critical,ipAddr-asNumber',
+    'sbgp-autonomousSysNum=critical,AS:64496',
+    `subjectInfoAccess=${access.join()}`,
+  ]);
+  const { raw, publicKey } = new X509Certificate(cert);
+  return { der: raw, key: publicKey.export({ format: 'der', type: 'spki' }) };
+}
