@@ -165,7 +165,8 @@ describe('a Krill that does not answer', () => {
   test(
     'goes on if it works on a call with 10,000 ROAs',
     async () => {
-      // Real keys make the call long on any machine. With quick ones, it comes to its end.
+      // The test bed is made with quick keys. Real ones then make the call long on any machine.
+      await (await start(settingsWith({}))).stop();
       const { krill, places, hung, tells } = await watched(isFull ? {} : { LD_PRELOAD: '' });
       // Each AS gets an object, and each object a key.
       const added = Array.from({ length: 10_000 }, (_, at) => ({
