@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ResourceSet } from '@krillmanager/core';
+import { mebibyte, type ResourceSet } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
@@ -56,6 +56,9 @@ const certificateUpdates = z.object({
 
 const eventsOfInterest = ['"child_', '"resource_class_added"', '"resource_class_removed"'];
 
+/** About 12,000 children. A longer parse would delay the supervisor's locks, and so kill Krill. */
+const largestMiB = 64;
+
 const keyOf = ({ name }: z.infer<typeof named>): string => name.replace(/\.cer$/, '');
 
 /**
@@ -68,6 +71,8 @@ export class ChildCertificates {
   /** A CA that is deleted and made again has another first command. */
   #createdMs: number | null | undefined;
   #version = 0;
+  /** Such a file is not read again and again. */
+  #tooLarge: Error | null = null;
   #classes = new Set<string>();
   readonly #issued = new Set<string>();
   readonly #suspended = new Map<string, Certificate & { readonly inClass: string }>();
@@ -81,6 +86,7 @@ export class ChildCertificates {
 
   /** @throws UnknownData */
   async findStale(): Promise<readonly StaleSuspension[]> {
+    if (this.#tooLarge !== null) throw this.#tooLarge;
     const first = await orWhenMissing(null, stat(join(this.#data, this.#command(0))));
     const createdMs = first?.mtimeMs ?? null;
     if (createdMs !== this.#createdMs) await this.#readSnapshot();
@@ -110,8 +116,15 @@ export class ChildCertificates {
     return join(this.#directory, `command-${version}.json`);
   }
 
+  #requireSmall(file: string, bytes: number): void {
+    if (bytes <= largestMiB * mebibyte) return;
+    this.#tooLarge = new Error(`${file} is larger than ${largestMiB} MiB`);
+    throw this.#tooLarge;
+  }
+
   async #readSnapshot(): Promise<void> {
     const file = join(this.#directory, 'snapshot.json');
+    this.#requireSmall(file, (await orWhenMissing(null, stat(join(this.#data, file))))?.size ?? 0);
     const bytes = await orWhenMissing(null, readFile(join(this.#data, file)));
     const stored = bytes && readStored(String(bytes), snapshotFile, file);
     for (const each of [this.#issued, this.#suspended, this.#childByKey, this.#suspendedChildren])
@@ -137,6 +150,7 @@ export class ChildCertificates {
     if (bytes === null) return false;
     // A command with many ROAs is large.
     if (!eventsOfInterest.some((each) => bytes.includes(each))) return true;
+    this.#requireSmall(file, bytes.length);
     for (const each of readStored(String(bytes), commandFile, file).effect.events ?? [])
       this.#apply(each);
     return true;
