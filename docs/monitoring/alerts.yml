@@ -179,6 +179,14 @@ groups:
           summary: "The agent of {{ $labels.instance }} does not answer"
           todo: 'See whether the server is up, and then "journalctl -u krillmanager-agent" there.'
           manual: "docs/troubleshooting.md#a-node-dies"
+      - alert: KrillManagerDegraded
+        expr: max by (cluster, code) (krillmanager_faults{code=~"disk-stalls|brick-hangs|link-fails"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A disk, a brick or a link is degraded: {{ $labels.code }}"
+          todo: '"krillmanager status" names it, and says whether the cluster has shut it out.'
+          manual: "docs/troubleshooting.md#a-node-is-degraded"
       - alert: KrillManagerCopyAway
         expr: >-
           (max by (cluster) (krillmanager_volume_copies - krillmanager_volume_copies_online) > 0

@@ -105,7 +105,7 @@ export async function runAgent(
     copies: () => shared.storage.copies,
     usage: serviceUsage(machine.memoryOf),
     requests: probes.requests,
-    tasks: tasks.metrics,
+    tasks: () => [...tasks.metrics(), ...(link.health()?.metrics() ?? [])],
     krill: krillMetrics(machine.local, keptContext()),
     clock: machine.clock,
   });
@@ -174,7 +174,7 @@ export async function runAgent(
   endFeeding();
   endKeeping();
   endWatching();
-  link.close();
+  await link.close();
   server.close();
 }
 

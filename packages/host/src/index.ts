@@ -7,6 +7,7 @@ export { recordsOf } from './brick/brick-layout.ts';
 export { refusedFiles } from './brick/failed-writes.ts';
 export { markForHeal } from './brick/mark-for-heal.ts';
 export { ownBrick, readBrickIds } from './brick/own-brick.ts';
+export { brickPinger } from './brick/ping-brick.ts';
 export { inspectCertificate, isSignedBy } from './certificates/certificate-names.ts';
 export { compareCertificates, isPair } from './certificates/compare-certificates.ts';
 export { describeCertificate } from './certificates/describe-chain.ts';
@@ -25,7 +26,7 @@ export {
 } from './certificates/openssl-certificates.ts';
 export { readCertificates, readPair, requireFit } from './certificates/read-pair.ts';
 export * from './facts/local-facts.ts';
-export { allListeningPorts, countConnections } from './facts/net-tables.ts';
+export { allListeningPorts, countConnections, unacknowledgedPeers } from './facts/net-tables.ts';
 export { filesBelow } from './files/files-below.ts';
 export {
   readGivenFile,
@@ -53,16 +54,24 @@ export {
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
 export { runOpenClusterPorts } from './firewall/run-open-cluster-ports.ts';
+export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
 export * from './lock/lock-file.ts';
 export { requireRoot, runCommand } from './run.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';
-export { addressTowards, hasIpv6, migrateConnections, resolveName } from './system/network.ts';
+export {
+  addressTowards,
+  hasIpv6,
+  migrateConnections,
+  mtuOf,
+  resolveName,
+} from './system/network.ts';
 export { mostOpenFiles } from './system/open-files.ts';
 export { raftState } from './system/raft-state.ts';
 export { below, isEncrypted, lastWords, rclone } from './system/rclone.ts';
 export { runContainer } from './system/run-container.ts';
+export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
 export { notifySystemd, systemdUnits } from './system/systemd-units.ts';
 export { runTar } from './system/tar.ts';
 export { confinedFiles } from './volume/confined-files.ts';

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { formedWorld } from '../../testkit/src/world/crash-scenarios.ts';
-import { httpAgents, isForeign } from './agents-client.ts';
+import { httpAgents, isForeign, losesLargePackets } from './agents-client.ts';
 
 const [node] = (await formedWorld(1)).nodes;
 const [facts, status] = [await node?.facts(), await node?.status()];
@@ -64,5 +64,19 @@ test.each([
   expect(await isForeign(parseIp('127.0.0.1'), (agent.address() as AddressInfo).port)).toBe(
     expected,
   );
+  agent.close();
+});
+
+test.each([
+  [1400, true],
+  [65_536, false],
+  [0, false],
+])('if requests up to %d bytes pass, large packets are lost: %s', async (bytes, expected) => {
+  const agent = createServer(({ socket }, answer) =>
+    socket.bytesRead > bytes ? socket.destroy() : answer.end(),
+  );
+  await once(agent.listen(0, '127.0.0.1'), 'listening');
+  const { port } = agent.address() as AddressInfo;
+  expect(await losesLargePackets(parseIp('127.0.0.1'), port)).toBe(expected);
   agent.close();
 });

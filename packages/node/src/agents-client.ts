@@ -55,6 +55,22 @@ export const isForeign = (ip: Ip, port: number = agentPort): Promise<boolean> =>
     () => false,
   );
 
+/** More than a jumbo frame, so that the request fills a packet with any MTU. */
+const padding = { 'krillmanager-padding': 'x'.repeat(9300) };
+
+/** True if the agent answers small requests, and twice no large one between them. */
+export async function losesLargePackets(ip: Ip, port: number = agentPort): Promise<boolean> {
+  const answers = (headers = {}) =>
+    askHttp(urlOf(ip, port, '/live'), { withinMs: 3000, connectsWithinMs, headers }).then(
+      () => true,
+      () => false,
+    );
+  for (let round = 0; round < 2; round++) {
+    if (!(await answers()) || (await answers(padding))) return false;
+  }
+  return answers();
+}
+
 const urlOf = (ip: Ip, port: number, path: string): string =>
   `http://${bracketed(ip)}:${port}${path}`;
 

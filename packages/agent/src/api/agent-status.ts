@@ -45,6 +45,8 @@ export async function agentStatus(
   if (tick === null) return null;
   const found = tasks.sources();
   const distance = describeDistance(link.roundTrips());
+  const health = link.health();
+  const shutOut = health?.shutOut();
   const status = await statusNow(machine, {
     ...found,
     release,
@@ -52,7 +54,8 @@ export async function agentStatus(
     doing,
     serving,
     swarmDrained: link.swarmDrained(),
-    faults: blind === null ? found.faults : [blind, ...found.faults],
+    fields: { ...found.fields, ...(shutOut && { shutOut }) },
+    faults: [...(health?.faults() ?? []), ...(blind === null ? [] : [blind]), ...found.faults],
     notes: distance === null ? found.notes : [...found.notes, distance],
   });
   tasks.learn(status);

@@ -1,4 +1,5 @@
 import {
+  type ClusterSettings,
   clusterPort,
   type Fault,
   type Ip,
@@ -25,6 +26,8 @@ import {
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import type { Logger } from 'pino';
 import { leads, type View } from '../reconcile/view.ts';
+import { healthProtocol } from './degraded/health-frames.ts';
+import { type HealthPorts, type HealthWatch, watchHealth } from './degraded/health-watch.ts';
 import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
 import { type Heartbeats, startHeartbeats } from './heartbeats.ts';
 import { type LabelPorts, labelKeeper } from './label-keeper.ts';
@@ -32,7 +35,7 @@ import { leadership, requestAnswers } from './leadership.ts';
 import { writeMajority } from './majority-record.ts';
 import { type ReadmissionPorts, readmission } from './readmission.ts';
 
-export type LinkPorts = IdentityPorts & LabelPorts & ReadmissionPorts;
+export type LinkPorts = IdentityPorts & LabelPorts & ReadmissionPorts & HealthPorts;
 
 /** A good certificate is checked again after this time; a missing one at every look. */
 const identityEveryMs = 600_000;
@@ -69,6 +72,7 @@ export function clusterLink(
   let state: Omit<NodeState, 'majority'> = { volume: false, manager: false };
   let server: ClusterPort | null = null;
   let heartbeats: Heartbeats | null = null;
+  let health: HealthWatch | null = null;
 
   const majority = (): boolean => heartbeats?.seesMajority() ?? false;
   const seenNodes = (): readonly SeenNode[] =>
@@ -86,7 +90,12 @@ export function clusterLink(
       };
     });
 
-  const close = (): void => {
+  const withDegraded = (seen: readonly SeenNode[]): readonly SeenNode[] =>
+    seen.map((node) => ({ ...node, isDegraded: health?.unfit().includes(node.ip) === true }));
+
+  const close = async (): Promise<void> => {
+    const ending = health?.close();
+    health = null;
     server?.close();
     heartbeats?.close();
     server = null;
@@ -95,6 +104,7 @@ export function clusterLink(
     unfit = null;
     identity = null;
     identityGoodAt = Number.NEGATIVE_INFINITY;
+    await ending;
   };
 
   const renewIdentity = async ({ volume, files }: View, own: Ip): Promise<void> => {
@@ -125,18 +135,20 @@ export function clusterLink(
     }
   };
 
-  const meet = async (current: Identity, own: Ip): Promise<void> => {
+  const meet = async (current: Identity, own: Ip, settings: ClusterSettings): Promise<void> => {
+    const way = (peer: Ip) =>
+      dial({ self: own, peer, port: clusterPort, identity: identity ?? current }, contextOf);
     server ??= await openClusterPort({
       self: own,
       port: clusterPort,
       identity: current,
       routes,
+      protocols: { [healthProtocol]: (socket) => health?.answer(socket) },
       isNode: (ip) => nodes.includes(ip),
       state: () => ({ ...state, majority: majority() }),
     });
     heartbeats ??= startHeartbeats({
-      way: (peer) =>
-        dial({ self: own, peer, port: clusterPort, identity: identity ?? current }, contextOf),
+      way,
       monotonicMs,
       majority: (record) => {
         tellSupervisor(record);
@@ -146,6 +158,8 @@ export function clusterLink(
       say,
     });
     heartbeats.setOthers(nodes.filter((ip) => ip !== own));
+    const hears = (peer: Ip) => heartbeats?.sight.isSeen(peer, monotonicMs()) === true;
+    health ??= watchHealth(ports, { self: own, settings, way, hears, lookSoon, warn });
   };
 
   /** @returns why Krill cannot run on this node */
@@ -153,18 +167,19 @@ export function clusterLink(
     const { settings, cluster } = view.memory;
     const own = settings === null ? null : ownAddress(settings.nodes, view.addresses);
     if (settings === null || cluster === null || own === null) {
-      close();
+      await close();
       return [];
     }
     nodes = settings.nodes;
     self = own;
     await renewIdentity(view, own);
     if (identity !== null) {
-      await meet(identity, own);
+      await meet(identity, own, settings);
+      await health?.follow(settings, view);
       unfit = judgeOwn(seenNodes(), own, monotonicMs());
     }
     if (view.volume !== null && view.swarm?.leader === true) {
-      await lead(view, own, majority() ? seenNodes() : null);
+      await lead(view, own, majority() ? withDegraded(seenNodes()) : null);
     } else swarmDrained = [];
     return unfit === null ? [] : [unfit];
   };
@@ -174,6 +189,8 @@ export function clusterLink(
     close,
     majority,
     swarmDrained: () => swarmDrained,
+    /** Null while the node has no heartbeats. */
+    health: (): Pick<HealthWatch, 'metrics' | 'faults' | 'shutOut'> | null => health,
     roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
     /** Heartbeats tell this at once, even while `follow` waits for the volume. */
     announce: (view: View): void => {

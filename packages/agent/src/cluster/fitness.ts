@@ -1,7 +1,7 @@
 import { type Fault, fault, type Ip } from '@krillmanager/core';
 
 /** Whether Krill may run on a node, or what the node has lost: the value of its label. */
-export type Fitness = 'ok' | 'lost-volume' | 'lost-quorum' | 'wrong-clock';
+export type Fitness = 'ok' | 'lost-volume' | 'lost-quorum' | 'wrong-clock' | 'degraded';
 
 export interface SeenNode {
   readonly ip: Ip;
@@ -12,6 +12,8 @@ export interface SeenNode {
   readonly majority: boolean;
   /** How far its clock is ahead of this one. */
   readonly skewMs: number;
+  /** It is shut out, or has a failing link. That has lasted already. */
+  readonly isDegraded?: boolean;
 }
 
 /** Certificates and manifests depend on the time. With a larger difference, a node may not sign. */

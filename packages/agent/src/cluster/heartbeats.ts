@@ -1,7 +1,4 @@
-import type { ClientRequest } from 'node:http';
-import { type RequestOptions, request } from 'node:https';
-import type { Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
+import type { RequestOptions } from 'node:https';
 import type { Ip } from '@krillmanager/core';
 import { heartbeatProtocol } from '@krillmanager/node/cluster-port/cluster-port';
 import {
@@ -14,8 +11,18 @@ import {
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { prolonged } from './majority-record.ts';
 import { Sight, seenWithinMs } from './peer-table.ts';
+import { type Pulse, pulse } from './pulse.ts';
 
 const beatEveryMs = 500;
+
+const heartbeat = {
+  protocol: heartbeatProtocol,
+  silentMs: 3000,
+  handshakeMs: 2000,
+  retryMs: 1000,
+  question,
+  answers: (take: (echo: Echo) => void) => framesOf(echoBytes, (frame) => take(parseEcho(frame))),
+};
 
 interface HeartbeatOptions {
   readonly way: (peer: Ip) => RequestOptions;
@@ -67,109 +74,13 @@ export function startHeartbeats({ way, monotonicMs, majority, say }: HeartbeatOp
           sight.note(ip, echo, Date.now());
           sight.noteRoundTrip(ip, monotonicMs() - echo.askedAt);
         };
-        pulses.set(ip, pulse({ way: () => way(ip), heard, monotonicMs }));
+        pulses.set(ip, pulse({ ...heartbeat, way: () => way(ip), heard, monotonicMs }));
       }
     },
     seesMajority: (): boolean => last !== null && monotonicMs() - last.seenAt <= seenWithinMs,
     close: (): void => {
       clearInterval(timer);
       for (const { close } of pulses.values()) close();
-    },
-  };
-}
-
-/** A connection without an answer for this long is replaced. TCP alone would wait for minutes. */
-const silentMs = 3000;
-const connectMs = 2000;
-const retryMs = 1000;
-
-interface PulseOptions {
-  /** How to reach the other agent; called for each connection. */
-  readonly way: () => RequestOptions;
-  readonly heard: (echo: Echo) => void;
-  readonly monotonicMs: () => number;
-}
-
-type Pulse = ReturnType<typeof pulse>;
-
-/** The heartbeats to one node. The connection is opened again whenever it is lost. */
-function pulse({ way, heard, monotonicMs }: PulseOptions) {
-  let connecting: ClientRequest | null = null;
-  let socket: Duplex | null = null;
-  /** The time of the newest answer; at first, the time of the connection. */
-  let heardAt = 0;
-  let retryAt = 0;
-  /** Why there is no connection. */
-  let problem = 'not asked yet';
-
-  const drop = (why: string): void => {
-    problem = why;
-    connecting = null;
-    socket?.destroy();
-    socket = null;
-  };
-
-  const hear = (echo: Echo, since: number): void => {
-    const now = monotonicMs();
-    // An echo of a question that was never sent is not a sign of life.
-    if (!(echo.askedAt >= since && echo.askedAt <= now)) drop('a false answer');
-    else {
-      heardAt = now;
-      heard(echo);
-    }
-  };
-
-  const connected = (opened: Duplex): void => {
-    connecting = null;
-    socket = opened;
-    problem = 'no answer in time';
-    const since = monotonicMs();
-    heardAt = since;
-    (opened as TLSSocket).setNoDelay(true);
-    opened.on(
-      'data',
-      framesOf(echoBytes, (frame) => hear(parseEcho(frame), since)),
-    );
-    const lost = (why: string) => {
-      if (socket === opened) drop(why);
-    };
-    opened.once('error', (error) => lost(error.message));
-    opened.once('close', () => lost('the connection was closed'));
-    opened.write(question(since));
-  };
-
-  const connect = (now: number): void => {
-    retryAt = now + retryMs;
-    const asked = request({
-      ...way(),
-      path: '/heartbeats',
-      headers: { connection: 'Upgrade', upgrade: heartbeatProtocol },
-      signal: AbortSignal.timeout(connectMs),
-    });
-    connecting = asked;
-    asked.once('upgrade', (_response, opened) => connected(opened));
-    asked.once('response', (response) => {
-      response.resume();
-      drop(`HTTP status ${response.statusCode}`);
-      asked.destroy();
-    });
-    asked.once('error', (error) => drop(error.message));
-    asked.end();
-  };
-
-  return {
-    problem: () => problem,
-    /** Sends one question; called every half second. */
-    beat: (): void => {
-      const now = monotonicMs();
-      if (socket === null) {
-        if (connecting === null && now >= retryAt) connect(now);
-      } else if (now - heardAt > silentMs) drop('no answer');
-      else if (socket.writableLength === 0) socket.write(question(now));
-    },
-    close: (): void => {
-      connecting?.destroy();
-      socket?.destroy();
     },
   };
 }

@@ -156,3 +156,25 @@ test('the leader of the Swarm gets the label if Krill runs nowhere for 20 s, and
   swarm.leader = 1;
   expect(await labels(102, 130)).toEqual(['ok', 'leads', 'ok']);
 });
+
+test('both ends of a failing link lose the label at once, and the leader gets it', async () => {
+  const swarm = Object.assign(new Swarm(['leads', 'ok', 'ok']), { leader: 0, krillOn: 1 });
+  const keeper = labelKeeper({ swarm, volume }, () => undefined);
+  const labels = () => ips.map((ip) => swarm.labels.get(`n-${ip}`));
+  await keeper(seen([]), 0);
+  const cut = seen([]).map((node, at) => ({ ...node, isDegraded: at > 0 }));
+  await keeper(cut, 6000);
+  expect(labels()).toEqual(['ok', 'degraded', 'degraded']);
+  swarm.krillOn = 0;
+  await keeper(seen([]), 7000);
+  expect(labels()).toEqual(['ok', 'ok', 'ok']);
+});
+
+test("Krill's node loses its label last, and again if Swarm has left Krill there", async () => {
+  const swarm = Object.assign(new Swarm(['ok', 'ok', 'ok']), { krillOn: 0 });
+  const said: string[] = [];
+  const keeper = labelKeeper({ swarm, volume }, (line) => said.push(line));
+  const cut = seen([]).map((node, at) => ({ ...node, isDegraded: at !== 1 }));
+  for (const nowMs of [0, 10_000]) await keeper(cut, nowMs);
+  expect(said).toEqual([2, 0, 0].map((at) => `Krill may not run on ${ips[at]}: degraded`));
+});

@@ -66,6 +66,8 @@ export function labelKeeper(
 
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
     const lasting = new Map(lastingFitness(fitnessNow(nodes), nowMs));
+    const degraded = nodes.filter(({ isDegraded }) => isDegraded);
+    for (const { ip } of degraded) lasting.set(ip, 'degraded');
     const justLost = nodes.filter(
       ({ ip, silentMs = 0 }) => silentMs > goneAfterMs && !lasting.has(ip),
     );
@@ -80,16 +82,22 @@ export function labelKeeper(
     const all = await Promise.all(nodes.map(async ({ ip }) => ({ ip, id: await idOf(ip, known) })));
     drained(all.filter(({ id }) => id !== null && unavailable.includes(id)).map(({ ip }) => ip));
     const krill = (await swarm.services()).find(({ name }) => name === 'krill');
-    const spared = sparedLeader(known, krill, nowMs);
+    const leader = sparedLeader(known, krill, nowMs);
+    // The leader may be the only node that reaches all others.
+    const spared = degraded.length > 0 ? null : leader;
     const after = new Map(known.map(({ id, labels }) => [id, labels[krillLabel]]));
     const changes: (() => Promise<void>)[] = [];
     for (const [ip, fitness] of lasting) {
       const id = await idOf(ip, known);
       const before = id === null ? undefined : after.get(id);
       const value = fitness === 'ok' && id === spared ? krillLabelValues.leads : fitness;
-      if (id === null || before === undefined || before === value) continue;
+      const hasKrill = id === krill?.nodeId;
+      // Swarm evicts a task only when its node changes. It misses one that it was just placing there.
+      const isMissed = hasKrill && value === 'degraded';
+      if (id === null || before === undefined || (before === value && !isMissed)) continue;
       after.set(id, value);
-      changes.push(async () => {
+      // Krill's node comes last, so that Swarm chooses the next one by the new labels.
+      changes[hasKrill ? 'push' : 'unshift'](async () => {
         // `init` may have removed the label meanwhile, because the node leaves.
         if (!(await swarm.changeLabel(id, krillLabel, before, value))) return;
         say(value === 'ok' ? `Krill may run on ${ip}` : `Krill may not run on ${ip}: ${value}`);

@@ -100,7 +100,7 @@ export function comparisonTasks({
     roles: membersOnly,
     everyMs: backOff(minuteMs / 2, hourMs),
     deadlineMs: 2 * hourMs,
-    isNeeded: (view) => hasReplicas(view) && hasSymptom(),
+    isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded,
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
     run: async () => void (await compareCopies()),

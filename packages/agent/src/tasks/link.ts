@@ -4,11 +4,14 @@ import { failsAs, seeLog } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Keeps the port and the heartbeats between agents, and on the leader its duties. */
-export const keepLink = ({ link }: Pick<TaskPorts, 'link'>): Task => ({
+export const keepLink = ({ link, shared }: Pick<TaskPorts, 'link' | 'shared'>): Task => ({
   name: 'link',
   roles: membersOnly,
   everyMs: 0,
   deadlineMs: 5 * minuteMs,
-  run: async (view) => ({ faults: await link.follow(view) }),
+  run: async (view) => {
+    shared.isDegraded = (link.health()?.faults().length ?? 0) > 0;
+    return { faults: await link.follow(view) };
+  },
   explain: failsAs('cluster-port-fails', 'cluster port: ', seeLog),
 });

@@ -31,6 +31,8 @@ export const newShared = () => ({
     /** Another node has a newer epoch of this cluster: it was recovered. */
     isOutdated: false,
   },
+  /** A disk, a brick or a link fails. A client that misses a brick may refuse files that are sound. */
+  isDegraded: false,
   clock: { state: 'unmanaged', offsetMs: 0 } as ClockReport,
   disks: [] as readonly DiskRoom[],
   /** When a CA last got a new key; 0 if that is not known. */

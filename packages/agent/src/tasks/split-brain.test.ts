@@ -16,3 +16,12 @@ test.each([
     expect((await watch.after(15_000)).faults.map(({ code }) => code)).toEqual(codes);
   },
 );
+
+test('a file that is refused while a link fails is no split-brain', async () => {
+  const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+  const watch = tryTasks(watchSplitBrain, { brick });
+  Object.assign(watch.shared.storage, { health: 'healing', allRun: true });
+  watch.shared.isDegraded = true;
+  await watch.after(0);
+  expect((await watch.after(15_000)).faults).toEqual([]);
+});

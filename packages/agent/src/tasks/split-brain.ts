@@ -11,7 +11,8 @@ export const watchSplitBrain = ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.
-  isNeeded: () => shared.storage.health === 'healing' && shared.storage.allRun,
+  isNeeded: () =>
+    shared.storage.health === 'healing' && shared.storage.allRun && !shared.isDegraded,
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,
   everyMs: minuteMs / 4,

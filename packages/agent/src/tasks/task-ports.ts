@@ -32,7 +32,7 @@ type MachinePorts = Pick<
 /** All that tasks can use. A task picks its part, so its test needs no more. */
 export interface TaskPorts extends MachinePorts, Omit<SchedulerPorts, 'clock'>, Probes {
   readonly shared: Shared;
-  readonly link: Pick<ClusterLink, 'follow' | 'polls' | 'seen' | 'sharesTime'>;
+  readonly link: Pick<ClusterLink, 'follow' | 'health' | 'polls' | 'seen' | 'sharesTime'>;
   readonly release: () => string;
   /** The node's present status; null before the first look. */
   readonly status: () => Promise<NodeStatus | null>;

@@ -12,6 +12,7 @@ async function wait(
   peers: Ports['pool']['peers'] = async () => [],
   before = async () => {},
   foreign = async () => false,
+  losesLargePackets = async () => false,
 ) {
   const left = [...answers];
   const said: string[] = [];
@@ -32,7 +33,13 @@ async function wait(
   };
   const say = (line: string): void => void said.push(line);
   const reaches = async () => machineAnswers;
-  await waitForSlaves(desired, ports, { say, before, reaches, isForeign: foreign });
+  await waitForSlaves(desired, ports, {
+    say,
+    before,
+    reaches,
+    isForeign: foreign,
+    losesLargePackets,
+  });
   return { said, left };
 }
 
@@ -48,6 +55,12 @@ describe('slaves are waited for', () => {
 
   test('until their agents are started, if the machine answers', async () => {
     expect((await wait([null, null, 'ipv6'], true)).said).toHaveLength(1);
+  });
+
+  test.each([[[true]], [[false, true]]])('not if the MTU is wrong: %j', async (losses) => {
+    const lossy = async () => losses.shift() ?? false;
+    const waiting = wait([null], true, undefined, undefined, undefined, lossy);
+    await expect(waiting).rejects.toThrow('fd55::1 and fd55::2 lose full-size packets');
   });
 
   test('not if no machine answers', async () => {

@@ -32,6 +32,15 @@ async function requireJoinable(
   });
 }
 
+/** With a wrong MTU, connections open and then hang. A later step would only time out. */
+function refuseLossy(self: Ip, lossy: readonly Ip[]): void {
+  if (lossy.length === 0) return;
+  throw new UserError(
+    `${self} and ${lossy.join(', ')} lose full-size packets between them, although small ones pass`,
+    { hint: 'compare the MTU of these servers ("ip link") with that of the network between them' },
+  );
+}
+
 export interface Waiting {
   readonly say: (line: string) => void;
   /** Called once before the wait starts. @throws if the wait would be useless */
@@ -39,6 +48,7 @@ export interface Waiting {
   readonly reaches: (ip: Ip, port: number) => Promise<boolean>;
   /** Whether the agent there belongs to another cluster. */
   readonly isForeign: Probe;
+  readonly losesLargePackets: Probe;
 }
 
 async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip[]> {
@@ -50,7 +60,7 @@ async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip
 export async function waitForSlaves(
   { self, nodes, slaveDeadlineSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveDeadlineSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
-  { say, before, reaches, isForeign }: Waiting,
+  { say, before, reaches, isForeign, losesLargePackets }: Waiting,
 ): Promise<void> {
   // Only glusterd knows which nodes are new. If it does not answer, preflight reports this together
   // with all other findings.
@@ -61,7 +71,10 @@ export async function waitForSlaves(
   // A glusterd that changes its address family restarts. Its short absence is not a finding.
   const restarting = new Set<Ip>();
   const tell = onChange(say);
+  let lossy: readonly Ip[] = [];
   const silent = async (): Promise<readonly Ip[]> => {
+    lossy = await filterAsync(strangers, losesLargePackets);
+    refuseLossy(self, lossy);
     const found = await Promise.all(
       strangers.map(async (ip) => ({ ip, facts: await agents.recruit(ip) })),
     );
@@ -88,6 +101,7 @@ export async function waitForSlaves(
     },
     { clock, withinMs: slaveDeadlineSeconds * 1000, everyMs: 1000, what: 'all slaves to be ready' },
   ).catch((error: unknown) => {
+    refuseLossy(self, lossy);
     throw new UserError(`no agent answers on ${missing.join(', ')}`, {
       hint: 'run "krillmanager --slave=1 init" there and check that port 9655 is open to this server. If the server is in another cluster, run "krillmanager leave" there first',
       cause: error,

@@ -39,7 +39,7 @@ import {
   findOtherParties,
   openKrillData,
 } from '@krillmanager/krill-data';
-import { httpAgents, isForeign } from '@krillmanager/node/agents-client';
+import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/node/agents-client';
 import { fetchExport } from '@krillmanager/node/backup/fetch-export';
 import type { Machine } from '@krillmanager/node/machine';
 import { collectFacts, openMachine } from '@krillmanager/node/machine';
@@ -118,6 +118,7 @@ function openParts(machine: Machine) {
         }
         return Math.min(...times);
       },
+      losesLargePackets: (ip: Ip) => losesLargePackets(ip),
       /** Whether the agent there belongs to another cluster. */
       isForeign: (ip: Ip) => isForeign(ip),
       /** @param scope null: remove our rules; @param gone former peers */

@@ -7,6 +7,7 @@ import {
   hourMs,
   isHealingNote,
   isInHeadline,
+  namesItsNodes,
   nextSteps,
   paths,
 } from '@krillmanager/core';
@@ -52,7 +53,8 @@ export function statusText(status: ClusterStatus): string {
 
 function faultLines(fault: ClusterFault): readonly string[] {
   const { code, nodes, manual } = fault;
-  const where = nodes.length === 0 ? '' : `${nodes.join(', ')}: `;
+  const isNamed = nodes.length === 0 || namesItsNodes(fault);
+  const where = isNamed ? '' : `${nodes.join(', ')}: `;
   return [`  ✗ ${where}${describeFault(fault)}`, `    [${code}] ${paths.release}/${manual}`];
 }
 

@@ -224,6 +224,12 @@ export const configurationSchema = z.strictObject({
       .describe(
         'whether GlusterFS encrypts its traffic and admits only the nodes; if not set, a new cluster does, and an existing one stays as it is',
       ),
+    shutOutDegraded: z
+      .boolean()
+      .optional()
+      .describe(
+        'whether the healthy nodes shut out a stalled disk, a hanging brick or a failing link; if not set, the agents only report them',
+      ),
   }),
   managers: z
     .literal([1, 3, 5, 7])

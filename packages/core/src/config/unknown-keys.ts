@@ -52,7 +52,9 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
   // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
   const { maxDelayMinutes: _, ...hold } = settings.hold;
-  return unknownIn({ ...servicesOf(settings), krill, hold }, [], [schema]).flatMap(
+  // Nor is it one that an earlier release only waits for a degraded node.
+  const { shutOutDegraded: _s, ...storage } = settings.storage;
+  return unknownIn({ ...servicesOf(settings), krill, hold, storage }, [], [schema]).flatMap(
     ({ path, value, isChoice }) =>
       isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
   );

@@ -5,6 +5,8 @@ interface Row<Code> {
   readonly manual: string;
   /** Its consequences on the same node. They are not shown while it lasts. */
   readonly explains?: readonly Code[];
+  /** Its consequences on the nodes that it is `about`. */
+  readonly explainsThere?: readonly Code[];
   /** It is one fault, whichever nodes report it. It explains its consequences on all nodes. */
   readonly ofCluster?: true;
 }
@@ -20,6 +22,39 @@ const withoutVolume = [
 
 /** The audit sees the end of every chain of faults. */
 const ofAudit = ['roas-invalid', 'objects-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
+
+/** Every write of the volume waits for a degraded part, until that is shut out. */
+const ofWaitingVolume = [
+  'volume-silent',
+  'volume-unreadable',
+  'volume-no-writes',
+  'copy-down',
+  'nothing-new',
+  'node-behind',
+  'krill-locked',
+  'krill-not-running',
+  'krill-silent',
+  'krill-unchecked',
+] as const;
+
+/** A node that is shut out has lost the volume and the Swarm, and takes the others for lost. */
+const ofShutOut = [
+  ...withoutVolume,
+  'volume-not-mounted',
+  'volume-silent',
+  'volume-unreadable',
+  'volume-copies-missing',
+  'volume-holds-process',
+  'swarm-no-leader',
+  'swarm-fails',
+  'port-closed',
+  'action-fails',
+  'task-hangs',
+  'release-change-fails',
+  'certificate-not-renewed',
+  'service-unhealthy',
+  'krill-off-volume',
+] as const;
 
 /**
  * A new fault needs a row here, and a call of `fault` where it is found. Then write the table of the
@@ -61,6 +96,40 @@ const table = {
   'node-cut-off': {
     means: 'A node does not reach most other agents',
     manual: 'troubleshooting.md#a-node-is-cut-off',
+  },
+  'disk-stalls': {
+    means: "A node's disk does not finish writes, or is ten times slower than the others",
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explains: [...ofWaitingVolume, 'service-surplus'],
+    explainsThere: [
+      ...ofShutOut,
+      'node-down',
+      'node-hangs',
+      'look-fails',
+      'docker-down',
+      'nginx-fails',
+      'rsyncd-fails',
+    ],
+    ofCluster: true,
+  },
+  'brick-hangs': {
+    means: "The process of a node's brick runs, and does not answer",
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explains: ofWaitingVolume,
+    ofCluster: true,
+  },
+  'link-fails': {
+    means: 'Two nodes that are up lose all packets between them, or the large ones',
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explains: [...ofWaitingVolume, 'service-surplus'],
+    explainsThere: [...ofShutOut, 'node-down', 'node-cut-off'],
+    ofCluster: true,
+  },
+  'node-shut-out': {
+    means: 'A node, a brick or a link was degraded, and waits for its readmission',
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explainsThere: ofShutOut,
+    ofCluster: true,
   },
   'node-unfinished': {
     means: 'A server of the list has not finished joining',

@@ -1,4 +1,5 @@
 import type { FaultCode } from './fault-codes.ts';
+import type { Ip } from './ip.ts';
 
 /** A problem as a value. Agents and supervisors of other releases read and write it, too. */
 export interface Fault {
@@ -7,6 +8,8 @@ export interface Fault {
   /** What is wrong. It has no full stop at its end, and nor has `todo`. */
   readonly what: string;
   readonly todo: string;
+  /** The nodes that have it, if other nodes report it, too. */
+  readonly about?: readonly Ip[];
 }
 
 export const fault = (code: FaultCode, what: string, todo: string): Fault => ({ code, what, todo });

@@ -22,9 +22,9 @@ export function foldFaults(found: readonly FaultAt[]): readonly ClusterFault[] {
   const all = found.map((each) => recognise(each, found));
   const causes = all.filter((effect) => !all.some((cause) => explains(cause, effect)));
   return [...Map.groupBy(causes, keyOf).values()].map((same) => {
-    const { code, what, todo } = same[0] as FaultAt;
+    const { code, what, todo, about } = same[0] as FaultAt;
     const { manual, ofCluster } = rowOf(code);
-    const nodes = [...new Set(same.flatMap(({ node }) => node ?? []))];
+    const nodes = about ?? [...new Set(same.flatMap(({ node }) => node ?? []))];
     const node = ofCluster || nodes.length > 1 ? null : (nodes[0] ?? null);
     return { code, node, nodes, what, todo, manual: `docs/${manual}` };
   });
@@ -40,11 +40,15 @@ function recognise(given: FaultAt, all: readonly FaultAt[]): FaultAt {
 }
 
 function explains(cause: FaultAt, effect: FaultAt): boolean {
-  const { explains: effects = [], ofCluster = false } = rowOf(cause.code);
+  const { explains: effects = [], explainsThere = [], ofCluster = false } = rowOf(cause.code);
+  const isThere = cause.about?.some((ip) => ip === effect.node) === true;
+  if (isThere && explainsThere.includes(effect.code)) return true;
   const isEverywhere = ofCluster || cause.node === null || effect.node === null;
   return effects.includes(effect.code) && (isEverywhere || cause.node === effect.node);
 }
 
 /** Nodes notice one cause at different moments, so times do not count. */
-const keyOf = ({ code, what }: Fault): string =>
-  rowOf(code).ofCluster ? code : `${code} ${what.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '')}`;
+const keyOf = ({ code, what, about = [] }: Fault): string =>
+  rowOf(code).ofCluster
+    ? [code, ...about].join()
+    : `${code} ${what.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '')}`;

@@ -1,3 +1,4 @@
+import type { ShutOut } from '../degraded/health-report.ts';
 import type { AuditSummary } from './audit.ts';
 import type { KrillSettings, ServiceSettings } from './cluster.ts';
 import type { BrickReport } from './copy-state.ts';
@@ -59,6 +60,8 @@ export interface NodeStatus {
   readonly managersWanted?: number;
   /** The nodes on which the Swarm starts nothing, by `docker node update`. Only its leader knows. */
   readonly swarmDrained?: readonly Ip[];
+  /** What the cluster has shut out, because it is degraded; absent if nothing is. */
+  readonly shutOut?: ShutOut;
   /** The Swarm has no service for Krill, although it should. Only its leader knows. */
   readonly lacksKrillService?: true;
   /** What NGINX and rsyncd serve here; null before there is any content. */

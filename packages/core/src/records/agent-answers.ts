@@ -24,7 +24,7 @@ export const statusSchema = recordOf<NodeStatus>(() => ({
   problems: texts,
   doing: text,
   hostname: text.optional(),
-  faults: list({ code: text, what: text, todo: text }).optional(),
+  faults: list({ code: text, what: text, todo: text, about: texts.optional() }).optional(),
   notes: texts.optional(),
   copies: texts.optional(),
   drainedNodes: texts.optional(),

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { RouteFacts } from '@krillmanager/core';
+import { type Ip, parseIp, type RouteFacts } from '@krillmanager/core';
 import { orWhenMissing } from '../files/read-text.ts';
 
 /** Routes to networks in a table such as /proc/net/route (proc(5)), without the default route. */
@@ -30,6 +30,7 @@ export const ownIpv4Routes = async (): Promise<readonly RouteFacts[]> =>
 
 /** States of a connection in the kernel's tables (proc(5)). */
 const established = '01';
+const opening = '02';
 const listening = '0A';
 
 /** TCP ports with a listening program, from a table such as /proc/net/tcp or tcp6. */
@@ -45,6 +46,29 @@ export async function allListeningPorts(): Promise<readonly number[]> {
 export async function countConnections(port: number): Promise<number> {
   const ports = (await tables()).flatMap((table) => localPorts(table, established));
   return ports.filter((each) => each === port).length;
+}
+
+/**
+ * The servers that do not acknowledge packets of a connection from or to this port. Their kernel
+ * does that, however busy their programs are.
+ */
+export const unacknowledgedPeers = async (port: number): Promise<readonly Ip[]> =>
+  (await tables()).flatMap((table) => unacknowledgedIn(table, port));
+
+export function unacknowledgedIn(table: string, port: number): readonly Ip[] {
+  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  return rowsOf(table).flatMap(([, local = '', remote = '', state, , , retransmits = '0']) => {
+    const isOurs = local.endsWith(suffix) || remote.endsWith(suffix);
+    const waits = state === opening || Number.parseInt(retransmits, 16) > 0;
+    return isOurs && waits ? [addressIn(remote)] : [];
+  });
+}
+
+function addressIn(endpoint: string): Ip {
+  const bytes = (endpoint.match(/[\dA-F]{8}/g) ?? []).flatMap(bytesOf);
+  if (bytes.length === 4) return parseIp(bytes.join('.'));
+  const groups = Buffer.from(bytes).toString('hex').match(/.{4}/g) ?? [];
+  return parseIp(groups.join(':'));
 }
 
 function tables(): Promise<readonly string[]> {

@@ -2,6 +2,7 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Ip, parseIp } from '@krillmanager/core';
 import { errorCode } from '../files/read-text.ts';
@@ -44,4 +45,16 @@ export function addressTowards(peer: Ip): Promise<Ip | undefined> {
       socket.close();
     });
   });
+}
+
+/** Jumbo frames. Loopback has more. */
+const largestMtu = 9216;
+
+/** The MTU of the interface that has this address; 1500 if it is not known. */
+export async function mtuOf(own: Ip): Promise<number> {
+  const [name] = Object.entries(networkInterfaces())
+    .filter(([, addresses]) => addresses?.some(({ address }) => address === own))
+    .map(([label]) => label.split(':')[0]);
+  const text = await readFile(`/sys/class/net/${name}/mtu`, 'utf8').catch(() => '');
+  return Math.min(largestMtu, Number(text) || 1500);
 }

@@ -17,7 +17,11 @@ interface ClusterPortOptions {
   readonly isNode: (ip: Ip) => boolean;
   readonly state: () => NodeState;
   readonly routes: Readonly<Record<string, Route>>;
+  /** Further lasting connections, by their protocol. Each gives the reader for one connection. */
+  readonly protocols?: Readonly<Record<string, (socket: Duplex) => Reader | undefined>>;
 }
+
+type Reader = (chunk: Buffer) => void;
 
 /** Writes an answer. The signal aborts if the caller has disconnected. */
 export type Route = (
@@ -27,7 +31,9 @@ export type Route = (
 ) => Promise<void>;
 
 export const heartbeatProtocol = 'krillmanager-heartbeat';
-const atMostConnections = 64;
+/** Two lasting ones for each of up to 64 nodes, and those of commands. */
+const atMostConnections = 192;
+const abandonedMs = 30_000;
 
 /** TLS with certificates on both sides. The cluster's own authority signs each node's address. */
 const secured = ({ key, certificate, authority }: Identity) => ({
@@ -54,7 +60,7 @@ export async function openClusterPort(options: ClusterPortOptions) {
     socket.once('close', () => sockets.delete(socket));
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex) =>
-    beat(options, request, socket),
+    upgrade(options, request, socket),
   );
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   server.once('error', reject);
@@ -77,17 +83,21 @@ function isWelcome(socket: TLSSocket, { isNode }: ClusterPortOptions): boolean {
   return certificate !== undefined && from !== null && isNode(from) && isAgentOf(certificate, from);
 }
 
-function beat({ state }: ClusterPortOptions, request: IncomingMessage, socket: Duplex): void {
+function upgrade(options: ClusterPortOptions, request: IncomingMessage, socket: Duplex): void {
+  const { state, protocols = {} } = options;
+  const protocol = request.headers.upgrade ?? '';
   socket.on('error', () => socket.destroy());
-  if (request.headers.upgrade !== heartbeatProtocol) return void socket.destroy();
-  (socket as TLSSocket).setNoDelay(true);
+  const read =
+    protocol === heartbeatProtocol
+      ? framesOf(questionBytes, (asked) => socket.write(echo(asked, Date.now(), state())))
+      : Object.hasOwn(protocols, protocol) && protocols[protocol]?.(socket);
+  if (!read) return void socket.destroy();
+  // The caller replaces a silent connection. Over a failing link, its end would never be noticed.
+  (socket as TLSSocket).setNoDelay(true).setTimeout(abandonedMs, () => socket.destroy());
   socket.write(
-    `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${heartbeatProtocol}\r\n\r\n`,
+    `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`,
   );
-  socket.on(
-    'data',
-    framesOf(questionBytes, (asked) => socket.write(echo(asked, Date.now(), state()))),
-  );
+  socket.on('data', read);
   socket.once('end', () => socket.destroy());
 }
 

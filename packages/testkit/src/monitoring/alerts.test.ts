@@ -108,6 +108,8 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
   ['NodeBehind', one('published_timestamp_seconds', steady(600)), 6],
   ['KrillAway', one('service_up', steady(0), ',service="krill"'), 6],
   ['NodeDown', { 'up{cluster="c",instance="a",job="krillmanager"}': steady(0) }, 3],
+  ['Degraded', one('faults', steady(1), ',code="disk-stalls"'), 2],
+  ['Degraded', one('faults', steady(1), ',code="link-fails"'), 2],
   ['CopyAway', one('volume_copies_online', steady(2)), 6],
   ['CopyAway', one('storage_state', steady(1), ',state="down"'), 6],
   ['CopyIncomplete', one('volume_heal_pending', steady(7)), 61],

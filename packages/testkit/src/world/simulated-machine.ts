@@ -113,6 +113,7 @@ export function simulatedMachine(
       reaches: async (other) => world.at(other).machine.host.up,
       roundTrip: async () => 0,
       isForeign: async () => false,
+      losesLargePackets: async () => false,
       openPorts: async () => undefined,
     },
 

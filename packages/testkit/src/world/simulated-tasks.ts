@@ -85,6 +85,7 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     // Heartbeats need sockets.
     link: {
       follow: async () => [],
+      health: () => null,
       polls: ({ swarm }) => swarm?.leader === true,
       seen: () => ({ majority: true, nodes: {} }),
       sharesTime: () => true,

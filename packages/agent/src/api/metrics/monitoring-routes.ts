@@ -36,6 +36,7 @@ export interface Monitored {
   readonly copies: () => NodeFindings['copies'];
   readonly usage: (parts: NodeStatus['parts']) => Promise<NodeFindings['usage']>;
   readonly requests: RequestCounts;
+  /** Of the agent's tasks, and of its watch over disks and links. */
   readonly tasks: () => readonly Metric[];
   readonly krill: () => Promise<Answer>;
   readonly clock: Pick<Clock, 'now'>;

@@ -13,6 +13,7 @@ import {
   isInHeadline,
   mayRunKrill,
   type NodeStatus,
+  namesItsNodes,
   nextSteps,
   paths,
   servingNames,
@@ -102,8 +103,8 @@ function servingText({ nodes, stopped }: ClusterSummary, answers: Answers): stri
 
 const problemView = ({ code, nodes, what, todo, manual }: ClusterFault) => ({
   /** Empty for a problem that only shows in the whole cluster. */
-  where: nodes.join(', '),
-  what: nodes.length === 0 ? sentence(what) : what,
+  where: namesItsNodes({ code }) ? '' : nodes.join(', '),
+  what: nodes.length === 0 || namesItsNodes({ code }) ? sentence(what) : what,
   todo: sentence(todo),
   code,
   manual: `${paths.release}/${manual}`,

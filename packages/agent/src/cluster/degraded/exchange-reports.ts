@@ -1,0 +1,131 @@
+import type { RequestOptions } from 'node:https';
+import type { HealthReport, Ip, LinkHealth } from '@krillmanager/core';
+import { type Pulse, pulse } from '../pulse.ts';
+import {
+  answerSchema,
+  type HealthAnswer,
+  healthProtocol,
+  lineOf,
+  questionSchema,
+  readLines,
+} from './health-frames.ts';
+import { nextStrain, strainGauge } from './strain.ts';
+
+/** An older report is not known. One that a third node passes on is up to three ticks old. */
+const reportValidMs = 8000;
+/** For the word of a third node that a node is up. */
+const witnessValidMs = 4000;
+/** Between two connections, the kernel has no packet that waits. */
+const lossValidMs = 4000;
+
+interface ExchangeOptions {
+  readonly self: Ip;
+  readonly way: (peer: Ip) => RequestOptions;
+  readonly own: () => HealthReport;
+  /** Whether the small heartbeats of that node arrive. */
+  readonly hears: (peer: Ip) => boolean;
+  /** The nodes to which the kernel has to repeat packets. */
+  readonly findLosses: () => Promise<readonly Ip[]>;
+  readonly mtu: () => number;
+  readonly monotonicMs: () => number;
+}
+
+interface Link {
+  readonly pulse: Pulse;
+  unanswered: number;
+  strain: number;
+  lostAtMs: number;
+}
+
+/** Asks every other node for its report. Each question fills a whole packet, and so tests the link. */
+export function exchangeReports(options: ExchangeOptions, connect = pulse<HealthAnswer>) {
+  const { self, way, own, hears, findLosses, mtu, monotonicMs } = options;
+  const links = new Map<Ip, Link>();
+  const known = new Map<Ip, { readonly report: HealthReport; readonly atMs: number }>();
+
+  const recent = (withinMs = reportValidMs) =>
+    [...known].filter(([, { atMs }]) => monotonicMs() - atMs <= withinMs);
+  const isUp = (ip: Ip): boolean =>
+    hears(ip) ||
+    recent(witnessValidMs).some(([by, { report }]) => by !== ip && !report.unheard.includes(ip));
+  /** A node that is down has no failing link. */
+  const isMeasured = ([ip, link]: [Ip, Link]): boolean => isUp(ip) && !link.pulse.isRefused();
+  const lacks = () => [...links].filter(([, link]) => link.unanswered > 1).map(([ip]) => ip);
+
+  const losses = strainGauge(async () => {
+    const lossy = await findLosses();
+    for (const [ip, link] of links) if (lossy.includes(ip)) link.lostAtMs = monotonicMs();
+  });
+
+  const open = (peer: Ip): Link => {
+    const heard = ({ askedAt, reports }: HealthAnswer): void => {
+      link.unanswered = 0;
+      for (const { ip, ageMs, report } of reports) {
+        const atMs = askedAt - ageMs;
+        if (links.has(ip) && atMs > (known.get(ip)?.atMs ?? 0)) known.set(ip, { report, atMs });
+      }
+    };
+    const link: Link = {
+      unanswered: 0,
+      strain: 0,
+      lostAtMs: Number.NEGATIVE_INFINITY,
+      pulse: connect({
+        protocol: healthProtocol,
+        // A busy server is slow to answer, and a new handshake would make it busier.
+        silentMs: 10_000,
+        handshakeMs: 10_000,
+        // An agent of an earlier release refuses each time.
+        retryMs: 2500,
+        way: () => way(peer),
+        question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
+        answers: (take) => readLines(answerSchema, take),
+        heard,
+        monotonicMs,
+      }),
+    };
+    return link;
+  };
+
+  const setOthers = (others: readonly Ip[]): void => {
+    for (const [ip, link] of links) {
+      if (others.includes(ip)) continue;
+      link.pulse.close();
+      links.delete(ip);
+      known.delete(ip);
+    }
+    for (const ip of others) if (!links.has(ip)) links.set(ip, open(ip));
+  };
+
+  return {
+    setOthers,
+    tick: (): void => {
+      const isAnyLate = [...links].some((each) => each[1].unanswered > 0 && isMeasured(each));
+      if (isAnyLate) losses.tick();
+      for (const [ip, link] of links) {
+        // An agent that is only slow does not make its link fail.
+        const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.lostAtMs <= lossValidMs;
+        const counts = isLossy && isMeasured([ip, link]);
+        link.strain = nextStrain(link.strain, counts ? link.unanswered : 0);
+        link.unanswered += 1;
+      }
+      for (const link of links.values()) link.pulse.beat();
+    },
+    links: (): readonly LinkHealth[] =>
+      [...links].flatMap(([to, { strain }]) => (strain > 0 ? [{ to, strain }] : [])),
+    /** The nodes to which a link can be measured now. */
+    measured: (): readonly Ip[] => [...links].filter(isMeasured).map(([ip]) => ip),
+    refusing: (): readonly Ip[] =>
+      [...links].filter(([, link]) => link.pulse.isRefused()).map(([ip]) => ip),
+    reports: () => recent().map(([ip, { report }]) => [ip, report] as const),
+    /** Gives the reader for a connection of another agent. */
+    answer: (socket: { readonly write: (line: string) => unknown }) =>
+      readLines(questionSchema, ({ askedAt, lacks: wanted }) => {
+        const passedOn = recent()
+          .filter(([ip]) => wanted.includes(ip))
+          .map(([ip, { report, atMs }]) => ({ ip, report, ageMs: monotonicMs() - atMs }));
+        const reports = [{ ip: self, report: own(), ageMs: 0 }, ...passedOn];
+        socket.write(lineOf({ askedAt, reports }));
+      }),
+    close: (): void => setOthers([]),
+  };
+}

@@ -1,0 +1,63 @@
+import {
+  field,
+  type HealthReport,
+  healthReportSchema,
+  type Ip,
+  recordOf,
+} from '@krillmanager/core';
+
+/** Heartbeats have a fixed size that earlier releases rely on. So reports have their own connection. */
+export const healthProtocol = 'krillmanager-health';
+
+export interface HealthQuestion {
+  readonly askedAt: number;
+  /** The nodes whose reports the caller lacks, and wants passed on. */
+  readonly lacks: readonly Ip[];
+}
+
+export interface HealthAnswer {
+  readonly askedAt: number;
+  readonly reports: readonly {
+    readonly ip: Ip;
+    readonly ageMs: number;
+    readonly report: HealthReport;
+  }[];
+}
+
+export const questionSchema = recordOf<HealthQuestion>(() => ({
+  askedAt: field.number,
+  lacks: field.texts,
+}));
+
+export const answerSchema = recordOf<HealthAnswer>(() => ({
+  askedAt: field.number,
+  reports: field.list({
+    ip: field.text,
+    ageMs: field.number.min(0),
+    report: field.record(healthReportSchema),
+  }),
+}));
+
+/** One line of JSON, filled with spaces up to a size. */
+export const lineOf = (value: HealthQuestion | HealthAnswer, bytes = 0): string =>
+  `${JSON.stringify(value).padEnd(bytes)}\n`;
+
+const longestLine = 1_000_000;
+
+/** Cuts a stream into lines. One that is not valid is left out, so it counts as no answer. */
+export function readLines<T>(isValid: (value: unknown) => value is T, take: (value: T) => void) {
+  let rest = '';
+  return (chunk: Buffer): void => {
+    const lines = `${rest}${chunk.toString('latin1')}`.split('\n');
+    rest = (lines.pop() ?? '').slice(0, longestLine);
+    for (const value of lines.map(parseOrNull)) if (isValid(value)) take(value);
+  };
+}
+
+function parseOrNull(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,158 @@
+import type { RequestOptions } from 'node:https';
+import {
+  type ClusterSettings,
+  clusterPort,
+  type Decision,
+  decideShutOut,
+  degradedFaults,
+  type HealthReport,
+  type Ip,
+  managersFor,
+  messageOf,
+  noShutOuts,
+  servedPorts,
+} from '@krillmanager/core';
+import {
+  applyShutOut,
+  monotonicMs,
+  mtuOf,
+  runCommand,
+  shutOutRules,
+  unacknowledgedPeers,
+} from '@krillmanager/host';
+import type { Machine } from '@krillmanager/node/machine';
+import type { View } from '../../reconcile/view.ts';
+import { enforceShutOut } from './enforce-shut-out.ts';
+import { exchangeReports } from './exchange-reports.ts';
+import { healthMetrics } from './health-metrics.ts';
+import { measureNode } from './measure-node.ts';
+import { strainGauge, tickMs } from './strain.ts';
+
+export type HealthPorts = Pick<Machine, 'brick' | 'containers'>;
+
+interface WatchOptions {
+  readonly self: Ip;
+  readonly settings: ClusterSettings;
+  readonly way: (peer: Ip) => RequestOptions;
+  readonly hears: (peer: Ip) => boolean;
+  /** Ends the pause of the agent's loop. */
+  readonly lookSoon: () => void;
+  readonly warn: (line: string) => void;
+}
+
+/** The labels follow at the leader's next look, and the Swarm may first have to elect one. */
+const electionMs = 30_000;
+
+export type HealthWatch = ReturnType<typeof watchHealth>;
+
+/**
+ * Measures, compares with the other nodes, and shuts out what is degraded. It has its own timer,
+ * because the agent's loop waits for Docker and the volume.
+ */
+export function watchHealth(ports: HealthPorts, options: WatchOptions) {
+  const { self, way, hears, lookSoon, warn } = options;
+  let { settings } = options;
+  let decision: Decision | null = null;
+  let unfitChangedAtMs = Number.NEGATIVE_INFINITY;
+  let isManager = false;
+  let leads = false;
+  let hasKrill = false;
+  let mtu = 0;
+  let tickedAtMs = monotonicMs();
+
+  const others = () => settings.nodes.filter((ip) => ip !== self);
+  const node = measureNode(ports, self);
+  const own = (): HealthReport => ({
+    disks: node.disks(),
+    brick: node.brick(),
+    links: exchange.links(),
+    unheard: others().filter((ip) => !hears(ip)),
+    isManager,
+    hasKrill,
+    proposal: decision?.proposal ?? null,
+  });
+  const exchange = exchangeReports({
+    self,
+    way,
+    own,
+    hears,
+    findLosses: () => unacknowledgedPeers(clusterPort),
+    mtu: () => mtu,
+    monotonicMs,
+  });
+  const firewall = enforceShutOut({
+    apply: (shutOut) => applyShutOut(shutOutRules(shutOut, self, servedPorts(settings))),
+    monotonicMs,
+    warn,
+  });
+
+  /**
+   * The Swarm cannot stop a Krill on a node that its leader does not reach. It starts a second one,
+   * which waits for the locks. Only then does this Krill make way, so one of them always runs.
+   */
+  const handOver = strainGauge(async () => {
+    const unfit = decision?.unfit ?? [];
+    const found = unfit.length === 0 ? [] : await ports.containers.singletons().catch(() => []);
+    const krill = found.find(({ name, running }) => name === 'krill' && running);
+    hasKrill = krill !== undefined;
+    const next = exchange.reports().find(([ip, each]) => each.hasKrill && !unfit.includes(ip));
+    if (krill === undefined || next === undefined || !unfit.includes(self)) return;
+    warn(`stopping Krill here, so that it fails over to ${next[0]}`);
+    await runCommand(['docker', 'stop', krill.id], { deadlineMs: 60_000 }).catch((error) =>
+      warn(`Krill was not stopped: ${messageOf(error)}`),
+    );
+  });
+
+  const tick = (): void => {
+    // If the agent itself is starved, late answers say nothing about disk or brick.
+    if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
+    tickedAtMs = monotonicMs();
+    exchange.tick();
+    const before = decision;
+    decision = decideShutOut(
+      {
+        nodes: settings.nodes,
+        reports: new Map([[self, own()], ...exchange.reports()]),
+        refusing: exchange.refusing(),
+        drained: settings.drained ?? [],
+        managers: managersFor(settings, settings.nodes.length),
+        bricks: node.bricks(),
+        isOn: settings.storage.shutOutDegraded === true,
+      },
+      before?.memory ?? noShutOuts,
+      monotonicMs(),
+    );
+    if (decision.causes.length > (before?.causes.length ?? 0)) {
+      for (const { what } of degradedFaults(decision)) warn(what);
+    }
+    firewall.follow(decision.shutOut);
+    handOver.tick();
+    const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
+    if (isNews) unfitChangedAtMs = monotonicMs();
+    const awaitsLeader = isManager && !leads && decision.shutOut?.kind === 'node';
+    if (isNews || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs)) lookSoon();
+  };
+  const timer = setInterval(tick, tickMs);
+
+  return {
+    /** Takes the news of each look of the loop. */
+    follow: async (present: ClusterSettings, { swarm }: View): Promise<void> => {
+      settings = present;
+      // A manager keeps its vote while Docker is slow to answer.
+      if (swarm !== null) isManager = swarm.state === 'active' && swarm.manager;
+      leads = swarm?.leader === true;
+      exchange.setOthers(others());
+      mtu = await mtuOf(self);
+    },
+    answer: exchange.answer,
+    metrics: () => healthMetrics(own(), exchange.measured(), decision?.shutOut ?? null),
+    unfit: (): readonly Ip[] => decision?.unfit ?? [],
+    shutOut: () => decision?.shutOut ?? null,
+    faults: () => [...(decision === null ? [] : degradedFaults(decision)), ...firewall.faults()],
+    close: async (): Promise<void> => {
+      clearInterval(timer);
+      exchange.close();
+      await Promise.all([firewall.close(), node.close()]);
+    },
+  };
+}

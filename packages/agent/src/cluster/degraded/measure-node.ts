@@ -1,0 +1,77 @@
+import { stat } from 'node:fs/promises';
+import { type BrickHealth, type DiskHealth, type Ip, paths } from '@krillmanager/core';
+import {
+  brickPinger,
+  orWhenMissing,
+  readBrickIds,
+  recordsOf,
+  removeSyncedWrites,
+  timeSyncedWrite,
+} from '@krillmanager/host';
+import type { Machine } from '@krillmanager/node/machine';
+import { strainGauge } from './strain.ts';
+
+/** Their median follows a lasting change after half of them, and ignores a burst. */
+const writesKept = 21;
+
+export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise<number>) {
+  let times: readonly number[] = [];
+  const { tick, strain, waitsMs } = strainGauge(async (sent) => {
+    times = [...times, await timeWrite(sent)].slice(-writesKept);
+  });
+  const health = (): DiskHealth => {
+    const median = times.toSorted((a, b) => a - b)[Math.floor(writesKept / 2)] ?? 0;
+    const usualMs = times.length < writesKept ? null : Math.round(median * 10) / 10;
+    return { path, strain: strain(), waitsMs: waitsMs(), usualMs };
+  };
+  return { tick, health };
+}
+
+/** The files of the brick change slowly, and each failed ping is a line in its log. */
+const lookEveryTicks = 5;
+
+/** Measures this node's disks and its brick. No answer waits for a disk. */
+export function measureNode({ brick }: Pick<Machine, 'brick'>, self: Ip) {
+  const pinger = brickPinger();
+  // While the brick is shut out, its own address is rejected here, too.
+  const loopback = self.includes(':') ? '::1' : '127.0.0.1';
+  const stateDisk = diskGauge(paths.state, (sent) => timeSyncedWrite(paths.state, sent));
+  const brickDisk = diskGauge(paths.brick, (sent) => timeSyncedWrite(recordsOf(paths.brick), sent));
+  let ticks = 0;
+  let runs = false;
+  /** The last that was read. A stalled disk adds nothing to it. */
+  let known = {
+    bricks: null as readonly Ip[] | null,
+    report: null as Awaited<ReturnType<typeof brick.report>>,
+    hasOwnDisk: false,
+  };
+
+  const process = strainGauge(async (sent) => {
+    if (runs || ticks % lookEveryTicks === 1) runs = await pinger.ping(loopback, sent);
+  });
+  const files = strainGauge(async () => {
+    const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds())).keys()];
+    // A removed brick stays on its disk.
+    const report = bricks.includes(self) ? await brick.report() : null;
+    const hasOwnDisk =
+      report !== null && (await stat(paths.brick)).dev !== (await stat(paths.state)).dev;
+    known = { bricks: bricks.length === 0 ? null : bricks, report, hasOwnDisk };
+  });
+  const disks = () => (known.hasOwnDisk ? [stateDisk, brickDisk] : [stateDisk]);
+
+  return {
+    tick: (): void => {
+      if (ticks++ % lookEveryTicks === 0) files.tick();
+      for (const disk of disks()) disk.tick();
+      if (known.report !== null) process.tick();
+    },
+    disks: (): readonly DiskHealth[] => disks().map(({ health }) => health()),
+    brick: (): BrickHealth | null =>
+      known.report && { ...known.report, runs, strain: process.strain() },
+    bricks: () => known.bricks,
+    close: (): Promise<void> => {
+      pinger.close();
+      return removeSyncedWrites([paths.state, recordsOf(paths.brick)]);
+    },
+  };
+}

@@ -1,0 +1,39 @@
+import { failingStrain, type Strain } from '@krillmanager/core';
+
+/** Probes are counted in the agent's own ticks. So a paused or starved agent blames nothing else. */
+export const tickMs = 1000;
+
+/** After a pause of the agent, one tick comes before an answer that has long arrived. */
+const overdueTicks = 2;
+
+/** @param unanswered ticks since the probe was sent; 0 if it is answered */
+export const nextStrain = (strain: Strain, unanswered: number): Strain =>
+  unanswered >= overdueTicks ? Math.min(failingStrain + 1, strain + 1) : Math.max(0, strain - 0.25);
+
+/**
+ * Runs a probe at each tick, but never two at once: one that hangs keeps a thread.
+ * @param probe calls `sent` once it waits only for what it measures, and no longer for this process
+ */
+export function strainGauge(probe: (sent: () => void) => Promise<unknown>) {
+  let running: { isSent: boolean; unanswered: number } | null = null;
+  let strain = 0;
+  return {
+    strain: (): Strain => strain,
+    waitsMs: (): number => (running?.unanswered ?? 0) * tickMs,
+    tick: (): void => {
+      if (running?.isSent) running.unanswered += 1;
+      strain = nextStrain(strain, running?.unanswered ?? 0);
+      if (running !== null) return;
+      const begun = { isSent: false, unanswered: 0 };
+      running = begun;
+      const sent = (): void => {
+        begun.isSent = true;
+      };
+      // An error is an answer, too. Other checks report a disk that is full or broken.
+      const answered = (): void => {
+        running = null;
+      };
+      probe(sent).then(answered, answered);
+    },
+  };
+}

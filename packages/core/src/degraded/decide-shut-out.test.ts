@@ -1,0 +1,115 @@
+import { expect, test } from '@jest/globals';
+import { fault } from '../model/fault.ts';
+import { foldFaults } from '../model/fold-faults.ts';
+import { type Ip, parseIp } from '../model/ip.ts';
+import { decideShutOut, noShutOuts } from './decide-shut-out.ts';
+import { degradedFaults } from './degraded-faults.ts';
+import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';
+
+const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
+const nodeA: ShutOut = { kind: 'node', nodes: [a] };
+
+type Change = Partial<HealthReport> | null;
+const disk = (changes: object) => ({
+  disks: [{ path: '/srv', strain: 0, waitsMs: 0, usualMs: 4, ...changes }],
+});
+const brick = (changes: object) => ({
+  brick: { complete: true, aheadOf: [], runs: true, strain: 0, ...changes },
+});
+const stalled = disk({ strain: 9, waitsMs: 40_000 });
+const healthy = { ...disk({}), ...brick({}), links: [], unheard: [], isManager: true };
+
+/** @param changes of each node's report; null if it has none */
+function pictureOf(changes: readonly Change[], more: Partial<HealthPicture> = {}): HealthPicture {
+  const nodes = more.nodes ?? [a, b, c];
+  const reports = nodes.flatMap((ip, at) =>
+    changes[at] === null
+      ? []
+      : [[ip, { ...healthy, hasKrill: false, proposal: nodeA, ...changes[at] }] as const],
+  );
+  const usual = { refusing: [], drained: [], managers: 3, bricks: nodes, isOn: true };
+  return { nodes, reports: new Map(reports), ...usual, ...more };
+}
+const decide = (...given: Parameters<typeof pictureOf>) =>
+  decideShutOut(pictureOf(...given), noShutOuts, 0);
+
+test.each<[string, readonly Change[], ShutOut | null]>([
+  ['a stalled disk', [stalled], nodeA],
+  ['a disk that is much slower than the others', [disk({ usualMs: 400 })], nodeA],
+  ['a hanging brick', [brick({ strain: 8 })], { kind: 'brick', nodes: [a] }],
+  ['a stalled disk whose brick is behind', [stalled, brick({ aheadOf: [a] })], nodeA],
+  ['a spinning disk among fast ones', [disk({ usualMs: 60 })], null],
+  ['slow disks everywhere', [900, 100, 400].map((usualMs) => disk({ usualMs })), null],
+  ['a slow disk beside an unknown one', [disk({ usualMs: 400 }), disk({ usualMs: null })], null],
+  ['a brick that is filled', [{ ...disk({ usualMs: 400 }), ...brick({ complete: false }) }], null],
+])('the proposal for %s', (_, changes, proposal) => {
+  expect(decide(changes).proposal).toEqual(proposal);
+});
+
+test.each<[string, readonly Change[], Partial<HealthPicture>]>([
+  ['10.0.0.2 is down, or its agent does not report', [stalled, null], {}],
+  ['10.0.0.3 is slow, too', [stalled, {}, disk({ strain: 3 })], {}],
+  ['more than one node is affected', [stalled, stalled], {}],
+  ['the brick on 10.0.0.2 is down', [stalled, brick({ runs: false })], {}],
+  ['the brick on 10.0.0.2 is not healed yet', [stalled, brick({ complete: false })], {}],
+  ['the brick on 10.0.0.3 is not healed yet', [{ ...stalled, ...brick({ aheadOf: [c] }) }], {}],
+  // As with an arbiter, which has the marks, but not the data.
+  ['the brick on 10.0.0.2 is not healed yet', [stalled, {}, brick({ aheadOf: [b] })], {}],
+  ['the state of the brick on 10.0.0.2 is not known', [stalled, brick({ aheadOf: null })], {}],
+  ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a] }],
+  ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a, b] }],
+  ['the volume would lose its quorum', [stalled], { bricks: [a, b] }],
+  ['the Swarm would lose its quorum', [stalled, { isManager: false }], {}],
+  ['the other nodes are drained', [stalled], { drained: [b, c] }],
+  ['storage.shutOutDegraded is off', [stalled], { isOn: false }],
+])('a node with a stalled disk stays, and status says: %s', (why, changes, more) => {
+  const decision = decide(changes, more);
+  expect(decision).toMatchObject({ proposal: null, shutOut: null, unfit: [] });
+  expect(degradedFaults(decision)[0]?.what).toBe(
+    `the disk of 10.0.0.1 has not finished a write for 40 s (/srv). Changes may wait, and nothing is shut out: ${why}`,
+  );
+});
+
+test('nothing is shut out until the other healthy node proposes it, too', () => {
+  expect(decide([stalled, {}, { proposal: null }]).shutOut).toBeNull();
+  expect(decide([{ ...stalled, proposal: null }])).toMatchObject({ shutOut: nodeA, unfit: [a] });
+});
+
+test('the wait doubles with each relapse, and is short again after a healthy hour', () => {
+  let [memory, nowMs] = [noShutOuts, 0];
+  const waitAfterStall = (): number => {
+    const failedAtMs = nowMs;
+    ({ memory } = decideShutOut(pictureOf([stalled]), memory, nowMs));
+    while (memory.held !== null) {
+      nowMs += 10_000;
+      ({ memory } = decideShutOut(pictureOf([]), memory, nowMs));
+    }
+    return (nowMs - failedAtMs) / 1000;
+  };
+  const waits = Array.from({ length: 9 }, waitAfterStall);
+  expect(waits).toEqual([20, 40, 80, 160, 320, 640, 1280, 1800, 1800]);
+  nowMs += 3_600_000;
+  expect(waitAfterStall()).toBe(20);
+});
+
+test('a shut-out ends if the key is switched off, or if a new server has that address', () => {
+  const { memory } = decide([stalled]);
+  const later = (...given: Parameters<typeof pictureOf>) =>
+    decideShutOut(pictureOf(...given), memory, 60_000).shutOut;
+  expect(later([null])).toEqual(nodeA);
+  expect(later([null], { refusing: [a] })).toBeNull();
+  expect(later([stalled], { isOn: false })).toBeNull();
+});
+
+test('status shows one cause, and hides no fault of another node', () => {
+  const [cause] = degradedFaults(decide([stalled]));
+  const docker = fault('docker-down', 'Docker does not answer', '');
+  const found = [a, b, c].flatMap((node) => [
+    { ...(cause ?? docker), node },
+    ...(node === b ? [] : [{ ...docker, node }]),
+  ]);
+  expect(foldFaults(found).map(({ code, nodes }) => [code, nodes])).toEqual([
+    ['disk-stalls', [a]],
+    ['docker-down', [c]],
+  ]);
+});

@@ -1,0 +1,79 @@
+import { type Fault, fault } from '../model/fault.ts';
+import type { FaultCode } from '../model/fault-codes.ts';
+import { durationText } from '../model/units.ts';
+import { type Decision, switchedOff } from './decide-shut-out.ts';
+import type { Cause } from './find-causes.ts';
+import { type DiskHealth, failingStrain, type ShutOut } from './health-report.ts';
+
+/** One fault for each cause. All agents have the same picture, so they all report the same. */
+export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision): readonly Fault[] {
+  if (causes.length === 0) {
+    if (shutOut === null) return [];
+    const what = `${subjectOf(shutOut)} was degraded, and is still shut out`;
+    const todo = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more`;
+    return [{ ...fault('node-shut-out', what, todo), about: shutOut.nodes }];
+  }
+  const effect =
+    shutOut !== null
+      ? `. The cluster has shut out ${subjectOf(shutOut)} until it is healthy`
+      : whyNot === null
+        ? ''
+        : `. Changes may wait, and nothing is shut out: ${whyNot}`;
+  const switchOn =
+    whyNot === switchedOff
+      ? '. To let the cluster go on by itself next time, set storage.shutOutDegraded to true and run "krillmanager init"'
+      : '';
+  return causes.map((cause) => {
+    const { code, what, todo } = describeCause(cause);
+    return { code, what: `${what}${effect}`, todo: `${todo}${switchOn}`, about: cause.nodes };
+  });
+}
+
+const codes = ['disk-stalls', 'brick-hangs', 'link-fails', 'node-shut-out'] satisfies FaultCode[];
+
+/** The text of these faults names their nodes, because other nodes report them, too. */
+export const namesItsNodes = ({ code }: Pick<Fault, 'code'>): boolean =>
+  codes.some((each) => each === code);
+
+export const subjectOf = ({ kind, nodes }: ShutOut): string =>
+  ({
+    node: nodes.join(),
+    brick: `the brick on ${nodes.join()}`,
+    link: `the link between ${nodes.join(' and ')}`,
+  })[kind];
+
+function describeCause(cause: Cause): Fault {
+  const names = cause.nodes.join(' and ');
+  if (cause.kind === 'disk') {
+    return fault(
+      'disk-stalls',
+      `the disk of ${names} ${describeDisk(cause.disk)} (${cause.disk.path})`,
+      'see "dmesg" there, and whether the disk is throttled or frozen for a snapshot',
+    );
+  }
+  if (cause.kind === 'brick') {
+    return fault(
+      'brick-hangs',
+      `the brick process on ${names} does not answer`,
+      'kill glusterfsd there with SIGKILL: the agent starts it again',
+    );
+  }
+  return cause.passesSmall
+    ? fault(
+        'link-fails',
+        `${names} lose full-size packets between them, although small ones pass`,
+        'compare the MTU of both servers with that of the network between them',
+      )
+    : fault(
+        'link-fails',
+        `${names} do not reach each other, although both are up`,
+        'check the routes and firewalls between them',
+      );
+}
+
+function describeDisk({ strain, waitsMs, usualMs }: DiskHealth): string {
+  if (waitsMs >= 5000) return `has not finished a write for ${durationText(waitsMs)}`;
+  return strain >= failingStrain
+    ? 'stalls again and again'
+    : `takes ${Math.round(usualMs ?? 0)} ms for a synced write`;
+}

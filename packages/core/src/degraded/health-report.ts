@@ -1,0 +1,99 @@
+import type { BrickReport } from '../model/copy-state.ts';
+import type { Ip } from '../model/ip.ts';
+import { field, recordOf } from '../records/record-schema.ts';
+
+/**
+ * About the seconds for which a probe has lately been overdue. It rises by one each second, and
+ * falls by a quarter. So a fault that comes and goes adds up, and a single short one does not.
+ */
+export type Strain = number;
+
+/** From this strain on, a disk, a brick or a link fails. A backup's freeze of 5 s reaches half of it. */
+export const failingStrain = 8;
+/** Up to this strain, it counts as healthy. */
+export const calmStrain = 2;
+
+export interface DiskHealth {
+  /** A directory on it. */
+  readonly path: string;
+  readonly strain: Strain;
+  /** The age of the synced write that is under way; 0 if there is none. */
+  readonly waitsMs: number;
+  /** The median of the recent synced writes; null before there are enough. */
+  readonly usualMs: number | null;
+}
+
+export interface BrickHealth extends BrickReport {
+  /** Its process accepts connections. */
+  readonly runs: boolean;
+  readonly strain: Strain;
+}
+
+export interface LinkHealth {
+  readonly to: Ip;
+  readonly strain: Strain;
+}
+
+/** What the firewalls reject, so that a degraded part looks like a dead one. */
+export interface ShutOut {
+  /**
+   * - `node`: it leaves the volume and the Swarm, and cannot run Krill.
+   * - `brick`: only its brick leaves the volume.
+   * - `link`: the two nodes reach each other's bricks, Swarm and Krill no more.
+   */
+  readonly kind: 'node' | 'brick' | 'link';
+  /** One node, or the two ends of a link. */
+  readonly nodes: readonly Ip[];
+}
+
+export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
+  one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();
+
+/** What each agent measures, and tells the others once a second. */
+export interface HealthReport {
+  readonly disks: readonly DiskHealth[];
+  /** Null if the node has none. */
+  readonly brick: BrickHealth | null;
+  /** Its links with any strain. A link to a node that nobody hears has none: that node is down. */
+  readonly links: readonly LinkHealth[];
+  /** The nodes whose small heartbeats do not reach it. */
+  readonly unheard: readonly Ip[];
+  readonly isManager: boolean;
+  /** A container of Krill runs or waits here. Only known while a link fails. */
+  readonly hasKrill: boolean;
+  /** What it would shut out. Nothing happens until the others propose the same. */
+  readonly proposal: ShutOut | null;
+}
+
+const { text, texts, number, numberOrNull, flag, object, list } = field;
+
+export const healthReportSchema = recordOf<HealthReport>(() => ({
+  disks: list({ path: text, strain: number, waitsMs: number, usualMs: numberOrNull }),
+  brick: object({
+    complete: flag,
+    aheadOf: texts.nullable(),
+    runs: flag,
+    strain: number,
+  }).nullable(),
+  links: list({ to: text, strain: number }),
+  unheard: texts,
+  isManager: flag,
+  hasKrill: flag,
+  proposal: object({ kind: text, nodes: texts }).nullable(),
+}));
+
+/** The cluster as one agent sees it. */
+export interface HealthPicture {
+  readonly nodes: readonly Ip[];
+  /** Only recent ones. A node that is down or has an earlier release is missing. */
+  readonly reports: ReadonlyMap<Ip, HealthReport>;
+  /** Nodes that refuse to report: their agent does not run, or has an earlier release. */
+  readonly refusing: readonly Ip[];
+  readonly drained: readonly Ip[];
+  /** How many Swarm managers the cluster should have. */
+  readonly managers: number;
+  /** The nodes that have a brick; null if that is not known. */
+  readonly bricks: readonly Ip[] | null;
+  /** `storage.shutOutDegraded` */
+  readonly isOn: boolean;
+}

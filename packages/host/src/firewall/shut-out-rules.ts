@@ -1,0 +1,75 @@
+import {
+  agentPort,
+  clusterPort,
+  type Ip,
+  type ServedPorts,
+  type ShutOut,
+  serverPorts,
+} from '@krillmanager/core';
+import { runCommand } from '../run.ts';
+import { rangeText } from './nft-ruleset.ts';
+
+/** A table of its own, so that it is never saved for the next boot. */
+const table = 'inet krillmanager_degraded';
+const withoutTable = `table ${table}\ndelete table ${table}\n`;
+
+/** The kernel forgets the address after this time. So no rule outlasts an agent that has died. */
+export const shutOutExpiresSeconds = 15;
+
+/** The node whose traffic this one rejects; null if it has nothing to do. */
+function peerOf({ kind, nodes }: ShutOut, self: Ip): Ip | null {
+  // A node's own client of the volume waits for its hanging brick, too.
+  if (kind === 'brick') return nodes[0] ?? null;
+  return nodes.includes(self) === (kind === 'link')
+    ? (nodes.find((ip) => ip !== self) ?? null)
+    : null;
+}
+
+/**
+ * The input of `nft -f -` for this node. A reset ends open connections at their next packet, and
+ * refuses new ones at once. Agents and public ports stay open. So does Krill's port on this node,
+ * so that a node that is shut out still passes calls on.
+ */
+export function shutOutRules(shutOut: ShutOut | null, self: Ip, served: ServedPorts): string {
+  const peer = shutOut && peerOf(shutOut, self);
+  if (shutOut === null || peer === null) return withoutTable;
+  const [family, type] = peer.includes(':') ? ['ip6', 'ipv6_addr'] : ['ip', 'ipv4_addr'];
+  const portsOf = (...uses: readonly string[]) =>
+    serverPorts(served).filter(({ use, protocol }) => protocol === 'tcp' && uses.includes(use));
+  const set = (ports: readonly (string | number)[]) => `{ ${[...new Set(ports)].join(', ')} }`;
+  const ranges = (ports: ReturnType<typeof portsOf>) => set(ports.map((each) => rangeText(each)));
+  const reject = (end: 'sport' | 'dport', ports: string) =>
+    `tcp ${end} ${ports} reject with tcp reset`;
+  const krill = portsOf('Krill').map(({ first }) => first);
+  const bricks = ranges(portsOf('GlusterFS').slice(-1));
+  const closed = ranges(portsOf('Docker Swarm', 'GlusterFS'));
+  // The local end of any connection may have a port in the range of the bricks.
+  const spared = set([clusterPort, agentPort, ...krill, ...Object.values(served)]);
+  const spare = [`tcp sport ${spared} accept`, `tcp dport ${spared} accept`];
+  const both = [reject('dport', closed), reject('sport', closed)];
+  const [incoming, outgoing] =
+    shutOut.kind === 'brick'
+      ? [[], [...spare, reject('dport', bricks)]]
+      : [
+          [...spare, ...both],
+          [reject('dport', set(krill)), ...spare, ...both],
+        ];
+  const chain = (hook: string, address: string, rules: readonly string[]) => `  chain ${hook} {
+    type filter hook ${hook} priority filter - 10; policy accept;
+    tcp flags & rst == rst accept
+${rules.map((rule) => `    ${family} ${address} @peer ${rule}\n`).join('')}  }`;
+  return `${withoutTable}table ${table} {
+  set peer {
+    type ${type}; flags timeout;
+    elements = { ${peer} timeout ${shutOutExpiresSeconds}s }
+  }
+${chain('input', 'saddr', incoming)}
+${chain('output', 'daddr', outgoing)}
+}
+`;
+}
+
+/** Replaces the rules in one transaction. It writes to no disk. */
+export async function applyShutOut(rules: string = withoutTable): Promise<void> {
+  await runCommand(['nft', '-f', '-'], { input: rules, deadlineMs: 10_000 });
+}
