@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
+import { smallTestbed } from '../proof/small-testbed.ts';
 import { allFaults, faultsNamed } from './deal-faults.ts';
 import { Drill } from './drill.ts';
 import { History } from './history.ts';
@@ -65,7 +66,9 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   cluster.release = options.release ?? null;
   const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
   say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
-  await cluster.form(hosts);
+  // Rule 7 needs this key. An earlier release would refuse it.
+  const shutsOut = cluster.release === null ? 'storage: { shutOutDegraded: true }\n' : '';
+  await cluster.form(hosts, `${smallTestbed.configuration}${shutsOut}`);
   const history = new History(`${seed}-on-${nodes}`);
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);
