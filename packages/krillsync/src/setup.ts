@@ -2,6 +2,7 @@ import type { Barrier } from './barrier/barrier.ts';
 import type { RemovalRule } from './checks/hold.ts';
 import type { Log, Progress } from './command/log.ts';
 import type { SourceLimits } from './limits.ts';
+import type { Version } from './rrdp/rrdp-root.ts';
 import type { NotificationUri } from './rrdp/uri.ts';
 import type { Source } from './source/source.ts';
 import type { NextTree } from './tree/prepare-copy.ts';
@@ -41,6 +42,10 @@ export interface Setup {
   readonly gates?: readonly Gate[] | undefined;
   /** An update that removes more than this is held. */
   readonly maxRemoval?: RemovalRule | undefined;
+  /** The source is an interim version, so the hold goes on. */
+  readonly isInterim?: boolean | undefined;
+  /** Called when clients get an interim version. The update then fails, because it is held. */
+  readonly onInterim?: ((version: Version) => void) | undefined;
   /** If there are more trees, the oldest are removed early. */
   readonly maxTrees?: number | undefined;
   /** Percent of bytes and inodes. If less is free, old trees and files are removed early. */

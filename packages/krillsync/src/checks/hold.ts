@@ -1,7 +1,6 @@
 import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../durable.ts';
-import { refuse } from '../krillsync-error.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 
@@ -13,6 +12,8 @@ export interface RemovalRule {
   readonly least: number;
   /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
   readonly marginSeconds?: number | undefined;
+  /** CAs whose manifests expire within the margin are published, and the others stay held. */
+  readonly passesRenewals?: boolean | undefined;
 }
 
 export interface Removal {
@@ -51,6 +52,15 @@ export interface HeldVersion extends Version, Removal {
   /** When the first served manifest expires, and when the hold ends by itself. ISO 8601. */
   readonly expiresAt?: string | undefined;
   readonly endsAt?: string | undefined;
+  readonly interim?: Interim | undefined;
+}
+
+/** The last interim version of a hold, and when it was made. */
+interface Interim {
+  readonly session: string;
+  readonly at: string;
+  /** The last version of the source that was served. */
+  readonly base: Version;
 }
 
 const heldIn = (stateDir: string): string => join(stateDir, 'held.json');
@@ -86,6 +96,7 @@ export function parseNote(text: string): HeldVersion | undefined {
     points,
     losses: isKnown ? losses : undefined,
     since,
+    interim: isInterim(note.interim) ? note.interim : undefined,
   };
   const { expiresAt, endsAt } = note;
   return isTime(expiresAt) && isTime(endsAt) ? { ...known, expiresAt, endsAt } : known;
@@ -93,6 +104,12 @@ export function parseNote(text: string): HeldVersion | undefined {
 
 const isTime = (value: unknown): value is string =>
   typeof value === 'string' && !Number.isNaN(Date.parse(value));
+
+const isInterim = (value: Partial<Interim> | undefined): value is Interim =>
+  typeof value?.session === 'string' &&
+  isTime(value.at) &&
+  typeof value.base?.session === 'string' &&
+  isCount(value.base.serial);
 
 const isLoss = (value: Partial<Loss> | null): value is Loss =>
   typeof value?.what === 'string' && isCount(value.lost) && isCount(value.of);
@@ -105,65 +122,36 @@ const writeNote = (path: string, note: HeldVersion): void =>
 
 type Versions = readonly [Version, Version];
 
-/**
- * Lets an update pass if it removes little or was accepted. It can be accepted for this node, or
- * for all nodes that share a barrier. Until clients get an accepted version, later versions also
- * pass. They must not remove so much more that this alone would be held.
- *
- * @param firstExpiry finds when the first served manifest expires, in seconds since 1970.
- * @returns a warning if the update passes only because the served content would expire.
- * @throws KrillsyncError (source) after it has written the note for `accept`.
- */
-export async function requireAccepted(
-  setup: Setup,
-  rule: RemovalRule,
-  versions: Versions,
-  removal: Removal,
-  firstExpiry: () => Promise<number | undefined>,
-): Promise<string | undefined> {
-  if (mayPass(setup, rule, versions, removal)) return undefined;
-  const { stateDir } = setup;
-  const { session, serial } = versions[1];
-  const { of, removed, losses } = removal;
-  const points = removal.points.slice(0, pointsMaxCount);
-  const before = readNote(heldIn(stateDir));
-  const end = await endOfHold(rule, before, firstExpiry);
-  const since = before?.since ?? new Date(setup.now()).toISOString();
-  const note = { session, serial, of, removed, points, losses, since, ...end };
-  const what = describeHeld(note, rule);
-  if (isOver(note, setup)) {
-    return `published without --accept, because served content expires at ${note.expiresAt}: ${what}`;
-  }
-  if (JSON.stringify(before) !== JSON.stringify(note)) writeNote(heldIn(stateDir), note);
-  const until = note.endsAt === undefined ? '' : ` until ${note.endsAt}`;
-  throw refuse(`held${until}: ${what}; to let it through: krillsync --accept ${stateDir}`);
-}
-
-/** The served version stays the same during a hold, so its manifests are read only once. */
-async function endOfHold(
-  { marginSeconds }: RemovalRule,
+/** The note for a held version. It continues the hold that an earlier serial began. */
+export function noteOf(
+  { session, serial }: Version,
+  { of, removed, points, losses }: Removal,
   before: HeldVersion | undefined,
-  firstExpiry: () => Promise<number | undefined>,
-): Promise<Pick<HeldVersion, 'expiresAt' | 'endsAt'>> {
-  if (marginSeconds === undefined) return {};
-  const known = before?.expiresAt;
-  const expiry = known === undefined ? await firstExpiry() : Date.parse(known) / 1000;
-  if (expiry === undefined) return {};
-  const isoTime = (seconds: number): string => new Date(seconds * 1000).toISOString();
-  return { expiresAt: isoTime(expiry), endsAt: isoTime(expiry - marginSeconds) };
+  nowMs: number,
+): HeldVersion {
+  const since = before?.since ?? new Date(nowMs).toISOString();
+  const listed = points.slice(0, pointsMaxCount);
+  return { session, serial, of, removed, points: listed, losses, since, interim: before?.interim };
 }
 
-const isOver = ({ endsAt }: HeldVersion, { now }: Setup): boolean =>
+export const readHeld = (stateDir: string) => readNote(heldIn(stateDir));
+export const writeHeld = (stateDir: string, note: HeldVersion) => writeNote(heldIn(stateDir), note);
+
+export const isOver = ({ endsAt }: Pick<HeldVersion, 'endsAt'>, { now }: Setup): boolean =>
   endsAt !== undefined && Date.parse(endsAt) <= now();
 
-function mayPass(
+export const isLarge = (removal: Removal, rule: RemovalRule): boolean =>
+  (removal.points.length > 0 && removal.removed > 0) || isShare(removal, rule);
+
+export function mayPass(
   { stateDir, barrier }: Setup,
   rule: RemovalRule,
-  versions: Versions,
+  [served, offered]: Versions,
   removal: Removal,
 ): boolean {
-  const hasWholePoint = removal.points.length > 0 && removal.removed > 0;
-  if (!hasWholePoint && !isShare(removal, rule)) return true;
+  if (!isLarge(removal, rule)) return true;
+  // An interim version must not make an acceptance count again that was used up before it.
+  const versions = [readHeld(stateDir)?.interim?.base ?? served, offered] as const;
   const given = [readNote(acceptedIn(stateDir)), barrier.accepted?.()];
   return given.some((note) => note !== undefined && covers(note, rule, versions, removal));
 }

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { firstExpiry } from '../objects/next-update.ts';
 import type { Offer } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import type { ReadyTree } from '../tree/build-tree.ts';
 import { removeTree } from '../tree/rsync-directory.ts';
 import { type VersionFiles, versionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
-import { describeHeld, isShare, type RemovalRule, requireAccepted } from './hold.ts';
+import { describeHeld, isShare, type RemovalRule } from './hold.ts';
+import { requireAccepted } from './judge-hold.ts';
 import { type Change, removalOf, tolerantly } from './removal.ts';
 
 const moreThanHalf: RemovalRule = { percent: 50, least: 1 };
@@ -48,17 +48,13 @@ export async function passGates(
 async function judgeRemoval(setup: Setup, change: Change): Promise<string | undefined> {
   const { maxRemoval } = setup;
   const [served, offered] = [change.before.notification, change.after.notification];
-  if (served.snapshot.hash === offered.snapshot.hash) return undefined;
+  if (setup.isInterim || served.snapshot.hash === offered.snapshot.hash) return undefined;
   const path = change.before.pathOf(served.snapshot);
   if (!existsSync(path)) {
     setup.log.warn(`cannot find what the update removes: ${path} is missing`);
     return undefined;
   }
-  if (maxRemoval) {
-    const removal = await removalOf(setup, change, maxRemoval);
-    const expiry = () => tolerantly(setup, () => firstExpiry(path, setup.now() / 1000, setup.stop));
-    return requireAccepted(setup, maxRemoval, [served, offered], removal, expiry);
-  }
+  if (maxRemoval) return requireAccepted(setup, maxRemoval, change);
   return tolerantly(setup, async () => {
     const removal = await removalOf(setup, change, moreThanHalf);
     if (!isShare(removal, moreThanHalf)) return undefined;

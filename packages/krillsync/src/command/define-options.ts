@@ -114,6 +114,10 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       'with --max-removal: end a hold this long before the first served manifest expires (default: never)',
       wholeNumber(0),
     )
+    .option(
+      '--hold-pass-renewals',
+      'with --hold-margin: publish only the CAs whose manifests expire, and keep holding the others',
+    )
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'compare all that is served with its hashes')
     .option('--repair', 'with --verify: repair what is damaged')

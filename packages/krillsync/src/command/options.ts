@@ -150,14 +150,22 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
 }
 
 function removalRuleOf(flags: Flags): RemovalRule | undefined {
-  const { maxRemoval, maxRemovalLeast, holdMargin } = flags;
+  const { maxRemoval, maxRemovalLeast, holdMargin, holdPassRenewals } = flags;
+  if (holdPassRenewals && holdMargin === undefined) {
+    throw usage('--hold-pass-renewals needs --hold-margin');
+  }
   if (maxRemoval === undefined) {
     if (maxRemovalLeast !== undefined) throw usage('--max-removal-least needs --max-removal');
     if (holdMargin !== undefined) throw usage('--hold-margin needs --max-removal');
     return undefined;
   }
   if (maxRemoval > 100) throw usage('--max-removal is a percentage');
-  return { percent: maxRemoval, least: maxRemovalLeast ?? 1, marginSeconds: holdMargin };
+  return {
+    percent: maxRemoval,
+    least: maxRemovalLeast ?? 1,
+    marginSeconds: holdMargin,
+    passesRenewals: holdPassRenewals,
+  };
 }
 
 function talsOf({ tal }: Flags): readonly string[] {

@@ -115,10 +115,15 @@ function createWatcher(setup: Setup, watching: Watching) {
     notBefore = monotonicMs() + backOffMs;
     backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
     const start = performance.now();
-    const result = await update({ ...setup, thorough: isFirst });
+    const result = await update({ ...setup, thorough: isFirst, onInterim });
     isFirst = false;
     watching.updated?.(result, (performance.now() - start) / 1000);
     succeeded(result);
+  };
+
+  const onInterim: Setup['onInterim'] = (version) => {
+    health = { ...health, ...version, since: isoNow() };
+    validityFoundAt = -Infinity;
   };
 
   const succeeded = (result: UpdateResult): void => {

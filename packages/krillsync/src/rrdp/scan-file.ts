@@ -47,12 +47,13 @@ export function eachObject(
   what: string,
   stop: AbortSignal,
   tell: (uri: string, body: Buffer) => void,
+  skip: () => void = () => {},
 ): Promise<void> {
   const element = (_: string, attributes: Attributes, body: Buffer) => {
     const uri = attributes.get('uri');
     if (uri !== undefined) tell(uri, body);
   };
-  return scanFile(path, what, { root() {}, element, publish: tell, skip() {} }, stop);
+  return scanFile(path, what, { root() {}, element, publish: tell, skip }, stop);
 }
 
 /** Counts the beginnings of publish elements in a file. Similar text in comments counts too. */

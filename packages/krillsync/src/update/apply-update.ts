@@ -175,7 +175,7 @@ export async function finish(
   const room = await clean(setup, offer.notification, state, sourceDeltas);
   const { state: cleaned, shortage = null } = room;
   writeState(setup.stateDir, cleaned);
-  clearHeld(setup.stateDir);
+  if (!setup.isInterim) clearHeld(setup.stateDir);
   const tree = rsync && cleaned.trees.get(currentTree(rsync.dir) ?? '');
   const { result, ...how } = done;
   return {

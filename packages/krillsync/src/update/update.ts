@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { InterimReady, interimDirectory, removeInterim } from '../checks/interim-version.ts';
 import { makeDirectories } from '../durable.ts';
 import {
   type Fault,
@@ -13,6 +14,7 @@ import {
 import { rereadsMaxCount, sourceLimits } from '../limits.ts';
 import { filesOf, type Offer, trimDeltas, withoutRefused } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
+import { directorySource } from '../source/directory-source.ts';
 import { readOffer } from '../source/source.ts';
 import { clearTemporary } from '../tree/rsync-directory.ts';
 import { applyUpdate, finish, type UpdateContext, type UpdateResult } from './apply-update.ts';
@@ -31,6 +33,22 @@ const rereadPauseMs = 200;
  * file system; an AbortError once `setup.stop` is aborted.
  */
 export async function update(setup: Setup): Promise<UpdateResult> {
+  try {
+    return await follow(setup);
+  } catch (error) {
+    if (!(error instanceof InterimReady)) throw error;
+    const source = directorySource(interimDirectory(setup.stateDir));
+    const { session, serial } = await follow({ ...setup, source, isInterim: true });
+    setup.log.warn(`serving the interim session ${session}: some CAs cannot wait for the hold`);
+    setup.onInterim?.({ session, serial });
+    // The note of the hold has to say what is still held.
+    return await follow(setup);
+  } finally {
+    if (setup.maxRemoval?.passesRenewals) removeInterim(setup.stateDir);
+  }
+}
+
+async function follow(setup: Setup): Promise<UpdateResult> {
   const { updateMaxMs } = { ...sourceLimits, ...setup.limits };
   const deadline = performance.now() + updateMaxMs;
   let failed: Buffer | undefined;

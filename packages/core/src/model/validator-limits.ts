@@ -1,0 +1,43 @@
+/*
+ * A validator refuses a whole RRDP snapshot for one object beyond its limits. These are the strictest
+ * of rpki-client 8.2 to 9.8, Routinator and FORT (docs/host-a-customer.md has the table).
+ */
+
+/** rpki-client before 9.3 takes 4,000,000 bytes, and counts the white space around the base64. */
+export const objectMaxBytes = 3_999_990;
+const objectMinBytes = 100;
+export const uriMaxLength = 2048;
+/** rpki-client and FORT store each object as a file. */
+const nameMaxLength = 255;
+
+/** Why validators refuse an object, as the end of a sentence. Undefined if they take it. */
+export function whyRefused(uri: string, bytes: number): string | undefined {
+  if (uri.length > uriMaxLength) return `has a URI of more than ${uriMaxLength} characters`;
+  if (!uri.startsWith('rsync://')) return 'does not begin with "rsync://" in lower case';
+  if (uri.includes('/.')) return 'has a name that begins with a dot';
+  if (uri.endsWith('/')) return 'has no file name';
+  if (uri.length > nameMaxLength && uri.split('/').some(({ length }) => length > nameMaxLength)) {
+    return `has a name of more than ${nameMaxLength} characters`;
+  }
+  if (bytes > objectMaxBytes) return `has ${bytes} bytes, and the limit is ${objectMaxBytes}`;
+  if (bytes < objectMinBytes) return `has ${bytes} bytes, and the minimum is ${objectMinBytes}`;
+  return undefined;
+}
+
+/** With the slash at its end. */
+export const directoryOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
+
+/** @returns a test for an object that is a file where another object needs a directory */
+export function clashTest(directories: Iterable<string>): (uri: string) => boolean {
+  const sorted = [...new Set(directories)].sort();
+  return (uri) => {
+    const wanted = `${uri}/`;
+    let [low, high] = [0, sorted.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((sorted[middle] ?? '') < wanted) low = middle + 1;
+      else high = middle;
+    }
+    return sorted[low]?.startsWith(wanted) === true;
+  };
+}

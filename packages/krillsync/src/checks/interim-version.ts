@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { directoryOf } from '@krillmanager/core/validator-limits';
+import { SourceError } from '../krillsync-error.ts';
+import { type Notification, parseNotification } from '../rrdp/notification.ts';
+import { eachObject } from '../rrdp/scan-file.ts';
+import type { Setup } from '../setup.ts';
+import { yieldToEvents } from '../yield-to-events.ts';
+
+/** The update stays held, and an interim version is ready to be served from `interimDirectory`. */
+export class InterimReady extends SourceError {}
+
+export const interimDirectory = (stateDir: string): string => join(stateDir, 'interim');
+
+export const removeInterim = (stateDir: string): void =>
+  rmSync(interimDirectory(stateDir), { recursive: true, force: true });
+
+const namespace = 'xmlns="http://www.ripe.net/rpki/rrdp" version="1"';
+
+/**
+ * Writes a repository with the served objects, but with the offered ones in some directories
+ * (ADR 37). The source owns the serials of its session, so this is a session of its own. Its name
+ * follows from the content, so that servers with the same content agree without asking each other.
+ *
+ * @param snapshots the paths of the served and of the offered one
+ */
+export async function writeInterim(
+  { stateDir, notification, stop }: Setup,
+  snapshots: readonly [string, string],
+  passing: ReadonlySet<string>,
+): Promise<Notification> {
+  const directory = interimDirectory(stateDir);
+  removeInterim(stateDir);
+  mkdirSync(directory);
+  // Krill's order of objects differs between serials, so they are sorted, by way of a file.
+  await using unsorted = await open(join(directory, 'unsorted'), 'w+');
+  const elements: { uri: string; at: number; size: number }[] = [];
+  let end = 0;
+  for (const [isOffered, path] of snapshots.entries()) {
+    await eachObject(path, path, stop, (uri, body) => {
+      if (passing.has(directoryOf(uri)) !== Boolean(isOffered)) return;
+      const text = `<publish uri="${escaped(uri)}">${body.toString('latin1')}</publish>\n`;
+      writeFileSync(unsorted.fd, text, 'latin1');
+      elements.push({ uri, at: end, size: text.length });
+      end += text.length;
+    });
+  }
+  elements.sort((a, b) => Number(a.uri > b.uri) - Number(a.uri < b.uri));
+  const eachElement = async (take: (element: Buffer) => void): Promise<void> => {
+    for (const [index, { at, size }] of elements.entries()) {
+      const element = Buffer.alloc(size);
+      readSync(unsorted.fd, element, 0, size, at);
+      take(element);
+      if (index % 1000 === 0) await yieldToEvents(stop);
+    }
+  };
+
+  const content = createHash('sha256');
+  await eachElement((element) => content.update(element));
+  const digest = content.digest('hex');
+  const session = digest.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
+  const root = `${namespace} session_id="${session}" serial="1"`;
+  const path = `${session}/1/${digest.slice(-16)}/snapshot.xml`;
+
+  const whole = createHash('sha256');
+  await using snapshot = await open(join(directory, 'snapshot'), 'w');
+  const write = (part: Buffer | string): void => {
+    whole.update(part);
+    writeFileSync(snapshot.fd, part);
+  };
+  write(`<snapshot ${root}>\n`);
+  await eachElement(write);
+  write('</snapshot>\n');
+  mkdirSync(dirname(join(directory, path)), { recursive: true });
+  renameSync(join(directory, 'snapshot'), join(directory, path));
+
+  const uri = escaped(directoryOf(notification.text) + path);
+  const reference = `<snapshot uri="${uri}" hash="${whole.digest('hex')}"/>`;
+  const bytes = Buffer.from(`<notification ${root}>\n  ${reference}\n</notification>\n`);
+  writeFileSync(join(directory, notification.fileName), bytes);
+  return parseNotification('the interim version', bytes, notification);
+}
+
+const escaped = (uri: string): string =>
+  uri
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('"', '&quot;');
