@@ -90,4 +90,9 @@ export interface RepositoryStats {
   readonly session: string;
   readonly serial: number;
   readonly last_update: string;
+  readonly rsync_base: string;
+  /** With the changes that wait for the next serial. Each object's size is rounded up to 3 bytes. */
+  readonly publishers: Readonly<
+    Record<string, { readonly objects: number; readonly size: number }>
+  >;
 }

@@ -24,6 +24,8 @@ export function krillApi(send: KrillTransport) {
     trustAnchor: (file: 'ta.tal' | 'ta.cer') => send(`/ta/${file}`, 'GET'),
     repositoryStats: () => json<RepositoryStats>('/stats/repo'),
     resetSession: () => post('pubd/session_reset'),
+    /** Of any publisher. A URI with a slash at its end means all objects below it. */
+    deleteObjects: (uri: string) => post('pubd/delete', { base_uri: uri }),
 
     cas: async () =>
       (await get<{ cas: readonly { handle: string }[] }>('cas')).cas.map(({ handle }) => handle),

@@ -36,6 +36,7 @@ export { openKrillData } from './restore/open-krill-data.ts';
 export { findGone, findOtherParties, type OtherParties } from './restore/other-parties.ts';
 export { bytesToRestore, copyForTrial } from './restore/put-data.ts';
 export { checkManifests } from './restore/raise-manifests.ts';
+export { type OpenSnapshot, openSnapshot, type SnapshotObject } from './snapshot-objects.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
 export { prepareData } from './start/prepare-data.ts';
 export {

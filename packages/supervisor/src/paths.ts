@@ -21,6 +21,8 @@ export function placesBelow(root: string) {
     reissue: join(guard, 'reissue.json'),
     /** Exists between the two calls that repair a child. */
     childRepair: join(guard, 'child-repair.json'),
+    /** Copies of the publishers' objects that were removed, because validators refuse them. */
+    removed: join(krill, 'removed'),
     trustAnchor: join(krill, 'ta'),
     childRequest: join(guard, 'child-request.xml'),
     publisherRequest: join(guard, 'publisher-request.xml'),

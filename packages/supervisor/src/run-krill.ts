@@ -10,6 +10,7 @@ import { awaitAnswer, completeInitialisation } from './initialise.ts';
 import { krillEnvironment } from './krill-configuration.ts';
 import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
+import { PublisherGuard } from './publishers/publisher-guard.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
 import { Reissuer } from './reissue/reissuer.ts';
@@ -52,9 +53,10 @@ export async function runKrill(
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const publishes = task.settings.krill.mode !== 'third-party';
   const reissuer = new Reissuer({ ...supervision, publishes }, over);
+  const publishers = new PublisherGuard({ ...supervision, ...task }, over);
   const suspensions = new StaleSuspensions(supervision, over);
   const watched = watchKrill(supervision, task, over, async () => {
-    const found = [reissuer.findings, suspensions.findings];
+    const found = [reissuer.findings, suspensions.findings, publishers.findings];
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
     return { faults: found.flatMap((each) => each.faults), notes };
   });
@@ -64,12 +66,13 @@ export async function runKrill(
   else krill.stop();
   const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
   const reissued = failure === undefined ? reissuer.run(supervision.lookEveryMs) : null;
+  const guarded = failure === undefined ? publishers.run(supervision.lookEveryMs / 4) : null;
   const repaired = failure === undefined ? suspensions.run(supervision.lookEveryMs) : null;
   const { code, how: exit } = await krill.ended;
   keeper.lost.throwIfAborted();
   if (failure !== undefined) throw unfinished(failure, task);
   const how = (await hung) ? killedForHang : exit;
-  await Promise.all([watched, caWatched, reissued, repaired]);
+  await Promise.all([watched, caWatched, reissued, repaired, guarded]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;

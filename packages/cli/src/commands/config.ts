@@ -9,6 +9,8 @@ import {
   configurationYaml,
   defaultsVersion,
   holdDelayMinutes,
+  holdPassesRenewals,
+  removesRefusedObjects,
   serviceSettings,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
@@ -31,9 +33,15 @@ export async function configShow(context: Context): Promise<number> {
   const { defaultsVersion: version = 1 } = (await applied(context)) ?? { defaultsVersion };
   const bgp = comparesWithBgp({ ...given, defaultsVersion: version });
   const maxDelayMinutes = holdDelayMinutes({ ...given, defaultsVersion: version });
+  const passRenewals = holdPassesRenewals({ ...given, defaultsVersion: version });
+  const removeRefusedObjects = removesRefusedObjects({ ...given, defaultsVersion: version });
   // Their defaults depend on the cluster, whose settings only root can read.
   const configuration = context.machine.isRoot
-    ? { ...given, krill: { ...given.krill, bgp }, hold: { ...given.hold, maxDelayMinutes } }
+    ? {
+        ...given,
+        krill: { ...given.krill, bgp, removeRefusedObjects },
+        hold: { ...given.hold, maxDelayMinutes, passRenewals },
+      }
     : given;
   context.print(configuration, configurationYaml(configuration));
   return 0;

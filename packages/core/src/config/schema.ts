@@ -37,6 +37,12 @@ const anyKrill = {
     .describe(
       'Krill compares ROAs with BGP, by a dump from RIPE NCC; if not set, on in a new cluster, except for a test bed',
     ),
+  removeRefusedObjects: z
+    .boolean()
+    .optional()
+    .describe(
+      "a publisher's object for which validators refuse the whole repository is removed; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed",
+    ),
   settings: z
     .record(z.string(), z.unknown())
     .optional()
@@ -288,6 +294,12 @@ export const configurationSchema = z.strictObject({
     marginHours: whole(1, 8760, 4).describe(
       'a hold ends by itself this long before the first served manifest expires',
     ),
+    passRenewals: z
+      .boolean()
+      .optional()
+      .describe(
+        'a CA with a short manifest is published during a hold, and does not end it; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed',
+      ),
     maxDelayMinutes: z
       .int()
       .min(0)

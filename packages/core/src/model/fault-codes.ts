@@ -454,6 +454,20 @@ const table = {
     means: 'A CA does not reach its parent or repository',
     manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',
   },
+  'object-refused': {
+    means: "Validators refuse RRDP for all CAs, because of one publisher's object",
+    manual: 'host-a-customer.md#objects-that-validators-refuse',
+    explains: ['not-served'],
+    ofCluster: true,
+  },
+  'object-removed': {
+    means: 'Such an object was removed within the last hour',
+    manual: 'host-a-customer.md#objects-that-validators-refuse',
+  },
+  'publisher-too-large': {
+    means: "A publisher will fill Krill's memory or the disk if it keeps growing",
+    manual: 'host-a-customer.md#a-publisher-that-keeps-growing',
+  },
   'roas-invalid': {
     means: 'Relying parties do not get the ROAs that a CA has configured',
     manual: 'audit.md#roas-are-missing-or-left-over',

@@ -48,6 +48,12 @@ export const holdDelayMinutes = ({
 }: Pick<ClusterSettings, 'hold' | 'defaultsVersion'>): number =>
   hold.maxDelayMinutes ?? (defaultsVersion >= 3 ? 30 : 0);
 
+export const holdPassesRenewals = ({
+  hold,
+  defaultsVersion = 1,
+}: Pick<ClusterSettings, 'hold' | 'defaultsVersion'>): boolean =>
+  hold.passRenewals ?? defaultsVersion >= 4;
+
 /** "12 of 300 ROA payloads would vanish, such as …" */
 export function describeHeldUpdate(update: HeldUpdate): string {
   const { of, removed, review } = update;

@@ -191,3 +191,12 @@ describe('the serving containers', () => {
     expect(nginx.stopSignal).toBe('SIGQUIT');
   });
 });
+
+test('an upgraded cluster lets renewals through a hold only if it is asked to', () => {
+  const passes = (defaultsVersion: number, more: object = {}) => {
+    const given = { ...settings, defaultsVersion, hold: { ...settings.hold, ...more } };
+    return krillsyncSpec(release, given).argv.includes('--hold-pass-renewals');
+  };
+  expect([passes(3), passes(3, { passRenewals: true })]).toEqual([false, true]);
+  expect([passes(4), passes(4, { passRenewals: false })]).toEqual([true, false]);
+});

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 type OfKrill = Pick<ClusterSettings, 'krill' | 'defaultsVersion'>;
 
 /** A cluster keeps the defaults with which it was formed, so that an upgrade changes no traffic. */
-export const defaultsVersion = 3;
+export const defaultsVersion = 4;
 
 /** Since version 2: the comparison with BGP, and deltas for four hours. */
 export const hasNewDefaults = (settings: OfKrill): boolean => (settings.defaultsVersion ?? 1) >= 2;
@@ -16,6 +16,9 @@ export const comparesWithBgp = (settings: OfKrill): boolean =>
 
 export const isBgpOffByOldDefault = (settings: OfKrill): boolean =>
   comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);
+
+export const removesRefusedObjects = ({ krill, defaultsVersion = 1 }: OfKrill): boolean =>
+  krill.removeRefusedObjects ?? defaultsVersion >= 4;
 
 /** What the operator adds to Krill's configuration and container; null if nothing. */
 export function ownKrillSettings({ krill }: Pick<ServiceSettings, 'krill'>) {

@@ -9,7 +9,7 @@ import {
   tmpfs,
   writable,
 } from './container-spec.ts';
-import { comparesWithBgp, ownKrillSettings } from './krill-settings.ts';
+import { comparesWithBgp, ownKrillSettings, removesRefusedObjects } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { executable, type Release, releaseDir, restartsOf } from './services.ts';
 
@@ -45,6 +45,7 @@ export function settingsForKrill(settings: ClusterSettings) {
     // Without these, the specification stays as older releases made it, and Krill is not restarted.
     ...(log.remote !== undefined && { messages: krillMessages }),
     ...(comparesWithBgp(settings) && { bgp: true }),
+    ...(removesRefusedObjects(settings) && { removesRefusedObjects: true }),
     ...(proxy.url !== undefined && { proxy }),
     ...(own !== null && { own }),
   };

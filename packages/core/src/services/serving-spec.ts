@@ -1,4 +1,5 @@
 import type { ClusterSettings } from '../model/cluster.ts';
+import { holdPassesRenewals } from '../model/held-update.ts';
 import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
 import { krillsyncUid, onVolume, paths } from '../paths.ts';
@@ -152,14 +153,16 @@ type MakeSpec = (release: Release, settings: ClusterSettings) => ContainerSpec;
 const common = { env: {}, pids: limits.pids, nofile: limits.nofile } as const;
 const checks = { intervalSeconds: 10, timeoutSeconds: 5, startSeconds: 5, retries: 3 } as const;
 
-const holdOptions = ({ enabled, percent, least, marginHours }: ClusterSettings['hold']) =>
-  enabled
-    ? [
-        `--max-removal=${percent}`,
-        `--max-removal-least=${least}`,
-        `--hold-margin=${marginHours * 3600}`,
-      ]
-    : [];
+function holdOptions(settings: ClusterSettings): readonly string[] {
+  const { enabled, percent, least, marginHours } = settings.hold;
+  if (!enabled) return [];
+  return [
+    `--max-removal=${percent}`,
+    `--max-removal-least=${least}`,
+    `--hold-margin=${marginHours * 3600}`,
+    ...(holdPassesRenewals(settings) ? ['--hold-pass-renewals'] : []),
+  ];
+}
 
 const onTheVolume = [
   // The parent of the repository. A bind mount keeps its directory, but krill/data is replaced if
@@ -188,7 +191,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     '--rsync-dir=/publish/rsync',
     '--rsync-skip-bad',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
-    ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings.hold)]),
+    ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings)]),
     ...(settings.publication ? [] : [`--rrdp-max-deltas=${limits.deltas}`]),
     '--gzip',
     '--watch',

@@ -1,0 +1,112 @@
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { mebibyte, snapshotPath } from '@krillmanager/core';
+import { layout } from './layout.ts';
+
+export interface SnapshotObject {
+  /** Cut off after some thousand characters. */
+  readonly uri: string;
+  readonly bytes: number;
+  /** Where its element begins and ends in the file. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface OpenSnapshot extends AsyncDisposable {
+  readonly objects: readonly SnapshotObject[];
+  /** A part of the file, in pieces. */
+  read(part: Pick<SnapshotObject, 'start' | 'end'>): AsyncIterable<Buffer>;
+}
+
+/**
+ * Lists the objects of the snapshot that a notification of Krill names. It stays readable after Krill
+ * has deleted it. Memory holds no object, because one may have 100 MB.
+ * @throws Error if it is missing or incomplete
+ */
+export async function openSnapshot(data: string, notification: string): Promise<OpenSnapshot> {
+  const path = snapshotPath(notification);
+  if (path === null) throw new Error("Krill's notification names no snapshot");
+  const file = await open(join(data, layout.rrdp, path));
+  async function* read({ start, end }: Pick<SnapshotObject, 'start' | 'end'>) {
+    for (let at = start; at < end; ) {
+      const buffer = Buffer.allocUnsafe(Math.min(mebibyte, end - at));
+      const { bytesRead } = await file.read(buffer, 0, buffer.length, at);
+      if (bytesRead === 0) throw new Error(`${path} ends at byte ${at}`);
+      yield buffer.subarray(0, bytesRead);
+      at += bytesRead;
+    }
+  }
+  const close = () => file.close().catch(() => undefined);
+  try {
+    const objects = await listObjects(read({ start: 0, end: (await file.stat()).size }));
+    return { objects, read, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** Krill writes each tag, and the base64 of each object, on a line of its own. */
+export async function listObjects(chunks: AsyncIterable<Buffer> | Iterable<Buffer>) {
+  const objects: SnapshotObject[] = [];
+  let element: { uri: string; bytes: number; start: number } | null = null;
+  let isComplete = false;
+  await eachLine(chunks, ({ head, tail, start, end }) => {
+    const indent = head.findIndex((byte) => byte !== space);
+    if (indent < 0) return;
+    if (head[indent] !== lessThan && element !== null) {
+      const padding = tail.endsWith('==') ? 2 : Number(tail.endsWith('='));
+      element.bytes = ((end - start - indent) / 4) * 3 - padding;
+      return;
+    }
+    const tag = head.toString('latin1', indent);
+    const [, uri] = /^<publish uri="([^"]*)/.exec(tag) ?? [];
+    if (uri !== undefined && element === null) {
+      // Of the characters that Krill takes in a URI, XML escapes only these.
+      element = { uri: uri.replaceAll('&apos;', "'").replaceAll('&amp;', '&'), bytes: 0, start };
+    } else if (tag === '</publish>' && element !== null) {
+      objects.push({ ...element, end });
+      element = null;
+    } else if (tag === '</snapshot>' && element === null) isComplete = true;
+    else if (start > 0 || !tag.startsWith('<snapshot ')) {
+      throw new Error(`Krill's snapshot has an unknown line at byte ${start}`);
+    }
+  });
+  if (!isComplete) throw new Error("Krill's snapshot is incomplete");
+  return objects;
+}
+
+const [space, lessThan, newline] = [0x20, 0x3c, 0x0a];
+/** More than the longest URI that validators take, even if all its characters are escaped. */
+const headBytes = 16_384;
+
+interface Line {
+  head: Buffer;
+  /** The last two characters. */
+  tail: string;
+  start: number;
+  end: number;
+}
+
+async function eachLine(
+  chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
+  take: (line: Readonly<Line>) => void,
+): Promise<void> {
+  const emptyAt = (start: number): Line => ({ head: Buffer.of(), tail: '', start, end: start });
+  let line = emptyAt(0);
+  for await (const chunk of chunks) {
+    for (let from = 0; from < chunk.length; ) {
+      const found = chunk.indexOf(newline, from);
+      const to = found < 0 ? chunk.length : found;
+      const more = chunk.subarray(from, Math.min(to, from + headBytes - line.head.length));
+      line.head = line.head.length === 0 ? more : Buffer.concat([line.head, more]);
+      line.tail = (line.tail + chunk.toString('latin1', Math.max(from, to - 2), to)).slice(-2);
+      line.end += to - from;
+      from = to + 1;
+      if (found < 0) break;
+      take(line);
+      line = emptyAt(line.end + 1);
+    }
+  }
+  take(line);
+}

@@ -1,0 +1,108 @@
+import {
+  clashTest,
+  directoryOf,
+  uriMaxLength,
+  whyRefused,
+} from '@krillmanager/core/validator-limits';
+import type { SnapshotObject } from '@krillmanager/krill-data';
+
+/** The objects of one publisher for which validators refuse the snapshot. */
+export interface Refused {
+  readonly publisher: string;
+  /** The first of them, and why it is refused. */
+  readonly uri: string;
+  readonly why: string;
+  readonly count: number;
+  /** What Krill has to delete: URIs of objects, or of directories. None if that would harm others. */
+  readonly targets: readonly string[];
+  /** All objects that go with the targets. */
+  readonly lost: readonly SnapshotObject[];
+  /** The number of all its objects, and their size as in Krill's statistics. */
+  readonly objects: number;
+  readonly size: number;
+}
+
+/** Krill writes its whole repository for each deletion. For more, their directory is deleted. */
+const targetsMaxCount = 20;
+
+/**
+ * @param base the rsync URI of the repository
+ * @param publishers their handles, which are their directories below `base`
+ */
+export function findRefused(
+  objects: readonly SnapshotObject[],
+  base: string,
+  publishers: ReadonlySet<string>,
+): readonly Refused[] {
+  const isInTheWay = clashTest(objects.map(({ uri }) => directoryOf(uri)));
+  const seen = new Set<string>();
+  const repeated = new Set<string>();
+  for (const { uri } of objects) {
+    if (uri.length <= uriMaxLength) (seen.has(uri) ? repeated : seen).add(uri);
+  }
+  const reasonOf = ({ uri, bytes }: SnapshotObject): string | undefined => {
+    if (repeated.has(uri)) return 'is also published by a publisher above it';
+    const why = whyRefused(uri, bytes);
+    return why ?? (isInTheWay(uri) ? 'has the name of a directory' : undefined);
+  };
+  const refused = objects.filter((object) => reasonOf(object) !== undefined);
+  if (refused.length === 0) return [];
+
+  const ownerOf = ({ uri }: SnapshotObject): string => publisherAt(uri, base, publishers);
+  const owned = Map.groupBy(objects, ownerOf);
+  const nested = [...publishers].filter((handle) => handle.includes('/'));
+  // If the repository's own URI is refused, no removal helps.
+  const isHopeless = whyRefused(`${base}a.roa`, 1000) !== undefined;
+  return [...Map.groupBy(refused, ownerOf)].map(([publisher, bad]): Refused => {
+    const all = owned.get(publisher) ?? [];
+    const below = (target: string) =>
+      all.filter(({ uri }) => (isDirectory(target) ? uri.startsWith(target) : uri === target));
+    const inside = nested.filter((other) => other.startsWith(`${publisher}/`));
+    // Krill deletes by URI, whoever has published it.
+    const isItsOwn = (target: string): boolean =>
+      !isHopeless &&
+      target.length > base.length + publisher.length &&
+      !inside.some(
+        (other) => isDirectory(target) && `${other}/`.startsWith(target.slice(base.length)),
+      ) &&
+      !below(target).some(({ uri }) => repeated.has(uri));
+    const single = [...new Set(bad.map(({ uri }) => targetOf(uri)))];
+    const whole = single.length > targetsMaxCount ? [commonDirectory(single)].filter(isItsOwn) : [];
+    const targets = whole.length > 0 ? whole : single.slice(0, targetsMaxCount).filter(isItsOwn);
+    const [first] = bad as [SnapshotObject];
+    return {
+      publisher,
+      uri: first.uri,
+      why: reasonOf(first) ?? '',
+      count: bad.length,
+      targets,
+      lost: [...new Set(targets.flatMap(below))],
+      objects: all.length,
+      size: all.reduce((sum, { bytes }) => sum + 3 * Math.ceil(bytes / 3), 0),
+    };
+  });
+}
+
+/** A handle may contain slashes, so the longest one counts. A trust anchor publishes at the top. */
+function publisherAt(uri: string, base: string, publishers: ReadonlySet<string>): string {
+  const path = uri.slice(base.length, base.length + 256);
+  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+    if (publishers.has(path.slice(0, end))) return path.slice(0, end);
+  }
+  return 'ta';
+}
+
+const isDirectory = (uri: string): boolean => uri.endsWith('/');
+
+/** All objects in a hidden directory are refused. An overlong URI may be known only in part. */
+function targetOf(uri: string): string {
+  const hidden = /^.*?\/\.[^/]*\//.exec(uri)?.[0] ?? uri;
+  return hidden.length > 2 * uriMaxLength ? directoryOf(hidden.slice(0, uriMaxLength)) : hidden;
+}
+
+const commonDirectory = (uris: readonly string[]): string =>
+  uris.map(directoryOf).reduce((common, each) => {
+    let directory = common;
+    while (!each.startsWith(directory)) directory = directoryOf(directory.slice(0, -1));
+    return directory;
+  });

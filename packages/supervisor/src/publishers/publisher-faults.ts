@@ -1,0 +1,114 @@
+import {
+  count,
+  dayMs,
+  type Fault,
+  fault,
+  hourMs,
+  mebibyte,
+  onVolume,
+  paths,
+} from '@krillmanager/core';
+import type { Oversized } from './find-oversized.ts';
+import type { Refused } from './find-refused.ts';
+import type { Removal } from './removed-objects.ts';
+
+/** Why refused objects are still in the repository. */
+export type Obstacle = 'off' | 'own' | 'shared' | 'pending' | { readonly failure: string };
+
+export interface Found {
+  readonly refused: readonly (Refused & { readonly obstacle: Obstacle })[];
+  readonly removals: readonly Removal[];
+  readonly oversized: readonly (Oversized & { readonly isOwn: boolean })[];
+}
+
+/** Long enough for an alert. After that it is a note, so that one slip does not hide other faults. */
+const removalFaultMs = hourMs;
+const removalNoteMs = 7 * dayMs;
+const shownCount = 5;
+
+/** One fault of each kind, so that many publishers do not crowd out Krill's other problems. */
+export function publisherFindings({ refused, removals, oversized }: Found, nowMs: number) {
+  const done = removals
+    .filter(({ publisher }) => !refused.some((each) => each.publisher === publisher))
+    .filter(({ atMs }) => nowMs - atMs < removalNoteMs)
+    .toSorted((a, b) => b.atMs - a.atMs);
+  const { fresh = [], old = [] } = Object.groupBy(done, ({ atMs }) =>
+    nowMs - atMs < removalFaultMs ? 'fresh' : 'old',
+  );
+  const outside = oversized.filter(({ isOwn }) => !isOwn);
+  const own = oversized.filter(({ isOwn }) => isOwn);
+  const notes = [...together(old, removedFault), ...together(own, oversizedFault)];
+  return {
+    faults: [
+      ...together(refused, refusedFault),
+      ...together(outside, oversizedFault),
+      ...together(fresh, removedFault),
+    ],
+    notes: notes.map(({ what, todo }) => `${what}; ${todo}`),
+  };
+}
+
+function together<T extends { readonly publisher: string }>(
+  [first, ...others]: readonly T[],
+  word: (each: T) => Fault,
+): readonly Fault[] {
+  if (first === undefined) return [];
+  const { what, ...rest } = word(first);
+  const names = others.slice(0, shownCount).map(({ publisher }) => publisher);
+  const more = others.length > shownCount ? ` and ${others.length - shownCount} more` : '';
+  const also = names.length > 0 ? `. The same goes for ${names.join(', ')}${more}` : '';
+  return [{ ...rest, what: `${what}${also}` }];
+}
+
+const shortened = (uri: string): string => (uri.length > 300 ? `${uri.slice(0, 300)}…` : uri);
+const expel = (publisher: string): string =>
+  `"krillc pubserver publishers remove --publisher ${publisher}"`;
+
+function refusedFault(refused: Found['refused'][number]): Fault {
+  const { publisher, uri, why, count: objects, obstacle } = refused;
+  const others = objects > 1 ? ` (and ${count(objects - 1, 'more object')})` : '';
+  return fault(
+    'object-refused',
+    `validators refuse RRDP for all CAs, because of the publisher ${publisher}: ${shortened(uri)} ${why}${others}`,
+    typeof obstacle === 'string'
+      ? remedies[obstacle](refused)
+      : `its removal has failed (${obstacle.failure}): ${byHand(refused)}`,
+  );
+}
+
+/** A stranger has chosen the URI, and root will paste the command. */
+function byHand({ publisher, uri, targets }: Refused): string {
+  const isPlain = targets[0] === uri && /^[\w.:/-]{1,300}$/.test(uri) && !uri.endsWith('/');
+  const command = isPlain ? `"krillc pubserver delete ${uri}"` : expel(publisher);
+  return `let the publisher withdraw it, or run ${command}`;
+}
+
+const remedies: Readonly<Record<Obstacle & string, (refused: Refused) => string>> = {
+  off: (refused) =>
+    `${byHand(refused)}. With krill.removeRefusedObjects: true, such objects are removed automatically`,
+  own: ({ publisher }) =>
+    `it belongs to a CA of this Krill, so it is not removed: spread the ROAs of ${publisher} over more CAs, or roll its key if it is a CRL`,
+  shared: () =>
+    'its removal would take objects of another publisher: see "krillc pubserver publishers list"',
+  pending: () => "it is being removed, and is gone with one of Krill's next serials",
+};
+
+export function removedFault({ publisher, uri, why, atMs, removed, copy }: Removal): Fault {
+  const at = new Date(atMs).toISOString().replace(/\.\d+/, '');
+  return fault(
+    'object-removed',
+    `${count(removed, 'object')} of the publisher ${publisher} had to be removed at ${at}, or validators would refuse RRDP for all CAs: ${shortened(uri)} ${why}`,
+    `tell the publisher, whose own ROAs may be invalid now. The copy is ${paths.volume}/${onVolume.krill}/removed/${copy}. If it goes on, run ${expel(publisher)}`,
+  );
+}
+
+export function oversizedFault(oversized: Found['oversized'][number]): Fault {
+  const { publisher, objects, size, fills, isOwn } = oversized;
+  const [room, more] =
+    fills === 'disk' ? ['the disk', 'add disk space'] : ["Krill's memory", `raise limits.${fills}`];
+  return fault(
+    'publisher-too-large',
+    `the publisher ${publisher} has ${count(objects, 'object')} with ${Math.ceil(size / mebibyte)} MiB, and will fill ${room} if it keeps growing`,
+    isOwn ? more : `if that size is right, ${more}. If not, run ${expel(publisher)}`,
+  );
+}

@@ -1,0 +1,191 @@
+import { statfs } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  type ClusterSettings,
+  type Fault,
+  messageOf,
+  minuteMs,
+  removesRefusedObjects,
+} from '@krillmanager/core';
+import type { RepositoryStats } from '@krillmanager/krill-api';
+import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
+import { unless } from '../abortable.ts';
+import type { Places } from '../paths.ts';
+import type { Supervision } from '../supervision.ts';
+import { findOversized } from './find-oversized.ts';
+import { findRefused, type Refused } from './find-refused.ts';
+import {
+  type Found,
+  type Obstacle,
+  oversizedFault,
+  publisherFindings,
+  removedFault,
+} from './publisher-faults.ts';
+import { keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
+
+export interface Guarded extends Pick<Supervision, 'api' | 'say'> {
+  readonly places: Pick<Places, 'data' | 'removed'>;
+  readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
+  /** How long Krill may collect changes for one serial. */
+  readonly delayMs: number;
+}
+
+/** Krill deletes a snapshot when it writes the next one, so single failures are normal. */
+const lastingFailures = 12;
+/** Krill has made a serial that is due within this time. */
+const serialMs = 3000;
+/** Without a new serial, disk space is checked and a failed removal is repeated after this time. */
+const restMs = minuteMs;
+
+/**
+ * Keeps one publisher from harming the others (ADR 37). It removes objects for which validators
+ * refuse the whole repository, and names publishers that outgrow Krill's memory or the disk.
+ */
+export class PublisherGuard {
+  readonly #given: Guarded;
+  readonly #over: AbortSignal;
+  #found: Found = { refused: [], removals: [], oversized: [] };
+  #failures = { count: 0, why: '' };
+  /** The last notification that was checked, and when by the monotonic clock. */
+  #checked = { notification: '', atMs: -Infinity };
+  /** By publisher: the notification at which it had changes that were not in the snapshot yet. */
+  readonly #awaited = new Map<string, string>();
+  /** The publishers whose refused objects may be in deltas of the present session. */
+  readonly #inDeltas = new Set<string>();
+  #serials: readonly { readonly atMs: number; readonly serial: number }[] = [];
+
+  constructor(given: Guarded, over: AbortSignal) {
+    this.#given = given;
+    this.#over = over;
+  }
+
+  get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
+    const { faults, notes } = publisherFindings(this.#found, Date.now());
+    const { count, why } = this.#failures;
+    const unknown = `it is not known whether validators take all objects of publishers: ${why}`;
+    return { faults, notes: count < lastingFailures ? notes : [...notes, unknown] };
+  }
+
+  /** Looks until Krill ends. Never rejects. */
+  async run(everyMs: number): Promise<void> {
+    if (this.#given.settings.krill.mode === 'third-party') return;
+    while (!this.#over.aborted) {
+      try {
+        await unless(this.#over, this.look());
+        this.#failures = { count: 0, why: '' };
+      } catch (error) {
+        this.#failures = { count: this.#failures.count + 1, why: messageOf(error) };
+      }
+      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
+    }
+  }
+
+  /** Checks Krill's latest snapshot once. A removal is confirmed by the next look. */
+  async look(): Promise<void> {
+    const { api, places } = this.#given;
+    const notification = await readNotification(places.data);
+    if (notification === null) return;
+    const isChecked = notification === this.#checked.notification;
+    const isPending = this.#found.refused.some(({ obstacle }) => obstacle === 'pending');
+    if (isChecked && !isPending && performance.now() - this.#checked.atMs < restMs) return;
+    const isClean = isChecked && this.#found.refused.length === 0;
+    await using snapshot = isClean ? null : await openSnapshot(places.data, notification);
+    const stats = await api.repositoryStats();
+    const oversized = await this.#oversized(stats);
+    this.#found = { ...this.#found, oversized };
+    const refused = snapshot === null ? [] : await this.#removeAll(snapshot, stats, notification);
+    const removals = await readRemovals(places.removed).catch(() => this.#found.removals);
+    this.#found = { refused, oversized, removals };
+    await this.#dropDeltas(refused);
+    this.#checked = { notification, atMs: performance.now() };
+  }
+
+  /** With a cache, rpki-client fails on some refused deltas for as long as they are listed. */
+  async #dropDeltas(refused: Found['refused']): Promise<void> {
+    const { api, settings, say } = this.#given;
+    if (!removesRefusedObjects(settings)) return;
+    const still = new Set(refused.map(({ publisher }) => publisher));
+    if (!this.#inDeltas.isSubsetOf(still)) {
+      await api.resetSession();
+      say('a new RRDP session begins, because the deltas had objects that validators refuse');
+      this.#inDeltas.clear();
+    }
+    for (const publisher of still) this.#inDeltas.add(publisher);
+  }
+
+  async #oversized({ publishers, serial }: RepositoryStats): Promise<Found['oversized']> {
+    const { places, settings, say } = this.#given;
+    const atMs = performance.now();
+    const isRecent = (each: { atMs: number; serial: number }) =>
+      atMs - each.atMs < 10 * minuteMs && each.serial <= serial;
+    this.#serials = [...this.#serials.filter(isRecent), { atMs, serial }];
+    const { bavail, bsize } = await statfs(places.data);
+    const serials = serial - (this.#serials[0]?.serial ?? serial);
+    const room = { limits: settings.limits, freeBytes: bavail * bsize, serials };
+    const found = [];
+    for (const each of findOversized(publishers, room)) {
+      const known = this.#found.oversized.find(({ publisher }) => publisher === each.publisher);
+      const named = { ...each, isOwn: known?.isOwn ?? (await this.#isOwn(each.publisher)) };
+      // The log still names it if the next message is too much for Krill.
+      if (!known) say(oversizedFault(named).what);
+      found.push(named);
+    }
+    return found;
+  }
+
+  async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
+    const publishers = new Set(Object.keys(stats.publishers));
+    const all = findRefused(snapshot.objects, stats.rsync_base, publishers);
+    for (const publisher of this.#awaited.keys()) {
+      if (!all.some((each) => each.publisher === publisher)) this.#awaited.delete(publisher);
+    }
+    const found = [];
+    for (const refused of all) {
+      const obstacle =
+        (await this.#obstacle(refused, stats, notification)) ??
+        (await this.#remove(snapshot, refused).catch((error: unknown) => ({
+          failure: messageOf(error).slice(0, 200),
+        })));
+      found.push({ ...refused, obstacle });
+    }
+    return found;
+  }
+
+  async #obstacle(refused: Refused, stats: RepositoryStats, notification: string) {
+    const { settings, delayMs } = this.#given;
+    const { publisher, targets, objects, size } = refused;
+    if (await this.#isOwn(publisher)) return 'own';
+    if (targets.length === 0) return 'shared';
+    if (!removesRefusedObjects(settings)) return 'off';
+    const now = stats.publishers[publisher];
+    if (now?.objects === objects && now.size === size) return undefined;
+    // It may have replaced the object by a good one, of which there is no copy. That gets one serial.
+    const since = this.#awaited.get(publisher);
+    const isComing = Date.now() < Date.parse(stats.last_update) + delayMs + serialMs;
+    if (since !== undefined && (since !== notification || !isComing)) return undefined;
+    this.#awaited.set(publisher, notification);
+    return 'pending';
+  }
+
+  /** Shortly after a serial, Krill only stages a deletion. A later call makes the serial. */
+  async #remove(snapshot: OpenSnapshot, refused: Refused): Promise<Obstacle> {
+    const { api, places, say } = this.#given;
+    const removal = await keepCopy(places.removed, snapshot, refused, this.#over);
+    await recordRemoval(places.removed, removal, this.#over);
+    this.#awaited.delete(refused.publisher);
+    const failures: unknown[] = [];
+    for (const target of refused.targets) {
+      this.#over.throwIfAborted();
+      // Krill also answers with an error if it has deleted this one, and another cannot be a file.
+      await api.deleteObjects(target).catch((error: unknown) => failures.push(error));
+    }
+    if (failures.length === refused.targets.length) throw failures[0];
+    say(removedFault(removal).what);
+    return 'pending';
+  }
+
+  /** Without its manifest, a CA of the operator would lose its ROAs at all validators. */
+  async #isOwn(publisher: string): Promise<boolean> {
+    return publisher === 'ta' || (await this.#given.api.cas()).includes(publisher);
+  }
+}
