@@ -9,36 +9,64 @@ import {
   rmSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { hourMs, minuteMs, snapshotPath } from '@krillmanager/core';
 import { krillsync } from '../../krillsync/src/testing/run-command.ts';
+import type { RelyingParty } from '../../testkit/src/proof/relying-party.ts';
 import { auditCas } from './audit-cas.ts';
 import { reviewHold } from './review-hold.ts';
 import { parentFaults } from './testing/break-parent.ts';
+import {
+  type CachedValidators,
+  openCachedValidators,
+  refusalsIn,
+} from './testing/cached-validators.ts';
 import { Life } from './testing/life-events.ts';
+import { openUpsets } from './testing/life-upsets.ts';
 import { fullRun, localShell, rsyncShell } from './testing/programs.ts';
 import { repository } from './testing/test-bed.ts';
 import { startTwoKrills, type TwoKrills } from './testing/two-krills.ts';
 
-const events = Number(process.env['KRILLMANAGER_EVENTS'] ?? 15);
+const events = Number(process.env['KRILLMANAGER_EVENTS'] ?? 19);
 const seed = process.env['KRILLMANAGER_SEED'] ?? '1';
 const limits = { percent: 20, least: 10 };
 
 const dir = mkdtempSync('/tmp/ca-life-');
 const [state, scratch] = [join(dir, 'state'), join(dir, 'scratch')];
 const ends = new AsyncDisposableStack();
-const seen = { checks: 0, withMissing: 0, withExtra: 0, harmless: 0, held: 0, overdue: 0 };
+const seen = {
+  checks: 0,
+  withMissing: 0,
+  withExtra: 0,
+  harmless: 0,
+  held: 0,
+  overdue: 0,
+  runs: 0,
+  refused: 0,
+};
 let krills: TwoKrills;
 let life: Life;
+let upsets: Awaited<ReturnType<typeof openUpsets>>;
+let web: CachedValidators;
+let validators: readonly RelyingParty[];
 let places = 0;
 
 beforeAll(async () => {
   ends.defer(() => rmSync(dir, { recursive: true, force: true }));
   // Started by root, rpki-client changes to another user.
   chmodSync(dir, 0o755);
-  krills = await startTwoKrills(dir, ends);
+  const directories = {
+    anchor: join(dir, 'ta'),
+    rir: join(dir, 'rir/data/repo/rrdp'),
+    ours: join(state, 'rrdp'),
+  };
+  web = await openCachedValidators(join(dir, 'web'), directories, ends);
+  krills = await startTwoKrills(dir, web.bases, ends);
+  validators = web.start();
   life = new Life(krills, seed);
   await life.begin();
+  upsets = await openUpsets(life, krills, { state, look, lookAtTrouble });
 }, 10 * minuteMs);
 
 afterAll(() => ends.disposeAsync());
@@ -54,10 +82,12 @@ const snapshotIn = (rrdp: string) =>
   join(rrdp, snapshotPath(readFileSync(join(rrdp, 'notification.xml'), 'utf8')) ?? '');
 
 /** @returns whether the update is held */
-async function synchronise(): Promise<boolean> {
+async function synchronise(source = `${krills.ours.data}/repo/rrdp`): Promise<boolean> {
   const { code, err } = await krillsync(
-    'https://rrdp.lab/rrdp/notification.xml',
-    `--source-uri-base=${krills.ours.data}/repo/rrdp/`,
+    web.notification,
+    `--source-uri-base=${source}/`,
+    '--rsync-skip-bad',
+    '--cleanup-after=60',
     `--state-dir=${state}`,
     `--max-removal=${limits.percent}`,
     `--max-removal-least=${limits.least}`,
@@ -87,6 +117,53 @@ async function publish(): Promise<boolean> {
   seen[isHarmless ? 'harmless' : 'held'] += 1;
   if (isHarmless) await accept();
   return !isHarmless && waiting > 0;
+}
+
+function runValidators(which = validators) {
+  seen.runs += which.length;
+  return Promise.all(which.map((each) => each.run()));
+}
+
+async function look(source?: string): Promise<void> {
+  await synchronise(source);
+  expect((await runValidators()).flatMap(refusalsIn)).toEqual([]);
+}
+
+/** If rpki-client does not follow our repository, the node's own probe says so. */
+async function lookAtTrouble(): Promise<void> {
+  await synchronise();
+  const { problem } = await web.follow();
+  // If rpki-client cannot store a file, it does nothing for 15 minutes. Then only Routinator runs.
+  if (/too long|a directory/.test(problem ?? ''))
+    return void (await runValidators(validators.slice(1)));
+  const [refusals = []] = (await runValidators()).map(refusalsIn);
+  const isRefused = refusals.some((line) => line.includes(`${web.notification}: load`));
+  expect({ isRefused, problem }).toMatchObject({ isRefused: /refuses/.test(problem ?? '') });
+  seen.refused += Number(isRefused);
+}
+
+/** It may see half of a change, or the RIR's repository before ours. That must not stay in its cache. */
+async function lookMeanwhile(afterMs: number, validator: number): Promise<void> {
+  await sleep(afterMs);
+  await synchronise();
+  await runValidators(validators.slice(validator, validator + 1));
+}
+
+/** Within two runs, a validator with a cache has what a new one gets. */
+async function expectFollowed(valid: ReadonlySet<string>): Promise<void> {
+  const vrps = [...valid]
+    .filter((each) => each.includes('/'))
+    .map((roa) => roa.replace(/(-\d+)? => /, ' => AS'))
+    .toSorted();
+  const follows = async (validator: RelyingParty): Promise<void> => {
+    const run = async () =>
+      (await runValidators([validator])).map((each) => [each.vrps, refusalsIn(each)]);
+    const first = await run();
+    const last = String(first) === String([vrps, []]) ? first : await run();
+    expect({ [validator.name]: last }).toEqual({ [validator.name]: [[vrps, []]] });
+  };
+  const [{ problem }] = await Promise.all([web.follow(), ...validators.map(follows)]);
+  expect(problem).toBeNull();
 }
 
 /** The audit names exactly what rpki-client lacks, and what it has too much. */
@@ -156,17 +233,33 @@ async function check(): Promise<ReadonlySet<string>> {
     valid = validate(served());
   }
   // A hold without a deadline keeps nothing back that Krill's own files give.
-  expect([...validate(krills.ours.tree).difference(valid)]).toEqual([]);
+  const unheld = validate(krills.ours.tree);
+  expect([...unheld.difference(valid)]).toEqual([]);
+  // Only the copy for rsync has the RIR's fault. A cache would hide it.
+  if (life.parentFault === null) {
+    expect(life.findCutOff(unheld)).toEqual([]);
+    await expectFollowed(valid);
+  }
   return valid;
 }
 
+async function playEvent(): Promise<string> {
+  const name = life.deal(Object.keys(upsets.events));
+  const upset = upsets.events[name as keyof typeof upsets.events];
+  if (upset) return `${name}: ${await upset()}`;
+  const meanwhile = lookMeanwhile(life.below(800), life.below(validators.length));
+  const [detail] = await Promise.all([life.play(name), meanwhile]);
+  return `${name}: ${detail}`;
+}
+
 test(
-  `rpki-client agrees with the audit and the hold after each of ${events} events (seed ${seed})`,
+  `validators with caches, the audit and the hold agree after each of ${events} events (seed ${seed})`,
   async () => {
     expect((await check()).size).toBe(9);
     for (let at = 1; at <= events; at += 1) {
-      process.stderr.write(`${at} ${(await life.next()).trim()}\n`);
+      process.stderr.write(`${at} ${(await playEvent()).trim()}\n`);
       if (life.isUnaware) await checkUnaware();
+      await upsets.supervise();
       await check();
     }
     process.stderr.write(`${JSON.stringify(seen)}\n`);

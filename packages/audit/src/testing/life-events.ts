@@ -37,17 +37,30 @@ export class Life {
   async begin(): Promise<void> {
     this.#krills.addCa(top, 'testbed', this.#resources());
     await this.#krills.settle();
-    this.#addRoas(top, 6);
+    this.addRoas(top, 6);
     await this.#addChild();
   }
 
-  /** Events are dealt from a deck, so that a short run has each kind. @returns what has happened */
-  async next(): Promise<string> {
+  /**
+   * Events are dealt from a deck, so that a short run has each kind.
+   * @param others the names of the caller's own events
+   */
+  deal(others: readonly string[]): string {
     this.parentFault = null;
-    if (this.#deck.length === 0) this.#deck = Object.keys(this.#events);
-    const [name = ''] = this.#deck.splice(this.#below(this.#deck.length), 1);
-    const detail = await this.#events[name]?.();
-    return `${name}: ${detail}`;
+    if (this.#deck.length === 0) this.#deck = [...Object.keys(this.#events), ...others];
+    return this.#deck.splice(this.below(this.#deck.length), 1).join();
+  }
+
+  /** @returns what has happened */
+  readonly play = async (name: string): Promise<unknown> => this.#events[name]?.();
+
+  /** The CAs that are not suspended, have ROAs for resources that they hold, and none that is valid. */
+  findCutOff(valid: ReadonlySet<string>): readonly string[] {
+    return this.#active().filter((ca) => {
+      if (this.#roas(ca).some((roa) => valid.has(roa))) return false;
+      const held = this.#held(ca).filter((n) => this.#blocks.includes(n));
+      return this.#roas(ca).some((roa) => held.some((n) => roa.startsWith(`10.${2 * n}.`)));
+    });
   }
 
   /** What Krill does once a day. A child that asks is no longer suspended. */
@@ -63,27 +76,28 @@ export class Life {
     'resources grow': () =>
       this.#resize([
         ...this.#blocks,
-        this.#pick(allBlocks.filter((each) => !this.#blocks.includes(each))) ?? 0,
+        this.pick(allBlocks.filter((each) => !this.#blocks.includes(each))) ?? 0,
       ]),
     'resources shrink': () =>
-      this.#resize(this.#blocks.toSpliced(this.#below(this.#blocks.length), 1)),
-    'ROAs are added': () => this.#addRoas(this.#anyCa(), 2),
-    'ROAs are aggregated': () => this.#addRoas(top, 14),
+      this.#resize(this.#blocks.toSpliced(this.below(this.#blocks.length), 1)),
+    'ROAs are added': () => this.addRoas(this.#anyCa(), 2),
+    'ROAs are aggregated': () => this.addRoas(top, 14),
     'ROAs get another origin': () => this.#replaceRoas(this.#anyCa()),
     'most ROAs are removed': () => this.#update(top, [], this.#roas(top).slice(0, -3)),
     'the ASPA changes': () => this.#changeAspa(),
     'a router key comes or goes': () => this.#toggleRouterKey(),
     'a child comes': () => this.#addChild(),
     'a child is suspended or comes back': () => this.#toggleChild(),
+    'a child is suspended for a moment': () => this.#suspendBeforeRoll(),
     'a child goes': () => this.#removeChild(),
     'our key rolls': () =>
-      this.#roll(this.#krills.ours, this.#pick([top, ...this.#active()]) ?? top),
+      this.#roll(this.#krills.ours, this.pick([top, ...this.#active()]) ?? top),
     "the RIR's key rolls": () => this.#roll(this.#krills.rir, 'testbed'),
     "the RIR's CRL breaks": () => this.#break('CRL'),
     "the RIR's certificate breaks": () => this.#break('certificate'),
   };
 
-  #below(limit: number): number {
+  below(limit: number): number {
     return (
       createHash('sha256')
         .update(`${this.#seed} ${this.#draws++}`)
@@ -92,12 +106,12 @@ export class Life {
     );
   }
 
-  #pick<T>(among: readonly T[]): T | undefined {
-    return among[this.#below(among.length)];
+  pick<T>(among: readonly T[]): T | undefined {
+    return among[this.below(among.length)];
   }
 
-  readonly #anyCa = () => this.#pick([...this.configured.keys()]) ?? top;
-  readonly #anyChild = () => this.#pick([...this.configured.keys()].slice(1));
+  readonly #anyCa = () => this.pick([...this.configured.keys()]) ?? top;
+  readonly #anyChild = () => this.pick([...this.configured.keys()].slice(1));
   readonly #active = () => [...this.configured.keys()].filter((ca) => !this.#suspended.has(ca));
   readonly #of = (ca: string) => this.configured.get(ca) as Set<string>;
   readonly #roas = (ca: string) => [...this.#of(ca)].filter((each) => each.includes('/'));
@@ -128,23 +142,31 @@ export class Life {
     const lines = [...added.map((roa) => `A: ${roa}`), ...removed.map((roa) => `R: ${roa}`)];
     const { ours, saved } = this.#krills;
     if (lines.length > 0) ours.run(`roas update --ca ${ca} --delta ${saved(lines.join('\n'))}`);
+    return this.record(ca, added, removed);
+  }
+
+  /** Notes a change that Krill has taken. */
+  record(ca: string, added: readonly string[], removed: readonly string[]): string {
     this.configured.set(ca, this.#of(ca).difference(new Set(removed)).union(new Set(added)));
     for (const roa of added) this.owners.set(roa, ca);
     return `${ca} +${added.length} -${removed.length}`;
   }
 
-  #addRoas(ca: string, count: number): string {
+  addRoas(ca: string, count: number): string {
+    return this.#update(ca, this.inventRoas(ca, count), []);
+  }
+
+  inventRoas(ca: string, count: number): readonly string[] {
     const [held, origin] = [this.#held(ca), 65_000 + this.#names++];
-    const roas = Array.from({ length: held.length > 0 ? count : 0 }, (_, at) => {
-      const [n, net] = [2 * (this.#pick(held) ?? 0), 16 * this.#below(15) + at + 1];
+    return Array.from({ length: held.length > 0 ? count : 0 }, (_, at) => {
+      const [n, net] = [2 * (this.pick(held) ?? 0), 16 * this.below(15) + at + 1];
       const prefixes = [
         `10.${n}.${net}.0/24`,
         `10.${n}.${net}.0/24-26`,
         `2001:db8:${n + 1}:${net}::/64`,
       ];
-      return `${this.#pick(prefixes)} => ${origin}`;
+      return `${this.pick(prefixes)} => ${origin}`;
     });
-    return this.#update(ca, roas, []);
   }
 
   #replaceRoas(ca: string): string {
@@ -186,11 +208,11 @@ export class Life {
     this.#krills.addCa(
       ca,
       top,
-      this.#resources(held.slice(this.#below(held.length))).replace(/ --asn.*/, ''),
+      this.#resources(held.slice(this.below(held.length))).replace(/ --asn.*/, ''),
     );
     this.configured.set(ca, new Set());
     await this.#krills.settle();
-    return this.#addRoas(ca, 3);
+    return this.addRoas(ca, 3);
   }
 
   #toggleChild(): string {
@@ -199,7 +221,18 @@ export class Life {
     const verb = this.#suspended.delete(ca) ? 'unsuspend' : 'suspend';
     if (verb === 'suspend') this.#suspended.add(ca);
     this.#krills.ours.run(`children ${verb} --ca ${top} --child ${ca}`);
+    // Its resources may have changed meanwhile.
+    if (verb === 'unsuspend') this.#krills.ours.run(`parents refresh --ca ${ca}`);
     return `${verb} ${ca}`;
+  }
+
+  /** Krill keeps the suspended certificate, and the parent's key rollover brings it back. */
+  async #suspendBeforeRoll(): Promise<string> {
+    const ca = this.pick(this.#active().slice(1));
+    if (ca === undefined) return 'none';
+    for (const verb of ['suspend', 'unsuspend'])
+      this.#krills.ours.run(`children ${verb} --ca ${top} --child ${ca}`);
+    return `${ca}, and ${await this.#roll(this.#krills.ours, top)}`;
   }
 
   #removeChild(): string {
@@ -217,7 +250,7 @@ export class Life {
     if (!isStaged()) {
       run(`keyroll init --ca ${ca}`);
       await this.#krills.settle();
-      if (this.#below(2) === 0 || !isStaged()) return `${ca} begins`;
+      if (this.below(2) === 0 || !isStaged()) return `${ca} begins`;
     }
     run(`keyroll activate --ca ${ca}`);
     return `${ca} activates`;
@@ -225,7 +258,7 @@ export class Life {
 
   #break(what: string) {
     const all = Object.keys(parentFaults) as (keyof typeof parentFaults)[];
-    this.parentFault = this.#pick(all.filter((each) => each.startsWith(what))) ?? null;
+    this.parentFault = this.pick(all.filter((each) => each.startsWith(what))) ?? null;
     return this.parentFault;
   }
 }

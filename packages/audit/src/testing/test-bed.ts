@@ -64,7 +64,10 @@ export async function startTestBed(cas: number, roas: number) {
 }
 
 /** Writes the trust anchor, and a TAL that leads to it by rsync. @returns the directory */
-export function saveAnchor(krill: Awaited<ReturnType<typeof startLocalKrill>>, to: string): string {
+export function saveAnchor(
+  krill: Pick<Awaited<ReturnType<typeof startLocalKrill>>, 'anchorFile'>,
+  to: string,
+): string {
   mkdirSync(to);
   writeFileSync(join(to, 'ta.cer'), krill.anchorFile('ta.cer'));
   writeFileSync(

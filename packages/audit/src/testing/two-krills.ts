@@ -12,31 +12,45 @@ import { repository, saveAnchor } from './test-bed.ts';
 
 export type TwoKrills = Awaited<ReturnType<typeof startTwoKrills>>;
 
-/** An RIR with the CA "testbed", and our Krill with a repository of its own. They talk over loopback. */
-export async function startTwoKrills(dir: string, ends: AsyncDisposableStack) {
+/**
+ * An RIR with the CA "testbed", and our Krill with a repository of its own. They talk over loopback.
+ * @param rrdp the beginnings of their RRDP URIs
+ */
+export async function startTwoKrills(
+  dir: string,
+  rrdp: { readonly rir: string; readonly ours: string },
+  ends: AsyncDisposableStack,
+) {
   useRealKrill();
   const start = async (name: string, more: object) => {
     // Krill takes URIs with "localhost" only as a test.
     const settings = settingsWith({ mode: 'own', environment: { KRILL_TEST: 'true' } });
-    const krill = await startLocalKrill(settings, join(dir, name), more);
+    let krill = await startLocalKrill(settings, join(dir, name), more);
     ends.defer(async () => void (await krill.stop()));
     const run = (line: string, ...words: string[]) => krill.krillc(...line.split(' '), ...words);
     const json = (line: string) => JSON.parse(run(`--format json ${line}`));
-    return { ...krill, run, json, tree: join(krill.data, 'repo/rsync/current') };
+    const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
+      await krill.stop();
+      await meanwhile();
+      krill = await startLocalKrill(settings, join(dir, name), more);
+    };
+    const { api, data, socket, anchorFile } = krill;
+    const tree = join(data, 'repo/rsync/current');
+    return { api, data, socket, anchorFile, settings, run, json, restart, tree };
   };
   const [port] = await freePorts(1);
   const rir = await start('rir', {
     port,
     service_uri: `https://localhost:${port}/`,
     testbed: {
-      rrdp_base_uri: 'https://rir.lab/rrdp/',
+      rrdp_base_uri: rrdp.rir,
       rsync_jail: 'rsync://rir.lab/repo/',
       ta_aia: 'rsync://rir.lab/ta/ta.cer',
       ta_uri: 'https://rir.lab/ta/ta.cer',
     },
   });
   const ours = await start('ours', { roa_aggregate_threshold: 12, roa_deaggregate_threshold: 8 });
-  ours.run(`pubserver server init --rrdp https://rrdp.lab/rrdp/ --rsync ${repository}`);
+  ours.run(`pubserver server init --rrdp ${rrdp.ours} --rsync ${repository}`);
 
   const saved = (text: string): string => {
     writeFileSync(join(dir, 'message'), text);

@@ -16,6 +16,8 @@ export interface Repository {
   /** PEM file of the authority that signed NGINX's certificate. */
   readonly authority: string;
   readonly tal: string;
+  /** False: the name in its rsync URIs is of no server, so rpki-client must not try it. */
+  readonly hasRsync?: false;
 }
 
 export interface Validation {
@@ -67,9 +69,9 @@ export class RelyingParty {
   /** @param stop ends the validator early */
   async run(stop?: AbortSignal): Promise<Validation> {
     const { name, transport } = this;
-    const { authority, names } = this.#repository;
+    const { authority, names, hasRsync } = this.#repository;
     rmSync(join(this.#scratch, 'out/csv'), { force: true });
-    const script = command(name, transport, this.#scratch);
+    const script = command(name, transport, this.#scratch, hasRsync);
     const began = performance.now();
     const [program, argv] =
       names.length > 0 ? ['unshare', unshared(this.#scratch, script)] : ['sh', ['-c', script]];
@@ -141,11 +143,16 @@ const unshared = (scratch: string, script: string): readonly string[] => [
   `mount --bind ${scratch}/hosts /etc/hosts; openssl rehash ${scratch}/cas; ${script}`,
 ];
 
-function command(name: RelyingPartyName, transport: Transport, at: string): string {
+function command(
+  name: RelyingPartyName,
+  transport: Transport,
+  at: string,
+  hasRsync = true,
+): string {
   const rsync = transport === 'rsync';
   switch (name) {
     case 'rpki-client':
-      return `exec rpki-client -v -c ${rsync ? '-R' : ''} -t ${at}/tals/test.tal -d ${at}/cache ${at}/out`;
+      return `exec rpki-client -v -c ${rsync ? '-R' : ''} ${hasRsync ? '' : '-e false'} -t ${at}/tals/test.tal -d ${at}/cache ${at}/out`;
     case 'fort':
       return `exec fort --mode=standalone --tal=${at}/tals/test.tal --local-repository=${at}/cache \
         --output.roa=${at}/out/csv --validation-log.enabled --http.ca-path=${at}/cas --${rsync ? 'http' : 'rsync'}.enabled=false`;

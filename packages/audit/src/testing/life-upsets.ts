@@ -1,0 +1,135 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { minuteMs } from '@krillmanager/core';
+import { prepareData, readNotification } from '@krillmanager/krill-data';
+import { placesBelow } from '@krillmanager/supervisor/paths';
+import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
+import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
+import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
+import { Reissuer } from '@krillmanager/supervisor/reissue/reissuer';
+import { StaleSuspensions } from '@krillmanager/supervisor/suspensions/stale-suspensions';
+import { OutsidePublisher, refusedObjects } from '../../../testkit/src/outside-publisher.ts';
+import { eventually } from '../../../testkit/src/proof/until.ts';
+import type { Life } from './life-events.ts';
+import type { TwoKrills } from './two-krills.ts';
+
+export interface Node {
+  /** krillsync's directory. */
+  readonly state: string;
+  /** Publishes Krill's files, or a copy of them, and lets all validators run. None may refuse. */
+  readonly look: (source?: string) => Promise<void>;
+  /** The same, at a moment at which they may refuse. */
+  readonly lookAtTrouble: () => Promise<void>;
+}
+
+const never = new AbortController().signal;
+const shell = (script: string, ...argv: readonly string[]) =>
+  execFileSync('sh', ['-ec', script, 'sh', ...argv], { stdio: 'pipe' });
+
+/** The events that hurt only validators with a cache, and the supervisor's part in them. */
+export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
+  const { dir, ours, settle } = krills;
+  const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
+  for (const file of [places.clock, places.reissue]) mkdirSync(dirname(file), { recursive: true });
+  const supervision = { places, api: ours.api, say: () => undefined };
+  const guard = new PublisherGuard({ ...supervision, settings: ours.settings, delayMs: 0 }, never);
+  let suspensions = new StaleSuspensions(supervision, never);
+  const customer = await OutsidePublisher.add(ours.socket, 'customer');
+
+  /** Faster than krillc. @returns once Krill has made a serial of it */
+  async function addRoa(roa: string): Promise<void> {
+    const [, prefix = '', length, most = length, asn] =
+      /^(.+\/(\d+))-?(\d+)? => (\d+)/.exec(roa) ?? [];
+    const before = await readNotification(ours.data);
+    const added = [{ prefix, max_length: Number(most), asn: Number(asn) }];
+    await ours.api.updateRoas('top', { added, removed: [] });
+    const endMs = Date.now() + minuteMs;
+    while ((await readNotification(ours.data)) === before) {
+      if (Date.now() > endMs) throw new Error(`Krill does not publish ${roa}`);
+      await sleep(5);
+    }
+  }
+
+  /** Validators are too slow to see each serial of a burst. So they get copies of them afterwards. */
+  async function burst(): Promise<string> {
+    const roas = life.inventRoas('top', 3 + life.below(3));
+    const copy = (at: number) => join(dir, `serial-${at}`);
+    for (const [at, roa] of roas.entries()) {
+      await addRoa(roa);
+      // Krill may still be removing files that it no longer lists.
+      shell('rm -rf $2; cp -al $1/repo/rrdp $2 || true', ours.data, copy(at));
+    }
+    life.record('top', roas, []);
+    for (const at of roas.keys()) await node.look(copy(at));
+    return `${roas.length} serials`;
+  }
+
+  /** No server boots as fast as this Krill, which could date a manifest as it has dated a lost one. */
+  async function bootMs(): Promise<number> {
+    const { publishers } = await ours.api.repositoryStats();
+    const manifests: { this_update: string }[] = Object(publishers['top']).manifests;
+    const latestMs = Math.max(...manifests.map(({ this_update }) => Date.parse(this_update)));
+    return Math.max(0, latestMs + 5 * minuteMs - Date.now()) + 1000;
+  }
+
+  async function revert(): Promise<string> {
+    const start = () => prepareData(ours.data, { publishes: true, suspends: false }, never);
+    await ours.restart(async () => {
+      shell('for each; do cp -a $each $each.snapshot; done', ours.data, node.state);
+      await start();
+    });
+    await settle();
+    const lost = life.inventRoas('top', life.below(11));
+    for (const roa of lost) await addRoa(roa);
+    await settle();
+    await node.look();
+    const downMs = await bootMs();
+    writeFileSync(
+      places.clock,
+      JSON.stringify({ state: 'synchronised', offsetMs: clockOffsetMs() }),
+    );
+    await ours.restart(async () => {
+      shell('for each; do rm -r $each; mv $each.snapshot $each; done', ours.data, node.state);
+      await recordColdStart(places, never);
+      await start();
+      await sleep(downMs);
+    });
+    if (life.below(2) === 0) await node.lookAtTrouble();
+    suspensions = new StaleSuspensions(supervision, never);
+    await new Reissuer({ ...supervision, publishes: true }, never).look();
+    life.addRoas('top', 1);
+    return `validators were ${lost.length} serials ahead`;
+  }
+
+  async function misbehave(): Promise<string> {
+    const kinds = Object.keys(refusedObjects) as (keyof typeof refusedObjects)[];
+    const kind = life.pick(kinds) ?? 'large';
+    await customer.publish({ [`1/${life.below(3)}.roa`]: 2000 + life.below(1000) });
+    const uri = await customer.misbehave(kind);
+    await settle();
+    await node.lookAtTrouble();
+    await eventually(
+      () => guard.look().then(() => customer.list()),
+      (objects) => !objects.has(uri),
+      minuteMs,
+      () => `${uri} is still published`,
+    );
+    return kind;
+  }
+
+  return {
+    events: {
+      'a burst of changes': burst,
+      'the server is reverted': revert,
+      'a publisher misbehaves': misbehave,
+    },
+    /** What the supervisor does between two events. */
+    supervise: async (): Promise<void> => {
+      await settle();
+      await suspensions.look();
+      await guard.look();
+    },
+  };
+}
