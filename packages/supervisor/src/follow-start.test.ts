@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { readKrillStart } from '@krillmanager/node/read-reports';
@@ -43,8 +43,19 @@ test('a Krill that does nothing for long is killed, and one that makes progress 
 
 test('the progress of a process comes from the kernel', async () => {
   expect(await describeStart(process.pid)).toMatch(
-    /^Krill is starting: \d+ MB read, \d+ MB written, \d*0 s of CPU time$/,
+    /^Krill is starting: [1-9]\d* MB read(, [1-9]\d* MB written)?(, [1-9]\d*0 s of CPU time)?$/,
   );
   expect(await describeTestbed(process.pid, directory, 7)).toContain('0 of 7 CAs');
   await expect(describeStart(0)).rejects.toThrow();
+});
+
+test.each([
+  [0, 0, 999, 'Krill is starting'],
+  [999_999, 2_000_000, 0, 'Krill is starting: 2 MB written'],
+  [3_000_000, 1_000_000, 2500, 'Krill is starting: 3 MB read, 1 MB written, 20 s of CPU time'],
+])('a count is left out while it is zero: %i, %i, %i', async (read, written, ticks, text) => {
+  mkdirSync(join(directory, '7'));
+  writeFileSync(join(directory, '7/io'), `rchar: ${read}\nwchar: ${written}\n`);
+  writeFileSync(join(directory, '7/stat'), `7 (krill) S 1 7 7 0 -1 0 0 0 0 0 ${ticks} 0 0 0`);
+  expect(await describeStart(7, directory)).toBe(text);
 });

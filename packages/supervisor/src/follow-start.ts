@@ -49,6 +49,12 @@ const megabyte = 1_000_000;
  * @throws Error if the process has ended
  */
 export async function describeStart(pid: number, proc = '/proc'): Promise<string> {
+  const work = await workOf(pid, proc);
+  return work.length === 0 ? 'Krill is starting' : `Krill is starting: ${work.join(', ')}`;
+}
+
+/** Leaves out what is still zero: that would read as if Krill did nothing. */
+async function workOf(pid: number, proc = '/proc'): Promise<readonly string[]> {
   const [stat = '', io = ''] = await Promise.all(
     ['stat', 'io'].map((name) => readFile(join(proc, String(pid), name), 'utf8')),
   );
@@ -59,7 +65,11 @@ export async function describeStart(pid: number, proc = '/proc'): Promise<string
   const tens = 10 * Math.floor(seconds / 10);
   const megabytes = (name: string): number =>
     Math.floor(Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]) / megabyte);
-  return `Krill is starting: ${megabytes('rchar')} MB read, ${megabytes('wchar')} MB written, ${tens} s of CPU time`;
+  return [
+    `${megabytes('rchar')} MB read`,
+    `${megabytes('wchar')} MB written`,
+    `${tens} s of CPU time`,
+  ].filter((count) => !count.startsWith('0 '));
 }
 
 /** The same for a Krill that creates a test bed with this many CAs. */
@@ -67,5 +77,5 @@ export async function describeTestbed(pid: number, data: string, cas: number): P
   // One more CA is the parent of the others.
   const made = await listCas(data).catch(() => []);
   const done = Math.max(0, made.length - 1);
-  return `Krill makes its test bed: ${done} of ${cas} CAs, ${await describeStart(pid)}`;
+  return [`Krill makes its test bed: ${done} of ${cas} CAs`, ...(await workOf(pid))].join(', ');
 }
