@@ -18,10 +18,11 @@ has_node() {
 install_workspace() {
   cd "$root" || return
   if cmp -s pnpm-lock.yaml node_modules/.pnpm/lock.yaml && ! has_unlinked_package; then return; fi
-  local pnpm
+  local pnpm said
   pnpm=$(sed -n 's/.*"packageManager": "\(pnpm@[0-9.]*\)".*/\1/p' package.json)
   say "installing the workspace with $pnpm"
-  npx --yes "$pnpm" install --frozen-lockfile >&2 || fail 'cannot install the workspace' "see pnpm's own words above"
+  # It warns that the machine's Node is too old for each package, although none of them runs on that Node.
+  said=$(npx --yes "$pnpm" install --frozen-lockfile 2>&1) || fail 'cannot install the workspace' "pnpm says: $said"
 }
 
 # A package of a new checkout has no node_modules yet, even if the lock file is the same.

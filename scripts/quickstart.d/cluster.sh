@@ -25,19 +25,29 @@ form_cluster() {
   lab exec h1 bash -c 'test -e /etc/krillmanager/krillmanager.yaml ||
     { mkdir -p /etc/krillmanager && cat >/etc/krillmanager/krillmanager.yaml && sync -f /etc; }' < <(configuration)
   open_ports h1
-  lab exec h1 krillmanager "--slave-ips=$(IFS=, && printf '%s' "${slaves[*]}")" init
+  local init=(krillmanager "--slave-ips=$(IFS=, && printf '%s' "${slaves[*]}")" init)
+  say "h1: ${init[*]}"
+  lab exec h1 "${init[@]}"
 }
 
 # A host that is already a slave refuses the command, which is no error here.
 init_slave() {
   ! lab exec "$1" systemctl is-active --quiet krillmanager-agent.service || return 0
   open_ports "$1"
-  lab exec "$1" krillmanager --slave=1 init >&2
+  # It warns of a missing join secret, which the lab's closed network does not need.
+  quietly_on "$1" krillmanager --slave=1 init
 }
 
 # Opens the ports only among the hosts, as the manual recommends.
 open_ports() {
   local number peers=()
   for ((number = 1; number <= nodes; number++)); do peers+=("$LAB_NET.$number"); done
-  lab exec "$1" open-cluster-ports "--peers=$(IFS=, && printf '%s' "${peers[*]}")" >/dev/null
+  quietly_on "$1" open-cluster-ports "--peers=$(IFS=, && printf '%s' "${peers[*]}")"
+}
+
+# quietly_on HOST COMMAND…: names the command, and shows its output only if it fails.
+quietly_on() {
+  local said
+  say "$1: ${*:2}"
+  said=$(lab exec "$@" 2>&1) || fail "$2 has failed on $1" "$said"
 }
