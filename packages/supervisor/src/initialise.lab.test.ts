@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs } from '@krillmanager/core';
+import { ownAddresses } from '@krillmanager/host';
 import { isFull } from '../../testkit/src/counts.ts';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { testIfFull } from '../../testkit/src/test-if-full.ts';
@@ -11,7 +12,7 @@ import { placesBelow } from './paths.ts';
 import {
   type Killable,
   killAt,
-  ownAddress,
+  programs,
   runKrillc,
   startKillable,
   type Write,
@@ -23,6 +24,15 @@ const places = placesBelow(root);
 let supervisor: Killable | undefined;
 
 jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
+
+// Krill would listen on port 3000 of this machine's addresses.
+beforeAll(async () => {
+  const script = `#!/bin/sh
+    sed -i 's/^port = .*/port = 0/; s/^ip = .*/ip = "127.0.0.1"/' ${places.configuration}
+    exec ${programs}/krill "$@"`;
+  await mkdir(join(root, 'bin'));
+  await writeFile(join(root, 'bin/krill'), script, { mode: 0o755 });
+});
 
 afterAll(async () => {
   await supervisor?.kill();
@@ -36,30 +46,18 @@ async function prepare(krill: object = { mode: 'own', ca: 'main' }): Promise<voi
     await mkdir(each, { recursive: true });
   }
   const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
-  const settings = { nodes: [ownAddress], domains, krill: { ...krill, bgp: false } };
+  const settings = { nodes: ownAddresses(), domains, krill: { ...krill, bgp: false } };
   await writeFile(places.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
   await writeFile(places.settings, JSON.stringify(settings));
   await writeFile(places.permit, '{"id":"1"}');
   await writeFile(places.token, 'a "quoted" \\ token\n');
 }
 
-/** Krill's data names /var/krill, so the supervisor gets a /var of its own. */
-const withOwnVar = [
-  'unshare',
-  '--mount',
-  'sh',
-  '-c',
-  // The checkout or the cache may be in one of these.
-  `for each in /var/tmp /var/lib; do mkdir -p ${root}$each && mount --rbind $each ${root}$each; done
-   mount --rbind ${root}/var /var && exec "$@"`,
-  'sh',
-];
-
 /** Kills the supervisor, and starts another. @returns whether Krill got ready before the write */
 async function start(write?: Write): Promise<boolean> {
   await supervisor?.kill();
   if (write !== undefined) await killAt(root, write);
-  supervisor = startKillable(root, [...withOwnVar, process.execPath, program, root, 'cluster-1']);
+  supervisor = startKillable(root, [process.execPath, program, root, 'cluster-1']);
   const { said, reaches } = supervisor;
   const isReady = await reaches(() => /Krill (is initialised|answers|is not started)/.test(said()));
   expect(said()).not.toMatch(/is not started|has exited/);

@@ -126,7 +126,7 @@ function repair(
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */
 async function adopt({ places, say }: Supervision, wanted: AbortSignal): Promise<void> {
-  const before = await unless(wanted, adoptRepository(places.data, wanted));
+  const before = await unless(wanted, adoptRepository(places.data, wanted, `${places.data}/repo`));
   if (before !== null) say(`Krill's data was moved: its repository was in ${before}`);
 }
 

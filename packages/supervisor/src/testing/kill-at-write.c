@@ -6,8 +6,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+// Lets strace attach in a container, where root lacks CAP_SYS_PTRACE.
+__attribute__((constructor)) static void admit_tracers(void) { prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY); }
 
 static void count(const char *path) {
   // These are on a tmpfs in a cluster.

@@ -10,17 +10,10 @@ import { compileCache } from './staged-supervisor.ts';
 
 const cargoTool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
 /** Another directory with krill and krillc shows what a Krill without our patches does. */
-const programs =
+export const programs =
   process.env['KRILL_PROGRAMS'] ?? execFileSync(cargoTool, ['krill'], { encoding: 'utf8' }).trim();
 /** The first start of a test bed makes some forty keys, and the machine may be busy. */
 export const patienceMs = 300_000;
-
-/** The one address of the program's network. */
-export const ownAddress = '192.0.2.1';
-const network = `link set lo up
-link add name near up type veth peer name far
-link set far up
-address add ${ownAddress}/32 dev near`;
 
 /** The nth write to a path that contains the text. */
 export type Write = readonly [nth: number, text: string];
@@ -39,28 +32,24 @@ export const killAt = (root: string, write: Write): Promise<void> =>
 
 export type Killable = ReturnType<typeof startKillable>;
 
-/** Starts Krill or its supervisor in a network of its own. */
+/** Starts Krill or its supervisor. It needs no namespace, so it also works in a container. */
 export function startKillable(root: string, argv: readonly string[]) {
   const [library, order] = [join(root, 'kill.so'), join(root, 'kill')];
   const source = join(import.meta.dirname, 'kill-at-write.c');
   if (!existsSync(library)) execFileSync('gcc', ['-shared', '-fPIC', '-o', library, source]);
-  const script = `echo '${network}' | ip -batch -; trap '' XFSZ; LD_PRELOAD=${library}:${quickKeys()} exec "$@"`;
-  const child = spawn(
-    'unshare',
-    ['--net', 'setpriv', '--pdeathsig', 'KILL', 'sh', '-c', script, 'sh', ...argv],
-    {
-      env: {
-        PATH: `${programs}:${process.env['PATH']}`,
-        KILL_AT_WRITE: order,
-        ...socketOf(root),
-        ...compileCache,
-      },
-      cwd: root,
-      stdio: ['ignore', 'ignore', 'pipe'],
-      // In a process group of its own, because the kill takes the whole group.
-      detached: true,
+  const script = `trap '' XFSZ; LD_PRELOAD=${library}:${quickKeys()} exec "$@"`;
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', 'sh', '-c', script, 'sh', ...argv], {
+    env: {
+      PATH: `${root}/bin:${programs}:${process.env['PATH']}`,
+      KILL_AT_WRITE: order,
+      ...socketOf(root),
+      ...compileCache,
     },
-  );
+    cwd: root,
+    stdio: ['ignore', 'ignore', 'pipe'],
+    // In a process group of its own, because the kill takes the whole group.
+    detached: true,
+  });
   let said = '';
   child.stderr.on('data', (chunk) => {
     said += chunk;

@@ -11,6 +11,8 @@ import { type Killable, runKrillc, startKillable } from './killable.ts';
  * the data is relative, because Krill stores it, and tests work on copies.
  */
 const configuration = (root: string) => `data_dir = "./data/"
+ip = "127.0.0.1"
+port = 0
 log_type = "stderr"
 log_level = "error"
 pid_file = "${root}/krill.pid"
