@@ -6,16 +6,15 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from './counts.ts';
 import { Lab } from './lab.ts';
-import { earlierRelease, hasEarlierReleases } from './proof/earlier-releases.ts';
+import { earlierRelease } from './proof/earlier-releases.ts';
 import { runProgram } from './run-program.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-package', net: '10.68.0', net6: 'fd68::' });
 const settings = '/var/lib/krillmanager/local/settings.json';
-const testUpgrade = hasEarlierReleases ? test : test.skip;
 let packages: readonly string[];
 
-/** What may happen to the packages on a server. The archive of release 9a20383 may be missing. */
+/** What may happen to the packages on a server. */
 const everyChange = `
   apt() { apt-get --yes --no-install-recommends "$@"; }
   check_clean() { ! find / -xdev -path /root -prune -o -name '*krill*' -print | grep .; }
@@ -88,7 +87,7 @@ test('krillsync comes with its manual and its daemon, and goes', async () => {
   expect(await h1("find /usr/bin /etc -name 'krillsync*'")).toBe('');
 });
 
-testUpgrade('an agent of release 9a20383 goes on with the package', async () => {
+test('an agent of release 9a20383 goes on with the package', async () => {
   await lab.push('h1', await earlierRelease('9a20383'), '/root/first.tar.gz');
   await h1('tar -xzf /root/first.tar.gz -C /root; /root/krillmanager-*/install');
   await h1('rm -r /root/krillmanager-*; systemctl enable --now krillmanager-agent');
@@ -149,8 +148,10 @@ test('an answer holds for one purge only', async () => {
 
 const h1 = (script: string): Promise<string> => lab.sh('h1', script);
 
-const withFirstRelease = async (): Promise<readonly string[]> =>
-  hasEarlierReleases ? [...packages, await earlierRelease('9a20383')] : packages;
+const withFirstRelease = async (): Promise<readonly string[]> => [
+  ...packages,
+  await earlierRelease('9a20383'),
+];
 
 const name = (file: string): string => file.replace(/^dist\/([a-z]+)_.*$/, '$1');
 

@@ -27,9 +27,10 @@ beforeAll(async () => {
 afterAll(() => lab.down(), minuteMs);
 
 test(
-  'a drill with a fixed seed breaks no rule',
+  'a short drill breaks no rule',
   async () => {
-    const seed = 10;
+    // scripts/test takes it from the commit.
+    const seed = Number(process.env['KRILLMANAGER_SEED'] ?? 10);
     const drill = await Drill.open(cluster, hosts, seed, new History('test'));
     // Each of the others takes longer than the short drill.
     const among = allFaults.filter(({ isAlone }) => isFull || !isAlone);

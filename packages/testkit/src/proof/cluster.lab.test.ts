@@ -1,18 +1,10 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { isQuick } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { fetched } from '../web/fetched.ts';
-import { describeBalanced } from './balanced-proof.ts';
 import { Cluster } from './cluster.ts';
-import { everyValidation } from './every-validation.ts';
-import { describeHarmlessUpdate } from './harmless-update.ts';
-import { describeHeldUpdate } from './held-update.ts';
-import { describeMixing } from './mixing-proof.ts';
-import { describeRoasFromFile } from './roas-from-file.ts';
+import { nextSecond, testValidators } from './every-validation.ts';
 import { describeRotatedLogs } from './rotated-logs.ts';
-import { describeServing } from './serving-proof.ts';
 import { describeSurvival } from './survival-proof.ts';
 import { eventually } from './until.ts';
 
@@ -30,27 +22,11 @@ beforeAll(async () => {
 
 afterAll(() => lab.down());
 
-/** rsyncd logs whole seconds, and this second may contain requests of the previous validator. */
-async function nextSecond(): Promise<string> {
-  const next = 1000 * Math.ceil(Date.now() / 1000);
-  await sleep(next - Date.now());
-  return new Date(next).toISOString();
-}
 const everybodyIsWell = () => cluster.wellAgain();
 
 describe('what Krill was told', () => {
-  test.each(everyValidation(hosts))(
-    '$host serves it to $name over $transport only',
-    async (wanted) => {
-      const { host, name, transport } = wanted;
-      const since = await nextSecond();
-      const { vrps, log } = await cluster.validate(host, name, transport);
-      expect({ count: vrps.length, log }).toEqual({ count: 100, log });
-      const served = await cluster.served(host, since);
-      expect(served[transport]).toBeGreaterThan(0);
-      expect(served[transport === 'rrdp' ? 'rsync' : 'rrdp']).toBe(0);
-    },
-  );
+  // The quickstart has checked each host. Routinator has to be compiled, so `clients` has it.
+  testValidators(cluster, hosts, ['rpki-client', 'fort']);
 
   test('a ROA more, told to any host, is seen on every host, and so is its removal', async () => {
     const added = '10.0.0.0/24 => AS64999';
@@ -77,8 +53,6 @@ describe('what Krill was told', () => {
     for (const host of hosts)
       await seen(host, (vrps) => !vrps.includes(added) && vrps.length === 100);
   });
-
-  describeRoasFromFile(cluster);
 
   test('the notification has the same Last-Modified and ETag on all hosts', async () => {
     const dateOn = async (host: LabHost): Promise<string> => {
@@ -151,8 +125,7 @@ test('access logs outlive the containers, and leave out the agent', async () => 
   expect(transfers).not.toContain('(127.0.0.2)');
 });
 
-// The longer runs have the drill and the suite `backup` for this.
-if (isQuick) describeSurvival(cluster, hosts);
+describeSurvival(cluster, hosts);
 
 describeRotatedLogs(cluster, hosts);
 
@@ -216,114 +189,3 @@ describe('two at once', () => {
     });
   });
 });
-
-if (!isQuick) {
-  describeMixing(cluster, hosts);
-  describeBalanced(cluster, hosts);
-  describeServing(cluster, hosts);
-  describeHeldUpdate(cluster);
-  describeHarmlessUpdate(cluster, hosts);
-}
-
-// Moving a brick takes minutes, so the quick run removes a node that has none.
-if (isQuick) {
-  test('a node is added and serves, and is removed again', async () => {
-    await lab.up(4);
-    await cluster.prepareSlave('h4');
-    expect(await cluster.initWith(['h2', 'h3', 'h4'])).toContain('4 nodes');
-    expect(await cluster.vrpsOn('h4')).toEqual(await cluster.vrpsOn('h1'));
-    await cluster.init('--yes');
-    expect((await everybodyIsWell()).nodes).toHaveLength(3);
-    await eventually(
-      () => lab.sh('h4', 'docker ps -q'),
-      (running) => running === '',
-      minuteMs,
-    );
-  });
-} else describe('another list of nodes', describeOtherNodes);
-
-function describeOtherNodes(): void {
-  const newcomers: readonly LabHost[] = ['h4', 'h5'];
-  let published: readonly string[];
-
-  beforeAll(async () => {
-    published = (await cluster.validate('h1', 'rpki-client', 'rrdp')).vrps;
-    expect(published.length).toBeGreaterThan(80);
-  });
-
-  test('takes new servers in, and they serve', async () => {
-    await lab.up(5);
-    for (const host of ['h1', 'h2', 'h3'] as const) await lab.sh(host, openTo(5));
-    await Promise.all(newcomers.map((host) => cluster.prepareSlave(host)));
-    expect(await cluster.initWith(['h2', 'h3', 'h4', 'h5'])).toContain('5 nodes');
-    for (const host of newcomers) {
-      for (const transport of ['rrdp', 'rsync'] as const) {
-        const { vrps } = await cluster.validate(host, 'routinator', transport);
-        expect(vrps).toEqual(published);
-      }
-    }
-    await everybodyIsWell();
-    const storage = async () => (await cluster.status('h1')).nodes.map((node) => node.storage);
-    const arePolled = (all: readonly string[]): boolean => !all.includes('absent');
-    const polled = await eventually(storage, arePolled, minuteMs);
-    expect(polled).toEqual(['ok', 'ok', 'ok', 'client', 'client']);
-  });
-
-  test('removes nobody without consent', async () => {
-    const argv = cluster.initArgv(['h3', 'h4', 'h5']);
-    const { code, stderr } = await lab.tryExec('h1', argv);
-    expect(code).toBe(3);
-    expect(stderr).toContain('evict 10.60.0.2: it stops serving and forgets the cluster');
-    expect((await cluster.status('h1')).nodes).toHaveLength(5);
-  });
-
-  test(
-    'moves the copy of a node that goes, and leaves nothing on it',
-    async () => {
-      const before = await krillTask();
-      await cluster.initWith(['h3', 'h4', 'h5'], '--yes');
-      await everybodyIsWell();
-      // Krill does not restart unless its own node is removed.
-      const after = await krillTask();
-      expect(after).toBe(before.endsWith(' h2') ? after : before);
-      expect(after).not.toMatch(/ h2$/);
-      const bricks = await lab.sh('h1', 'gluster volume info krillmanager | grep -c "^Brick[0-9]"');
-      expect(bricks.trim()).toBe('3');
-      expect(await lab.sh('h1', 'gluster volume info; gluster peer status')).not.toMatch(
-        /km-10-60-0-2|10\.60\.0\.2/,
-      );
-      const left = `docker ps -q; docker info -f '{{.Swarm.LocalNodeState}}'
-      ls /var/lib/krillmanager/volume /var/lib/krillmanager/local; ls -d /srv/krillmanager/brick || true`;
-      await eventually(
-        () => lab.sh('h2', left),
-        (text) =>
-          text
-            .trim()
-            .split('\n')
-            .filter((line) => !line.endsWith(':') && line !== '')
-            .join() === 'inactive',
-        minuteMs,
-      );
-      const { vrps } = await cluster.validate('h4', 'fort', 'rsync');
-      expect(vrps).toEqual(published);
-    },
-    10 * minuteMs,
-  );
-
-  test('what Krill publishes afterwards reaches every node', async () => {
-    const roa = '10.0.2.0/24-24 => 64997';
-    await cluster.krillc('h1', 'roas', 'update', '--ca', 'benchmark-2', '--add', roa);
-    for (const host of ['h1', 'h3', ...newcomers] as const)
-      await seen(host, (vrps) => vrps.includes('10.0.2.0/24 => AS64997'));
-  });
-}
-
-/** "ID NODE" of the task that should run. */
-const krillTask = async (): Promise<string> => {
-  const format = '{{.ID}} {{.Node}}';
-  const argv = ['docker', 'service', 'ps', '-f', 'desired-state=running', '--format', format];
-  return (await lab.exec('h1', [...argv, 'krillmanager-krill'])).trim();
-};
-
-const openTo = (count: number): string =>
-  `open-cluster-ports --peers=${Array.from({ length: count }, (_, at) => `10.60.0.${at + 1}`).join()}`;

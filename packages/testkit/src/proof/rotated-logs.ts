@@ -7,17 +7,20 @@ import { eventually } from './until.ts';
 const patienceMs = 60_000;
 const log = `${paths.accessLogs}/nginx.log`;
 
-/** What happens to every server in its first night. The proofs after these run in that state. */
-export function describeRotatedLogs(cluster: Cluster, hosts: readonly LabHost[]): void {
-  const { lab } = cluster;
-
-  async function rotate(host: LabHost): Promise<void> {
+export async function rotateLogs({ lab }: Cluster, hosts: readonly LabHost[]): Promise<void> {
+  const rotate = async (host: LabHost): Promise<void> => {
     // The agent rotates a log whose first line is from an earlier day.
     await lab.sh(host, `echo '192.0.2.1 [2020-01-01T00:00:00.000+00:00] rrdp.lab' >${log}`);
     const request = `curl -sk -o /dev/null https://rrdp.lab/rotated; head -1 ${log}`;
     const isNew = (line: string): boolean => line.includes('/rotated');
     await eventually(() => lab.sh(host, request), isNew, patienceMs);
-  }
+  };
+  await Promise.all(hosts.map(rotate));
+}
+
+/** What happens to every server in its first night. The proofs after these run in that state. */
+export function describeRotatedLogs(cluster: Cluster, hosts: readonly LabHost[]): void {
+  const { lab } = cluster;
 
   /** Signals NGINX's master process on h3, and waits for new workers. */
   async function startsWorkersAfter(signal: 'HUP' | 'KILL'): Promise<void> {
@@ -28,7 +31,7 @@ export function describeRotatedLogs(cluster: Cluster, hosts: readonly LabHost[])
   }
 
   describe('after the logs were rotated', () => {
-    beforeAll(() => Promise.all(hosts.map(rotate)));
+    beforeAll(() => rotateLogs(cluster, hosts));
 
     test('NGINX can load its files again', async () => {
       await startsWorkersAfter('HUP');

@@ -1,12 +1,11 @@
 import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from '../counts.ts';
-import { lastRelease } from './earlier-releases.ts';
 import {
   changesToTls,
   clusterOf,
   downgradesTo,
-  rollsBack,
+  rollsBackTo,
   upgradesByCommandOf,
   upgradesByHand,
 } from './upgrade-steps.ts';
@@ -25,9 +24,9 @@ clusterOf('85a6ef85', () => upgradesByCommandOf('85a6ef85'));
 
 // Unlike that of the suite `upgrade`, this one has TLS from its beginning.
 if (isFull) {
-  clusterOf(lastRelease, () => {
-    upgradesByCommandOf(lastRelease);
-    rollsBack();
+  clusterOf('5c30b340', () => {
+    upgradesByCommandOf('5c30b340');
+    rollsBackTo('5c30b340');
     upgradesByHand();
   });
 }

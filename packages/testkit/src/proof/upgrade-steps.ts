@@ -7,17 +7,11 @@ import { History } from '../drill/history.ts';
 import type { LabHost } from '../lab.ts';
 import { addRoas, expectRoas, sessionAt } from './added-roas.ts';
 import { Cluster, ownRelease } from './cluster.ts';
-import {
-  type EarlierRelease,
-  earlierRelease,
-  hasEarlierReleases,
-  lastRelease,
-} from './earlier-releases.ts';
+import { type EarlierRelease, earlierRelease } from './earlier-releases.ts';
 import { keyCrossesCable, ordinaryUserGetsKey } from './outsiders.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { whileAsking } from './undisturbed.ts';
 
-const describeUpgrade = hasEarlierReleases ? describe : describe.skip;
 // The two suites with these steps may run at the same time.
 const place = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
   ? { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 'fd77::' }
@@ -73,7 +67,7 @@ async function upgradeTo(archive: string): Promise<void> {
  * @param formedWith lines of the configuration that only the first `init` gets
  */
 export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith = ''): void {
-  describeUpgrade(`a cluster of release ${commit}`, () => {
+  describe(`a cluster of release ${commit}`, () => {
     beforeAll(async () => {
       const { configuration } = smallTestbed;
       cluster.release = await earlierRelease(commit);
@@ -119,10 +113,10 @@ export function downgradesTo(commit: EarlierRelease): void {
     upgradeTo(await earlierRelease(commit)));
 }
 
-export function rollsBack(): void {
-  test(`goes back to release ${lastRelease} by "upgrade --rollback"`, async () => {
+export function rollsBackTo(commit: EarlierRelease): void {
+  test(`goes back to release ${commit} by "upgrade --rollback"`, async () => {
     await undisturbed(() => upgrade('--rollback'));
-    await expectRelease(await earlierRelease(lastRelease));
+    await expectRelease(await earlierRelease(commit));
   });
 }
 

@@ -4,7 +4,7 @@ import { lastRelease } from './earlier-releases.ts';
 import {
   changesToTls,
   clusterOf,
-  rollsBack,
+  rollsBackTo,
   upgradesByCommandOf,
   upgradesByHand,
 } from './upgrade-steps.ts';
@@ -17,7 +17,7 @@ clusterOf(
   () => {
     upgradesByHand();
     changesToTls();
-    rollsBack();
+    rollsBackTo(lastRelease);
     upgradesByCommandOf(lastRelease);
   },
   'storage: { tls: false }\n',
