@@ -1,8 +1,18 @@
 /** True for the long counts and all cases of each list. `scripts/test --full` sets it. */
 export const isFull = process.env['KRILLMANAGER_FULL'] === '1';
 
-/** True in `scripts/test` without options. CI runs the tests that it leaves out. */
-export const isQuick = process.env['KRILLMANAGER_QUICK'] === '1';
+/** True for a release: `scripts/test --all` or `--full`. */
+const isForRelease = isFull || process.env['KRILLMANAGER_ALL'] === '1';
+
+/**
+ * The points at which a command on the simulated cluster dies. A release has each. Other runs have
+ * every third, and the seed chooses which: scripts/test takes it from the commit.
+ */
+export function* crashPoints(first: number, last = Number.POSITIVE_INFINITY): Generator<number> {
+  const stride = isForRelease ? 1 : 3;
+  const offset = (Number(process.env['KRILLMANAGER_SEED']) || 0) % stride;
+  for (let point = first + offset; point <= last; point += stride) yield point;
+}
 
 export const counts = {
   /** Rounds of a client that fetches the notification from one node and the files from others. */
@@ -29,8 +39,8 @@ export const counts = {
   brickRounds: isFull ? 3 : 1,
   /** The number of system calls at which krillsync is killed. Infinity: at every one. */
   killedCalls: isFull ? Number.POSITIVE_INFINITY : 8,
-  /** A command on the simulated cluster dies after each change, or after every third one. */
-  crashStride: isFull ? 1 : 3,
+  /** Runs of `init` on the simulated cluster with crashes at random points. */
+  randomCrashes: isForRelease ? 100 : 30,
   /** Random histories of a repository. */
   histories: isFull ? 2000 : 12,
   /** How long each of five properties is fuzzed in a long run. Others have a count of documents. */

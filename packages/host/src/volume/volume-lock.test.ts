@@ -17,12 +17,13 @@ beforeEach(() => {
   root = temporaryDirectory();
 });
 
-/** The process collects garbage all the time, and ends once the file "die" exists. */
+/** The process collects garbage while the file "collect" exists, and ends once "die" exists. */
 const lock = (command: string, mounted = false) => {
   const [program, volume] = [module, root].map((path) => JSON.stringify(path));
   const code = `import(${program}).then((m) => m.runVolumeChild(${volume}, { mounted: ${mounted} }));
     const { existsSync } = process.getBuiltinModule('node:fs');
-    setInterval(() => { gc(); if (existsSync(${volume} + '/die')) process.exit(); }, 100).unref();`;
+    const has = (name) => existsSync(${volume} + '/' + name);
+    setInterval(() => { if (has('collect')) gc(); if (has('die')) process.exit(); }, 100).unref();`;
   const flags = ['--disable-warning=ExperimentalWarning', '--expose-gc'];
   const child: Argv = [process.execPath, ...flags, '--eval', code];
   return volumeLock({ root, child }, 'lock/init', thisHolder(command), freshMs);
@@ -67,7 +68,9 @@ const forget = (file: string) => rm(join(root, file));
 
 test('stays with its holder after a garbage collection', async () => {
   const first = await held('first');
+  await writeFile(join(root, 'collect'), '');
   await pause(1500);
+  await rm(join(root, 'collect'));
   expect((await lock('second').tryLock()).held).toBe(false);
   await first.release();
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type KrillSettings, onVolume } from '@krillmanager/core';
 import fc from 'fast-check';
+import { counts, crashPoints } from '../counts.ts';
 import {
   addresses,
   type Crash,
@@ -176,15 +177,18 @@ describe('init that dies comes to the same end when it is run again, and then ch
     };
     await initOnce(freshWorld(wish), wish, { crossing });
     expect(calls.length).toBeGreaterThan(40);
-    for (const at of calls.keys()) {
-      const end = { dies: 'after', change: at + 1 } as const;
+    for (const change of crashPoints(1, calls.length)) {
+      const end = { dies: 'after', change } as const;
       const troubles = [{ end, restMs: 0, reboots: null }];
       await requireSameEnd({ ...wish, troubles, agentsActEvery: 1000, agentDeaths: [] });
     }
   });
 
   test('anywhere, any number of times, with agents that die and nodes that lose their power', async () => {
-    await fc.assert(fc.asyncProperty(fate, requireSameEnd), { seed: 1, numRuns: 100 });
+    await fc.assert(fc.asyncProperty(fate, requireSameEnd), {
+      seed: 1,
+      numRuns: counts.randomCrashes,
+    });
   });
 });
 

@@ -6,7 +6,7 @@ import {
   type Release,
   serviceNames,
 } from '@krillmanager/core';
-import { counts } from '../counts.ts';
+import { crashPoints } from '../counts.ts';
 import { across, type Crossing, changes } from './crossing.ts';
 import { FakeWorld } from './fake-world.ts';
 import { initWith } from './run-command.ts';
@@ -108,7 +108,7 @@ interface CrashTest {
 
 /** Lets a command die after each of its changes, and runs it again. @returns about how many there are */
 export async function crashAnywhere({ prepare, command, check }: CrashTest): Promise<number> {
-  for (let change = 1; ; change += counts.crashStride) {
+  for (const change of crashPoints(1)) {
     const world = await prepare();
     let hasDied = false;
     const dying = mortal(world, { dies: 'after', change }, Number.POSITIVE_INFINITY);
@@ -129,6 +129,7 @@ export async function crashAnywhere({ prepare, command, check }: CrashTest): Pro
       throw new Error(`after a crash at change ${change}`, { cause });
     }
   }
+  throw new Error('the crash points have no end');
 }
 
 /** From that call on, every call fails, as in a dead process. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { hostName, type Ip, type NodeErrors, volumeName } from '@krillmanager/core';
+import { crashPoints } from '../counts.ts';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
@@ -92,7 +93,7 @@ describe('another list of nodes', () => {
   });
 
   test('comes to the same end wherever it is interrupted', async () => {
-    for (let at = 0; at <= 24; at += 1) {
+    for (const at of crashPoints(0, 24)) {
       const world = await formed();
       await initWith(world, [h1, h2, h3, h4]);
       await initWith(world, [h1, h3, h4], { interruptedAfter: at }).catch(() => undefined);
@@ -105,7 +106,7 @@ describe('another list of nodes', () => {
   test.each([true, false])(
     'with yet another instead, after a run that was interrupted anywhere (the first one lives: %s)',
     async (lives) => {
-      for (let at = 1; at <= 24; at += 1) {
+      for (const at of crashPoints(1, 24)) {
         const world = await formed();
         await initWith(world, [h1, h2, h4], { interruptedAfter: at }).catch(() => undefined);
         if (!lives) world.at(h4).machine.host.powerOff();

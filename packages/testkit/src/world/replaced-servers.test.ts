@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { hostName, type Ip, onVolume, volumeName } from '@krillmanager/core';
+import { crashPoints } from '../counts.ts';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
@@ -54,7 +55,7 @@ describe('a dead server is replaced by one init on another manager', () => {
   });
 
   test('wherever it is interrupted', async () => {
-    for (let at = 0; at <= 18; at += 1) {
+    for (const at of crashPoints(0, 18)) {
       const same = await formed();
       await same.at(h1).replaceMachine();
       await initOnSecond(same, [h1, h2, h3], at).catch(() => undefined);

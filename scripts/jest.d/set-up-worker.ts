@@ -1,0 +1,62 @@
+// jest-light-runner runs many test files in one process, with Node's own loader. This adds what
+// it lacks: the module @jest/globals, timeouts, and a fresh start for each file.
+import { registerHooks } from 'node:module';
+import { addEventHandler } from 'jest-circus';
+
+/** Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own. */
+const usualTimeoutMs = 120_000;
+const environment = { ...process.env };
+// Tests may replace them.
+const { setTimeout, clearTimeout } = globalThis;
+let fileTimeoutMs = usualTimeoutMs;
+let files = 0;
+
+Object.assign(Reflect.get(globalThis, 'jest'), {
+  setTimeout: (ms: number) => {
+    fileTimeoutMs = ms;
+  },
+});
+
+const names = 'afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test';
+
+registerHooks({
+  resolve: (specifier, context, next) => {
+    if (specifier === '@jest/globals') {
+      return {
+        url: `data:text/javascript,export const { ${names} } = globalThis;`,
+        shortCircuit: true,
+      };
+    }
+    if (/\.test\.ts\?/.test(specifier)) beginFile();
+    const found = next(specifier, context);
+    // Helpers there may add hooks to the file that imports them, so each file gets its own.
+    return /\/src\/(.*\/)?testing\//.test(found.url)
+      ? { ...found, url: `${found.url}?${files}` }
+      : found;
+  },
+});
+
+function beginFile(): void {
+  files += 1;
+  fileTimeoutMs = usualTimeoutMs;
+  for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
+  Object.assign(process.env, environment);
+}
+
+addEventHandler((event, { currentDescribeBlock: block }) => {
+  if (event.name !== 'add_test' && event.name !== 'add_hook') return;
+  const added = (event.name === 'add_test' ? block.children : block.hooks).at(-1);
+  Object.assign(added ?? {}, {
+    fn: () => within(event.timeout ?? fileTimeoutMs, event.fn as () => unknown),
+  });
+});
+
+async function within(ms: number, work: () => unknown): Promise<void> {
+  const { promise: late, reject } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => reject(new Error(`the test has not ended within ${ms} ms`)), ms);
+  try {
+    await Promise.race([work(), late]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
