@@ -9,7 +9,7 @@ is_for() {
 
 # Without one of these, nothing of the purpose works.
 needed_packages() {
-  echo jq
+  ! is_for checks local unit hosts lab || echo jq
   ! is_for checks || echo git shellcheck
   ! is_for local unit hosts lab || echo rsync rpki-client curl openssl procps util-linux ca-certificates
   ! is_for local hosts lab || echo gcc libc6-dev make pkg-config libssl-dev patch
@@ -24,7 +24,8 @@ needed_packages() {
 test_packages() {
   ! is_for unit lab || echo fort-validator strace python3 rclone xz-utils attr gcc libc6-dev iproute2 iptables nftables \
     dbus chromium-headless-shell
-  ! is_for lab || echo busybox-static libfaketime haproxy varnish vde-switch vde-wirefilter
+  ! is_for faketime lab || echo libfaketime
+  ! is_for lab || echo busybox-static haproxy varnish vde-switch vde-wirefilter
   ! is_for all-suites || echo qemu-system-x86 openssh-client python3-apt
 }
 
@@ -77,5 +78,6 @@ apt_install() {
   [[ $EUID -eq 0 ]] || ask_administrator "$@"
   say "installing with apt: $*"
   apt_update
-  DEBIAN_FRONTEND=noninteractive without_services apt-get install --yes -qq --no-remove --no-install-recommends "$@" >/dev/null
+  DEBIAN_FRONTEND=noninteractive DEBCONF_NOWARNINGS=yes without_services \
+    apt-get install --yes -qq --no-remove --no-install-recommends "$@" >/dev/null
 }

@@ -5,6 +5,7 @@ import { counts, isFull } from '../counts.ts';
 import type { LabHost } from '../lab.ts';
 import { Cluster } from '../proof/cluster.ts';
 import { probeLiveness } from '../proof/liveness.ts';
+import { smallTestbed } from '../proof/small-testbed.ts';
 import { eventually } from '../proof/until.ts';
 import { testIfFull } from '../test-if-full.ts';
 import { allFaults } from './deal-faults.ts';
@@ -21,7 +22,11 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 jest.setTimeout(15 * minuteMs);
 
 beforeAll(async () => {
-  await cluster.form(hosts);
+  // Only the long drill has faults that last.
+  await cluster.form(
+    hosts,
+    `${smallTestbed.configuration}storage: { shutOutDegraded: ${isFull} }\n`,
+  );
 }, 40 * minuteMs);
 
 afterAll(() => lab.down(), minuteMs);

@@ -1,0 +1,129 @@
+import { allChecks, type CheckName } from './checks.ts';
+import { changesSince, commitCount, findCommit } from './git.ts';
+import { isForRelease, type Options, Refusal, wrongUsage } from './options.ts';
+import { type Proofs, whyAgain } from './proofs.ts';
+import { whySelected } from './selects.ts';
+import { isInReadme, needsAll, releasesOf, type Suite } from './suites.ts';
+import { turnsOf } from './turns.ts';
+
+export interface Chosen extends Suite {
+  readonly why: string;
+}
+
+export interface Plan {
+  readonly checks: readonly CheckName[];
+  readonly suites: readonly Chosen[];
+  /** Lines about what does not run. */
+  readonly skipped: readonly string[];
+}
+
+export interface Machine {
+  readonly isRoot: boolean;
+  /** Null if hosts can run. */
+  readonly whyNoHosts: string | null;
+}
+
+/** Which checks and suites run: by the options, and by what this machine can do. */
+export function choose(
+  options: Options,
+  table: readonly Suite[],
+  proofs: Proofs,
+  machine: Machine,
+): Plan {
+  const { scope, named } = options;
+  if (named.length > 0) return fitToMachine(byNames(options, table), options, machine);
+  const reasonFor = reasons(options, table, proofs, machine);
+  const all = table.flatMap((suite) => {
+    const why = reasonFor(suite);
+    return why === null ? [] : [{ ...suite, why }];
+  });
+  // `unit` has the files of `manual`. A release remembers each of the two.
+  const hasUnit = !isForRelease(options) && all.some(({ name }) => name === 'unit');
+  const suites = all.filter(({ name }) => name !== 'manual' || !hasUnit);
+  return fitToMachine(
+    { checks: scope === 'turn' ? [] : allChecks, suites, skipped: [] },
+    options,
+    machine,
+  );
+}
+
+/** @returns a function that says why a suite runs; null if it does not */
+function reasons(
+  { scope, since }: Options,
+  table: readonly Suite[],
+  proofs: Proofs,
+  machine: Machine,
+): (suite: Suite) => string | null {
+  switch (scope) {
+    case 'readme': {
+      const lacksHosts = machine.whyNoHosts !== null;
+      return (suite) => {
+        if (isInReadme(suite)) return "the README's test command";
+        const standsIn = lacksHosts && !needsAll(suite) && !suite.needs.includes('hosts');
+        return standsIn ? 'hosts cannot run here, and it needs none' : null;
+      };
+    }
+    case 'since': {
+      const changes = changesSince(requireCommit(since));
+      return (suite) => whySelected(suite, changes);
+    }
+    case 'turn': {
+      const turns = turnsOf(table);
+      const at = commitCount(requireCommit('HEAD')) % turns.length;
+      return (suite) => (turns[at]?.includes(suite) ? `turn ${at + 1} of ${turns.length}` : null);
+    }
+    case 'ci':
+      return (suite) => (needsAll(suite) ? null : '--ci');
+    case 'all':
+    case 'full':
+      return (suite) => whyAgain(suite, proofs[suite.name], scope === 'full');
+  }
+}
+
+function requireCommit(name: string): string {
+  const commit = findCommit(name);
+  if (commit !== null) return commit;
+  throw new Refusal(
+    `this clone has no commit "${name}"`,
+    'see git log, or git fetch --unshallow',
+    2,
+  );
+}
+
+function byNames(options: Options, table: readonly Suite[]): Plan {
+  const { named } = options;
+  const known = [...allChecks, 'lab', ...table.map(({ name }) => name)];
+  const unknown = named.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw wrongUsage(`there is no suite "${unknown}"`);
+  // "lab" stands for all suites with hosts or a real Krill, among them the lab's own.
+  const isInLab = (suite: Suite): boolean =>
+    named.includes('lab') && suite.file !== null && (isForRelease(options) || !needsAll(suite));
+  return {
+    checks: allChecks.filter((name) => named.includes(name)),
+    suites: table
+      .filter((suite) => named.includes(suite.name) || isInLab(suite))
+      .map((suite) => ({ ...suite, why: 'named' })),
+    skipped: [],
+  };
+}
+
+/** Takes out what cannot run here. A run that is asked for proof must not pass without it. */
+function fitToMachine(plan: Plan, { scope, named }: Options, machine: Machine): Plan {
+  const lacks = (suite: Suite): string | null => {
+    const reason = suite.needs.includes('hosts') ? machine.whyNoHosts : null;
+    if (reason !== null) return `hosts (${reason})`;
+    if (suite.needs.includes('root') && !machine.isRoot) return 'root';
+    const releases = releasesOf(suite, scope === 'full');
+    return releases.every(findCommit) ? null : 'the whole history (git fetch --unshallow)';
+  };
+  const byLack = Map.groupBy(plan.suites, lacks);
+  const skipped = [...byLack]
+    .filter(([lack]) => lack !== null)
+    .map(([lack, suites]) => `for lack of ${lack}: ${suites.map(({ name }) => name).join(' ')}`);
+  const maySkip = named.length === 0 && (scope === 'readme' || scope === 'since');
+  if (skipped.length > 0 && !maySkip) {
+    const todo = 'scripts/test without options runs what this machine can run';
+    throw new Refusal(`suites cannot run here, ${skipped.join('; ')}`, todo, 1);
+  }
+  return { ...plan, suites: byLack.get(null) ?? [], skipped };
+}

@@ -1,0 +1,150 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { scratchClone } from './scratch-clone.ts';
+
+let clone: ReturnType<typeof scratchClone>;
+
+beforeEach(() => {
+  clone = scratchClone();
+});
+
+/** The suites of a dry run, each with its reason. */
+const reasons = (line: string): Record<string, string> =>
+  Object.fromEntries(
+    [
+      ...clone.run(`scripts/test --dry-run ${line}`).said.matchAll(/^(\S+) +\d+ min {2}(.*)$/gm),
+    ].map((match) => match.slice(1)),
+  );
+const chosen = (line: string): string => Object.keys(reasons(line)).join(' ');
+
+test.each([
+  ['', 'unit cluster'],
+  ['--ci', 'unit cluster audit drill'],
+  ['--all', 'unit cluster manual audit drill scale vm'],
+  ['lab', 'cluster audit drill'],
+  ['--full scale lint', 'scale'],
+])('"scripts/test %s" runs %s', (line, wanted) => {
+  expect(chosen(line)).toBe(wanted);
+});
+
+test.each(['nosuch', '--since nosuch', '--since HEAD drill', '--fast'])('%s is refused', (line) => {
+  expect(clone.run(`scripts/test ${line}`)).toEqual({
+    status: 2,
+    said: expect.stringMatching(/^✗ .*\n {2}see /),
+  });
+});
+
+test('without hosts, the rest runs, and a run for proof fails before it installs anything', () => {
+  clone.write('scripts/lab', '#!/bin/sh\necho they need root; exit 1');
+  clone.write('scripts/bootstrap', '#!/bin/sh\n[ "$*" = workspace ] || echo installing');
+  expect(clone.run('scripts/test --dry-run').said).toMatch(
+    /^unit .*\naudit .*\n! skipped for lack of hosts \(they need root\): cluster$/m,
+  );
+  for (const line of ['scripts/test --ci', '.ci/run']) {
+    expect(clone.run(line)).toEqual({
+      status: 1,
+      said: expect.stringMatching(/^✗ .*they need root.*\n0 passed, 1 failed$/s),
+    });
+  }
+});
+
+test('a run for proof fails without the history that a suite needs', () => {
+  const row = '{ needs: [], releases: ["9de533c8"], minutes: 1, proves: u }';
+  clone.write('scripts/test.d/suites.yaml', `drill: ${row}`);
+  expect(clone.run('scripts/test --ci')).toEqual({
+    status: 1,
+    said: expect.stringContaining('git fetch --unshallow'),
+  });
+});
+
+describe('--since', () => {
+  test('takes the suites that a path selects, also by an import or by a file that is gone', () => {
+    const first = clone.commit({
+      'packages/a/src/chain.ts': 'export {};\n',
+      'packages/a/src/scale.full.lab.test.ts': "import { a } from './load.ts';\n",
+      'packages/a/src/load.ts': "export { a } from '../size.ts';\n",
+    });
+    clone.git('mv', 'packages/a/src/chain.ts', 'packages/a/src/other.ts');
+    clone.commit();
+    clone.write('packages/a/size.ts', '');
+    expect(reasons(`--since ${first}`)).toEqual({
+      unit: 'packages/a/src/chain.ts and 2 more',
+      cluster: 'packages/a/src/chain.ts and 2 more',
+      audit: 'packages/a/src/chain.ts',
+      scale: 'packages/a/size.ts',
+    });
+    expect(clone.run(`scripts/test --dry-run --since ${first}`).said).toContain('About 15 min');
+  });
+
+  test('takes no other suite for a unit test', () => {
+    clone.write('packages/a/src/chain.test.ts', '');
+    expect(chosen('--since HEAD')).toBe('unit cluster');
+  });
+
+  test('takes only the tests of documents for prose, and a suite for the code that it runs', () => {
+    clone.commit({ 'docs/drill.md': 'More words.\n' });
+    expect(chosen('--since HEAD~1')).toBe('manual');
+    clone.commit({ 'docs/drill.md': '```sh\nscripts/drill\n```\n' });
+    expect(chosen('--since HEAD~1')).toBe('manual drill');
+  });
+});
+
+test("CI runs the README's tests, and the commit chooses the others and the seed", () => {
+  const turn = () => {
+    const seed = Number.parseInt(clone.commit().slice(0, 6), 16);
+    return { seed, ...clone.run('.ci/run', { FAILS: 'audit' }) };
+  };
+  const [first, second] = [turn(), turn()];
+  expect(first.said).toContain(`Jest has drill with seed ${first.seed} and trial 1`);
+  expect(first.said).toMatch(/\n8 passed, 0 failed\ndrill .*\n10 passed, 0 failed$/s);
+  expect(second.said).toMatch(/✓ scale.*\n10 passed, 1 failed$/s);
+  expect([first.status, second.status]).toEqual([0, 1]);
+});
+
+test('a suite names its failed tests when it ends, because the run may be cut off', () => {
+  const { said } = clone.run('scripts/test lab', { FAILS: 'cluster' });
+  expect(said).toMatch(/✗ cluster: it heals: .*h2 is behind\n.*✗ cluster: \d+ s/s);
+  expect(said.match(/cluster …/g)).toHaveLength(1);
+});
+
+test('--resume runs only what has not passed, and counts all', () => {
+  expect(clone.run('scripts/test lab', { CRASHES: 'drill' }).said).toMatch(
+    /✗ drill: Jest has exited without results\n3 passed, 1 failed$/,
+  );
+  expect(clone.run('scripts/test lab --resume', { FAILS: 'cluster' }).said).toMatch(
+    /cluster: in the earlier run.*\n4 passed, 0 failed$/s,
+  );
+  expect(clone.run('scripts/test lab', { FAILS: 'cluster' }).status).toBe(1);
+});
+
+describe('--all', () => {
+  test('repeats what has failed, and what a later commit selects', () => {
+    const first = clone.git('rev-parse', '--short=8', 'HEAD');
+    const { status, said } = clone.run('scripts/test --all', { FAILS: 'vm' });
+    expect([status, said]).toEqual([1, expect.stringContaining(`| vm | ${first} | failed | 0.`)]);
+    const second = clone.commit({ 'packages/a/src/audit.ts': '' }).slice(0, 8);
+    const changed = `changed since ${first}: packages/a/src/audit.ts`;
+    expect(reasons('--all')).toEqual({
+      ...{ unit: changed, cluster: changed, audit: changed },
+      vm: 'it failed',
+    });
+    expect(clone.run('scripts/test --all').said).toMatch(
+      new RegExp(
+        `\\| audit \\| ${second} \\| passed \\|.*\\n\\| drill \\| ${first} \\| passed \\|`,
+      ),
+    );
+    expect(chosen('--all')).toBe('');
+    expect(reasons('--full')).toMatchObject({ drill: 'it has not run with --full' });
+  });
+
+  test('counts no result of uncommitted code, and none of a trial', () => {
+    clone.write('packages/a/src/audit.ts', '');
+    const { said } = clone.run('scripts/test --all audit', { KRILLMANAGER_TRIAL: '1' });
+    expect(said).toMatch(/and trial 0\n.*\| audit \| uncommitted \| outdated \|/s);
+    clone.run('scripts/test drill');
+    clone.git('clean', '--force');
+    expect(reasons('--all')).toMatchObject({
+      audit: 'it ran with uncommitted changes',
+      drill: 'it has not run yet',
+    });
+  });
+});

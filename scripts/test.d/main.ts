@@ -1,0 +1,114 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { runCheck } from './checks.ts';
+import { choose, type Plan } from './choose.ts';
+import { findCommit } from './git.ts';
+import { expectedMinutes, runInLanes } from './lanes.ts';
+import { isForRelease, type Options, parseOptions, Refusal } from './options.ts';
+import { buildFor, installTools } from './prepare.ts';
+import { provenCommit, readProofs, releaseTable, remember } from './proofs.ts';
+import { earlierPass, runSuite } from './run-suite.ts';
+import { say, seconds } from './say.ts';
+import { anyNeeds, readSuites, type Suite } from './suites.ts';
+import { addUp, nothing, report, type Tally } from './tally.ts';
+import { seedOf } from './turns.ts';
+
+const checkMinutes = 1;
+
+function describePlan({ checks, suites, skipped }: Plan): string {
+  const minutes = expectedMinutes(suites) + (checks.length > 0 ? checkMinutes : 0);
+  return [
+    ...checks,
+    ...suites.map(
+      ({ name, minutes, why }) => `${name.padEnd(20)}${`${minutes}`.padStart(2)} min  ${why}`,
+    ),
+    ...skipped.map((line) => `! skipped ${line}`),
+    `About ${Math.ceil(minutes)} min on two cores, with warm caches`,
+  ].join('\n');
+}
+
+/** The suites, the builds and scripts/bootstrap read these variables. */
+function setEnvironment(options: Options, suites: readonly Suite[]): void {
+  const { scope } = options;
+  const { env } = process;
+  const head = findCommit('HEAD');
+  env['KRILLMANAGER_SEED'] ??= String(head === null ? 0 : seedOf(head));
+  if (scope === 'full') env['KRILLMANAGER_FULL'] = '1';
+  if (isForRelease(options)) env['KRILLMANAGER_ALL'] = '1';
+  // The others share their Krill with the quickstart.
+  const isOptimised = scope === 'ci' || isForRelease(options) || anyNeeds(suites, 'optimised');
+  if (isOptimised) delete env['KRILLMANAGER_TRIAL'];
+  else env['KRILLMANAGER_TRIAL'] = '1';
+}
+
+async function runSuites(options: Options, suites: readonly Suite[]): Promise<Tally> {
+  const { scope, named, resumes } = options;
+  // Logs and results stay until the next run with the same options.
+  const results = `dist/test-results/${[scope, ...named].join('-').slice(0, 200)}`;
+  if (!resumes) rmSync(results, { recursive: true, force: true });
+  mkdirSync(results, { recursive: true });
+  // The release is built, so a commit during the run must not change what a result stands for.
+  const commits = new Map(
+    isForRelease(options) ? suites.map((each) => [each, provenCommit(each)]) : [],
+  );
+  const tallies: Tally[] = [];
+  await runInLanes(suites, availableParallelism(), async (suite, givesWay) => {
+    const earlier = earlierPass(suite, results);
+    if (earlier !== null) {
+      say(`✓ ${suite.name}: in the earlier run`);
+      tallies.push(earlier);
+      return;
+    }
+    const began = seconds();
+    const tally = await runSuite(suite, { results, givesWay, isLive: suites.length === 1 });
+    tallies.push(tally);
+    const commit = commits.get(suite);
+    if (commit === undefined) return;
+    const [hasPassed, isFull] = [tally.failures.length === 0, scope === 'full'];
+    const proof = { commit, hasPassed, isFull, minutes: seconds(began) / 60 };
+    remember(suite.name, proof);
+  });
+  return addUp(tallies);
+}
+
+async function runPlan(options: Options, { checks, suites, skipped }: Plan): Promise<Tally> {
+  setEnvironment(options, suites);
+  if (!installTools(suites)) return { ...nothing, failures: ['bootstrap failed'] };
+  const [built, ...checked] = await Promise.all([
+    buildFor(suites, options.scope === 'full'),
+    ...checks.map(runCheck),
+  ]);
+  if (built.failures.length > 0) {
+    say('no suite runs, because a build has failed');
+    return addUp([...checked, built]);
+  }
+  say(`KRILLMANAGER_SEED=${process.env['KRILLMANAGER_SEED']}`);
+  return addUp([{ ...nothing, skipped }, ...checked, built, await runSuites(options, suites)]);
+}
+
+function whyNoHosts(): string | null {
+  const { status, stdout } = spawnSync('scripts/lab', ['check'], { encoding: 'utf8' });
+  return status === 0 ? null : stdout.trim();
+}
+
+async function main(): Promise<number> {
+  const options = parseOptions(process.argv.slice(2), process.env);
+  const table = readSuites();
+  const machine = { isRoot: process.getuid?.() === 0, whyNoHosts: whyNoHosts() };
+  const plan = choose(options, table, readProofs(), machine);
+  console.log(describePlan(plan));
+  const tally = options.isDry ? null : await runPlan(options, plan);
+  if (isForRelease(options)) console.log(`\n${releaseTable(table, readProofs())}\n`);
+  if (tally === null) return 0;
+  say('done');
+  console.log(report(tally));
+  return tally.failures.length === 0 ? 0 : 1;
+}
+
+process.exitCode = await main().catch((error: unknown) => {
+  if (!(error instanceof Refusal)) throw error;
+  if (error.exitCode === 2) console.error(`✗ ${error.message}`);
+  else console.log(report({ ...nothing, failures: [error.message] }));
+  return error.exitCode;
+});

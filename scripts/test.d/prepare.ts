@@ -1,0 +1,40 @@
+// Installs and builds what the chosen suites need. That takes minutes, and no test waits so long.
+import { spawnSync } from 'node:child_process';
+import { runStep } from './checks.ts';
+import { anyNeeds, isInReadme, needsAll, releasesOf, type Suite } from './suites.ts';
+import { addUp, type Tally } from './tally.ts';
+
+/** @returns whether it has worked */
+export function installTools(suites: readonly Suite[]): boolean {
+  const onHosts = suites.filter(({ needs }) => needs.includes('hosts'));
+  const purposes = {
+    checks: true,
+    unit: suites.length > 0,
+    local: anyNeeds(suites, 'krill'),
+    faketime: suites.some(({ name }) => name === 'reissue'),
+    hosts: onHosts.length > 0,
+    lab: !onHosts.every(isInReadme),
+    'all-suites': onHosts.some(needsAll),
+  };
+  const wanted = Object.entries(purposes).flatMap(([name, isWanted]) => (isWanted ? [name] : []));
+  return spawnSync('scripts/bootstrap', wanted, { stdio: 'inherit' }).status === 0;
+}
+
+export async function buildFor(suites: readonly Suite[], isFull: boolean): Promise<Tally> {
+  const builds: (readonly [what: string, program: string, ...words: string[]])[] = [];
+  if (anyNeeds(suites, 'pebble')) builds.push(['pebble', 'scripts/go-tool', 'pebble']);
+  if (anyNeeds(suites, 'hosts')) builds.push(['the release', 'scripts/build']);
+  else if (anyNeeds(suites, 'krill')) {
+    const how = process.env['KRILLMANAGER_TRIAL'] === '1' ? [] : ['--optimised'];
+    builds.push(['Krill', 'scripts/cargo-tool', ...how, 'krill']);
+  }
+  if (anyNeeds(suites, 'routinator'))
+    builds.push(['Routinator', 'scripts/cargo-tool', 'routinator']);
+  for (const commit of new Set(suites.flatMap((suite) => releasesOf(suite, isFull)))) {
+    builds.push([`release ${commit}`, 'scripts/earlier-release', '--trial', commit]);
+  }
+  const tallies: Tally[] = [];
+  for (const [what, ...command] of builds)
+    tallies.push(await runStep(`build of ${what}`, ...command));
+  return addUp(tallies);
+}

@@ -1,1 +1,0 @@
-say() { printf '== %4d s  %s\n' "$SECONDS" "$*"; }

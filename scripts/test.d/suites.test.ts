@@ -1,0 +1,57 @@
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { isInReadme, needsAll, readSuites, type Suite } from './suites.ts';
+import { sumOfMinutes, turnsOf } from './turns.ts';
+
+const suites = readSuites();
+const names = (some: readonly Suite[]) => some.map(({ name }) => name).toSorted();
+
+test('suites.yaml has a row for each file of a suite, and a file for each row', () => {
+  const files = globSync('packages/*/src/**/*.lab.test.ts').toSorted();
+  expect(suites.flatMap(({ file }) => file ?? []).toSorted()).toEqual(files);
+  expect(names(suites.filter(({ file }) => file === null))).toEqual(['manual', 'unit']);
+});
+
+test('each path of suites.yaml exists, so that no move of a file hides it from its suite', () => {
+  const listed = ['ls-files', '--cached', '--others', '--exclude-standard'];
+  const files = execFileSync('git', listed, { encoding: 'utf8' }).split('\n');
+  const gone = suites.flatMap(({ name, paths }) =>
+    paths
+      .filter((path) => !files.some((file) => file.startsWith(path)))
+      .map((path) => `${name}: ${path}`),
+  );
+  expect(gone).toEqual([]);
+});
+
+test("CI's turns reach each suite without a VM once, and none takes much more than ten minutes", () => {
+  const turns = turnsOf(suites);
+  const others = suites.filter((suite) => !isInReadme(suite) && !suite.needs.includes('vm'));
+  expect(names(turns.flat())).toEqual(names(others).filter((name) => name !== 'manual'));
+  expect(turns.filter((turn) => sumOfMinutes(turn) > 14).map(names)).toEqual([]);
+});
+
+const page = 'docs/testing.md';
+const [begin, end] = ['<!-- suites -->', '<!-- end of suites -->'];
+
+/** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */
+test('the manual has the table of all suites', () => {
+  const shown = { root: 'root', krill: 'Krill', hosts: 'hosts', vm: 'VM' } as Record<
+    string,
+    string
+  >;
+  const rows = suites.map((suite) => {
+    const { name, needs, releases, minutes, proves } = suite;
+    const wants = [
+      ...needs.flatMap((need) => shown[need] ?? []),
+      ...(releases.length > 0 ? ['history'] : []),
+    ];
+    return `| \`${name}\`${needsAll(suite) ? ' (`--all`)' : ''} | ${wants.join(', ')} | ${minutes} | ${proves} |`;
+  });
+  const table = [begin, '| suite | needs | minutes | proves |', '|---|---|---|---|', ...rows, end];
+  const text = readFileSync(page, 'utf8');
+  expect(text).toContain(begin);
+  const current = text.replace(new RegExp(`${begin}[\\s\\S]*${end}`), () => table.join('\n'));
+  if (process.env['KRILLMANAGER_WRITE'] === '1') writeFileSync(page, current);
+  else expect(text).toBe(current);
+});

@@ -1,0 +1,443 @@
+# All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if --ci leaves it out.
+#
+# needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
+#           optimised: the Krill of a release; routinator, pebble: these are compiled first
+# releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
+# minutes   measured on two cores with warm caches. "scripts/test --all" prints them
+# paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
+#           file that it imports by a relative path. A page selects it only if one of its code blocks has changed
+#
+# After a change, write the table of docs/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
+
+unit:
+  needs: [pebble]
+  minutes: 11
+  proves: Each package by itself, and the commands on [a simulated cluster](#unit)
+cluster:
+  needs: [hosts]
+  minutes: 9
+  proves: "[The quickstart](#cluster), what relying parties get, a failover, a power cut and a restore"
+manual:
+  needs: []
+  minutes: 1
+  proves: The part of `unit` that reads documents. It checks links, generated tables and examples
+
+# Without hosts
+
+audit:
+  needs: [krill]
+  minutes: 1
+  proves: "The audit and rpki-client agree about a real Krill's files: behind, damaged, from before a key rollover, with fewer resources"
+  paths:
+    - packages/{audit,krillsync/src/objects,core/src/model/audit,core/src/model/ca-audit}
+    - packages/krill-data/src/{cas,read-ca,published-files,repository}
+ca-life:
+  needs: [krill, routinator]
+  minutes: 2
+  proves: A Krill below a second one, krillsync's hold and the audit go through 15 random events. After each, a full run of rpki-client has to agree. `KRILLMANAGER_EVENTS=300` gives a longer run
+  paths:
+    - packages/{audit,krillsync/src/checks}
+    - docker/{krill,images.lock.json}
+    - packages/supervisor/src/{publishers,suspensions,reissue}
+hundred-backups:
+  needs: [root, krill, optimised]
+  minutes: 3
+  proves: Ten backups of a busy Krill are complete, or a hundred with `--full`. Each is read by another Krill
+  paths:
+    - packages/{krill-data/src/archive,supervisor/src/export}
+    - packages/testkit/src/proof/{lone-krill,list-backup}
+    - docker/krill
+initialise:
+  needs: [root, krill]
+  minutes: 1
+  proves: A first start of a real Krill that is killed repeatedly resumes where it stopped. With `--full`, it is killed at each write
+  paths:
+    - packages/supervisor/src/{initialise,guard,supervise,run-krill,testing/real-supervisor,testing/kill-at-write}
+    - packages/krill-data/src/start
+    - docker/{krill,images.lock.json}
+interrupted-krill:
+  needs: [root, krill]
+  minutes: 3
+  proves: A real Krill is killed within a call (with `--full`, at each write of each call in a CA's life), or a write fails, or a name is too long. It keeps what it has accepted, and publishes what it lists
+  paths:
+    - packages/krill-data/src/{start,check-data,empty-files,tasks}
+    - packages/supervisor/src/testing/kill-at-write
+    - docker/{krill,images.lock.json}
+local-node:
+  needs: [krill]
+  minutes: 1
+  proves: "`scripts/quickstart --local` serves valid ROAs, and `--stop` leaves nothing"
+  paths:
+    - "{scripts/quickstart,bin,templates/nginx.conf,templates/rsyncd.conf,packages/testkit/src/local}"
+older-data:
+  needs: [root, krill]
+  minutes: 1
+  proves: A real Krill rehearses data. A CA from before a key rollover gets a certificate from another Krill again
+  paths:
+    - packages/{krill-data/src/restore,supervisor/src/trial}
+    - docker/{krill,images.lock.json}
+publishers:
+  needs: [root, krill]
+  minutes: 2
+  proves: A publisher that is no Krill sends objects that validators refuse, or keeps growing. The objects are removed, and the publisher is named
+  paths:
+    - packages/{supervisor/src/publishers,core/src/model/validator-limits,krill-data/src/snapshot-objects}
+    - docker/{krill,images.lock.json}
+real-krill:
+  needs: [root, krill]
+  minutes: 2
+  proves: A real Krill validates settings, and logs in to SoftHSM. It compares ROAs with a dump on loopback, and keeps deltas for four hours. It is killed if it hangs, and not if it is busy
+  paths:
+    - packages/{krill-api,core/src/config/krill-,core/src/services/krill-settings}
+    - docker/{krill,images.lock.json}
+    - packages/supervisor/src/{watch-hang,judge-silence,krill-activity}
+reissue:
+  needs: [root, krill, routinator]
+  minutes: 1
+  proves: A real Krill is reverted, or runs 2 hours to 100 days ahead under libfaketime. rpki-client and Routinator follow with their caches. A CA loses its directory
+  paths:
+    - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
+    - docker/{krill,images.lock.json}
+review-hold:
+  needs: [krill]
+  minutes: 1
+  proves: "With a real Krill and rpki-client: a new origin AS and a transfer are no loss, and a removal is"
+  paths:
+    - packages/krillsync/src/checks
+roas:
+  needs: [krill]
+  minutes: 1
+  proves: "`roas export` and `roas apply` with a real Krill and krillsync's hold, up to 10,000 rows"
+  paths:
+    - packages/{cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
+suspended-child:
+  needs: [root, krill]
+  minutes: 2
+  proves: A child that was suspended once keeps its certificate at its parent's key rollover or transfer, or gets it back
+  paths:
+    - packages/{supervisor/src/suspensions,krill-data/src/child-certificates}
+    - docker/{krill,images.lock.json}
+
+# The parts, on hosts
+
+contracts:
+  needs: [hosts]
+  minutes: 2
+  proves: The contracts also hold on real dockerds, Swarms and glusterds of three hosts. So the fakes behave like the real daemons
+  paths:
+    - packages/{docker,gluster,core/src/ports/containers,core/src/ports/swarm,core/src/ports/storage-pool}
+host:
+  needs: [hosts]
+  minutes: 2
+  proves: Mount, immutable mount point, a volume that hangs, units, watchdog, firewall and names on a real host
+  paths:
+    - packages/host/src/{volume,firewall,facts,system/systemd-units,files/host-names}
+    - templates/units
+lab:
+  needs: [hosts]
+  minutes: 1
+  proves: "The lab itself: `down` leaves nothing, `up` repairs a crash, a host cannot write to the machine's files"
+  paths:
+    - scripts/lab
+locks:
+  needs: [hosts]
+  minutes: 2
+  proves: Krill's supervisor runs on two of three hosts, and only one Krill at a time. Bricks restart, the supervisor is killed, its host is partitioned or frozen, and the volume hangs
+  paths:
+    - packages/{supervisor,core/src/policy,host/src/volume/volume-lock}
+release:
+  needs: [hosts]
+  minutes: 2
+  proves: The archive installs, twice and over an older one. Each image runs its program, read-only. Krill's loads an HSM's library of the machine's Debian
+  paths:
+    - scripts/{release,build,images}
+    - "{docker,templates/units,packages/core/src/services/container-spec}"
+serving:
+  needs: [hosts]
+  minutes: 6
+  proves: "[NGINX and rsyncd](#serving) as configured, on two hosts without a cluster"
+  paths:
+    - templates/{nginx,rsyncd}
+    - docker/{nginx,rsyncd,images.lock.json}
+    - packages/core/src/services/{access,caching,limits,nginx-directives,serving-spec}
+    - packages/krillsync/src/{tree,daemon}
+
+# One server
+
+backup:
+  needs: [hosts, routinator]
+  minutes: 3
+  proves: Backups made under load are restored, validators follow with their caches, and a plain Krill is migrated, on one host
+  paths:
+    - packages/{cli/src,node/src}/backup
+    - packages/{cli/src,krill-data/src}/restore
+    - packages/{krill-data/src/archive,supervisor/src/export,cli/src/commands/backup,agent/src/tasks/backups}
+first-roa:
+  needs: [hosts, routinator]
+  minutes: 2
+  proves: "[The first ROA](first-roa.md): a new server, a second one as its RIR, and rpki-client"
+  paths:
+    - packages/{core/src/model/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
+mirror:
+  needs: [hosts, routinator]
+  minutes: 4
+  proves: "A [mirror](mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
+  paths:
+    - packages/core/src/{services/mirror,plan/plan-mirror}
+    - packages/cli/src/{init/mirror,init/try-origins,probe}
+    - packages/{krillsync/src/source,agent/src/tasks/origins}
+    - packages/audit/src/follow
+moved-krill:
+  needs: [hosts, routinator]
+  minutes: 4
+  proves: A Krill 0.9.6 is migrated by the wizard, and a Krill 0.13.1 by `restore`. Then one with users, an HSM, long manifests and RRDP at `/`
+  paths:
+    - packages/{cli,krill-data}/src/restore
+    - packages/{krill-data/src/version,testkit/src/proof/fixtures}
+    - docs/moving-in.md
+off-site:
+  needs: [hosts, routinator]
+  minutes: 4
+  proves: Logs reach a remote once, after its absence and a power cut. A backup is copied there, encrypted, and a new server restores it. The probe finds the server healthy
+  paths:
+    - packages/{node/src/logs,node/src/backup/off-site,host/src/system/rclone}
+    - packages/agent/src/tasks/{logs,off-site,self-probe}
+    - docs/backup-and-restore.md
+package:
+  needs: [hosts, optimised]
+  releases: ["9a20383"]
+  minutes: 10
+  proves: "[The Debian packages](#package), on new Debian 12 and 13"
+  paths:
+    - scripts/{package,release,build.d/release,lab-base}
+    - templates/units
+third-party:
+  needs: [hosts, routinator]
+  minutes: 3
+  proves: "A CA that publishes elsewhere: requests, status, readiness, nothing served"
+  paths:
+    - packages/core/src/{model/role,model/next-steps,services/services}
+    - packages/{supervisor/src/initialise,agent/src/api/health-route}
+    - packages/agent/src/api/ready-route
+wizard:
+  needs: [hosts, optimised, routinator]
+  minutes: 2
+  proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text
+  paths:
+    - packages/cli/src/{wizard,ask,configuration,commands/edit,init/apply-draft}
+    - scripts/package
+
+# Clusters
+
+bad-servers:
+  needs: [hosts]
+  minutes: 3
+  proves: "[`init` refuses](#bad-servers) servers that are not ready, and changes nothing"
+  paths:
+    - packages/core/src/plan/{preflight,check-addresses,check-node,check-membership}
+    - packages/{cli/src/init,cli/src/__snapshots__/bad-servers,host/src/facts,node/src/node-facts}
+broken-release:
+  needs: [hosts, routinator]
+  minutes: 9
+  proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
+  paths:
+    - packages/{cli/src/upgrade,node/src/release,core/src/plan/steps/release,agent/src/tasks/release}
+    - scripts/release
+clients:
+  needs: [hosts, routinator]
+  minutes: 7
+  proves: "[Clients notice nothing](#clients) of several nodes, a load balancer, or parts that are replaced or down"
+  paths:
+    - packages/krillsync/src/{barrier,update}
+    - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
+    - packages/{core/src/services/serving-spec,docker/src/named-containers}
+    - "{templates/nginx.conf,docker/rsyncd,docs/serving.md}"
+debian13:
+  needs: [hosts, routinator]
+  minutes: 7
+  proves: A cluster of Debian 13 hosts. Every validator over both transports, a reboot and a power cut
+  paths:
+    - packages/{gluster,docker/src/engine,host/src/volume/volume-mount}
+    - "{templates/units,scripts/release,scripts/lab-base}"
+debian-testing:
+  needs: [hosts, routinator]
+  minutes: 12
+  proves: Three nodes with Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A failover, a power cut, and a restore
+  paths:
+    - packages/{gluster,docker,node/src/release/load-images,audit/src/rpki-client}
+    - scripts/lab-base
+drain:
+  needs: [hosts, routinator]
+  minutes: 3
+  proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost
+  paths:
+    - packages/core/src/{plan/plan-node,plan/check-spare,plan/steps/node,execute/observe-spare}
+    - packages/{cli/src/commands/drain,agent/src/cluster/label-keeper}
+    - packages/agent/src/{api/ready-route,status/serving-watch}
+drill:
+  needs: [hosts, routinator]
+  minutes: 10
+  proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
+  paths:
+    - packages/agent/src/{cluster,reconcile,run-agent,tasks/split-brain,tasks/healing,tasks/glusterd,tasks/docker}
+    - packages/{supervisor,host/src/brick,host/src/volume,node/src/storage,core/src/policy}
+    - "{docker/krill,scripts/lab.d/power}"
+    - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
+hold:
+  needs: [hosts, routinator]
+  minutes: 5
+  proves: An update that removes a whole CA is held on all nodes, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
+  paths:
+    - packages/{krillsync/src/checks,audit/src/review-hold,core/src/model/held-,agent/src/tasks/hold}
+    - packages/cli/src/{commands/accept,audit,roas/apply-roas,roas/served-roas}
+ipv6:
+  needs: [hosts, routinator]
+  minutes: 3
+  proves: A cluster of hosts with no IPv4 address but loopback's. Every validator over both transports on each host. Only nodes may mount the volume
+  paths:
+    - packages/{core/src/model/ip,node/src/cluster-port,agent/src/cluster/heartbeats}
+    - packages/host/src/{firewall,system/network,files/host-names,files/glusterd-options}
+    - packages/agent/src/cluster/degraded
+killed-init:
+  needs: [hosts, routinator]
+  minutes: 10
+  proves: "[A first `init` that is killed](#killed-init) converges to the same state when it runs again"
+  paths:
+    - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-storage}
+    - packages/core/src/plan/steps/{cluster,join,krill,volume}
+    - packages/supervisor/src/{guard,initialise}
+monitoring:
+  needs: [hosts, routinator]
+  minutes: 6
+  proves: A real Prometheus finds the nodes. Persistent faults raise their alerts. Those that the cluster repairs raise no critical one. Every panel of the dashboard has data. `--full` has the alerts' real waits, more faults, and a quiet hour
+  paths:
+    - packages/agent/src/{api/metrics,status}
+    - packages/core/src/model/{cluster-faults,fold-faults}
+    - docs/monitoring/{alerts.yml,dashboard.json}
+nodes:
+  needs: [hosts, routinator]
+  minutes: 5
+  proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
+  paths:
+    - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
+    - packages/agent/src/reconcile/{next-membership,is-removed}
+own-settings:
+  needs: [hosts, routinator, pebble]
+  releases: ["85a6ef85"]
+  minutes: 12
+  proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
+  paths:
+    - packages/core/src/{config/krill-,plan/plan-own-settings,plan/steps/own-settings}
+    - packages/core/src/services/{krill,proxy,nginx-directives}
+    - packages/{node/src/trial,supervisor/src/krill-configuration,supervisor/src/krill-secrets}
+    - docs/{serving,logins,hsm,proxy}.md
+    - packages/{audit/src/follow,agent/src/tasks/self-probe}
+public-certificate:
+  needs: [hosts, routinator, pebble]
+  minutes: 5
+  proves: A cluster switches to ACME certificates and back, and no request fails. The node that renews loses its power, and another one renews
+  paths:
+    - packages/{host/src,node/src,agent/src/tasks}/acme
+    - packages/{host/src/certificates,cli/src/init/public-certificate,cli/src/commands/renew}
+recipes:
+  needs: [hosts, optimised, routinator]
+  minutes: 6
+  proves: The manual's playbook forms a cluster with other URIs, which each validator gets. Then the pages about a customer's CA, a key rollover and ASPA run as written
+  paths:
+    - packages/{core/src/model/repository-uris,cli/src/krillc}
+    - docs/{ansible,host-a-customer,logins,roll-a-key,aspa}.md
+recover:
+  needs: [hosts, routinator]
+  minutes: 9
+  proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
+  paths:
+    - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
+    - packages/agent/src/reconcile/{next-membership,is-removed}
+replace:
+  needs: [hosts, routinator]
+  minutes: 9
+  proves: After a restore, new servers replace dead ones, with the same address and with another. Hard links heal. `init` runs on different managers, and is killed. The others answer all requests, and no ROA is lost
+  paths:
+    - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,copies,steps/volume}
+    - packages/{host/src/brick,agent/src/tasks/healing,agent/src/cluster/readmission}
+restore:
+  needs: [hosts, routinator]
+  minutes: 10
+  proves: "A backup is restored on three servers while Krill publishes: no request fails, and validators follow in their next run. A `backup` or `restore` that is killed runs again"
+  paths:
+    - packages/{cli,krill-data}/src/restore
+    - packages/core/src/plan/{plan-restore,steps/data}
+    - packages/cli/src/{backup,commands/restore}
+scale:
+  needs: [hosts, optimised, routinator]
+  minutes: 5
+  proves: "[A large repository](#scale)"
+  paths:
+    - packages/krillsync/src/{tree,update}
+    - packages/{core/src/services/limits,node/src/logs,supervisor/src/krill-configuration,testkit/src/registry}
+security:
+  needs: [hosts, routinator]
+  minutes: 5
+  proves: The claims of [security](security.md), on four hosts, and [the page about a theft](after-a-theft.md) as written
+  paths:
+    - packages/node/src/{cluster-port,storage/storage-tls,recruitment}
+    - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,take-trust}
+    - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/steps/storage-tls,model/storage-trust}
+    - packages/host/src/firewall
+    - docs/after-a-theft.md
+sequence:
+  needs: [hosts, routinator]
+  minutes: 11
+  proves: "[Nodes come and go](#sequence)"
+  paths:
+    - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
+    - packages/{cli/src/leave,agent/src/reconcile/is-removed}
+to-debian13:
+  needs: [hosts, routinator]
+  minutes: 7
+  proves: The servers of a cluster are upgraded from Debian 12 to 13, one by one. The others answer all requests, and no ROA is lost
+  paths:
+    - packages/{gluster,agent/src/tasks/accounts,agent/src/tasks/glusterd}
+    - scripts/{lab-base,lab.d/base}
+upgrade:
+  needs: [hosts, routinator]
+  releases: ["9de533c8"]
+  minutes: 12
+  proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
+  paths:
+    - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
+    - packages/{node/src/release,node/src/cluster-port,cli/src/upgrade,supervisor/src/records}
+    - "{scripts/release,scripts/earlier-release,templates/units,docker}"
+    - packages/agent/src/cluster/{heartbeats,degraded/health-frames}
+upgrade-all:
+  needs: [hosts, routinator]
+  releases: ["9a20383", "85a6ef85"]
+  releasesIfFull: ["5c30b340"]
+  minutes: 12
+  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, and 5c30b340 with its rollback
+  paths:
+    - packages/{core/src/records,node/src/release,node/src/cluster-port}
+    - "{scripts/release,scripts/earlier-release,docker/krill}"
+upgrade-command:
+  needs: [hosts, routinator]
+  minutes: 5
+  proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
+  paths:
+    - packages/cli/src/{upgrade,commands/upgrade}
+    - packages/{node/src/release,core/src/plan/plan-release,core/src/plan/steps/release}
+
+# With a kernel and a clock of their own
+
+vm:
+  needs: [hosts, vm, optimised]
+  minutes: 16
+  proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, reboots, and loses its power. Its clock runs at a quarter of real time, so it proves nothing about deadlines
+  paths:
+    - "{scripts/vm,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec}"
+vm-clock:
+  needs: [hosts, vm, optimised, routinator]
+  minutes: 35
+  proves: Krill, its supervisor and krillsync in that VM, without Docker and GlusterFS. Its clock is 2 hours and 100 days ahead, until systemd-timesyncd corrects it. rpki-client and Routinator follow with their caches
+  paths:
+    - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/clock,testkit/src/vm}
+    - scripts/vm
