@@ -1,5 +1,5 @@
 import { allChecks, type CheckName } from './checks.ts';
-import { changesSince, commitCount, findCommit } from './git.ts';
+import { branchPoint, changesSince, commitCount, findCommit } from './git.ts';
 import { isForRelease, type Options, Refusal, wrongUsage } from './options.ts';
 import { type Proofs, whyAgain } from './proofs.ts';
 import { whySelected } from './selects.ts';
@@ -64,12 +64,15 @@ function reasons(
       };
     }
     case 'since': {
-      const changes = changesSince(requireCommit(since));
+      const changes = changesSince(branchPoint(requireCommit(since)));
       return (suite) => whySelected(suite, changes);
     }
     case 'turn': {
       const turns = turnsOf(table);
-      const at = commitCount(requireCommit('HEAD')) % turns.length;
+      const count = commitCount(requireCommit('HEAD'));
+      if (count === null)
+        throw new Refusal('a shallow clone has no turn', 'run git fetch --unshallow', 1);
+      const at = count % turns.length;
       return (suite) => (turns[at]?.includes(suite) ? `turn ${at + 1} of ${turns.length}` : null);
     }
     case 'ci':

@@ -10,8 +10,20 @@ export function findCommit(name: string): string | null {
   return spawnSync('git', words, { encoding: 'utf8' }).stdout?.trim() || null;
 }
 
-/** The number of commits up to this one. */
-export const commitCount = (commit: string): number => Number(git('rev-list', '--count', commit));
+/** HEAD; null if the working tree differs from it. */
+export function cleanCommit(): string | null {
+  const head = findCommit('HEAD');
+  return head !== null && changesSince(head).length === 0 ? head : null;
+}
+
+/** The number of commits up to this one; null in a shallow clone, which cannot tell. */
+export const commitCount = (commit: string): number | null =>
+  git('rev-parse', '--is-shallow-repository').trim() === 'true'
+    ? null
+    : Number(git('rev-list', '--count', commit));
+
+/** The last commit that HEAD shares with another one. Later commits there are no changes of ours. */
+export const branchPoint = (commit: string): string => git('merge-base', commit, 'HEAD').trim();
 
 export interface Change {
   readonly path: string;

@@ -20,6 +20,7 @@ test.each([
   ['', 'unit cluster'],
   ['--ci', 'unit cluster audit drill'],
   ['--all', 'unit cluster manual audit drill scale vm'],
+  ['--full --ci', 'unit cluster audit drill'],
   ['lab', 'cluster audit drill'],
   ['--full scale lint', 'scale'],
 ])('"scripts/test %s" runs %s', (line, wanted) => {
@@ -100,6 +101,16 @@ test("CI runs the README's tests, and the commit chooses the others and the seed
   expect([first.status, second.status]).toEqual([0, 1]);
 });
 
+test('CI fails in a shallow clone, which would always get the same turn', () => {
+  clone.write('.git/shallow', `${clone.commit()}\n`);
+  expect(clone.run('.ci/run').said).toMatch(/git fetch --unshallow.*\n8 passed, 1 failed$/s);
+});
+
+test('CI counts a run that is killed as failed', () => {
+  clone.write('scripts/test', '#!/bin/sh\nkill -9 $$');
+  expect(clone.run('.ci/run').said).toMatch(/\n0 passed, 1 failed$/);
+});
+
 test('a suite names its failed tests when it ends, because the run may be cut off', () => {
   const { said } = clone.run('scripts/test lab', { FAILS: 'cluster' });
   expect(said).toMatch(/✗ cluster: it heals: .*h2 is behind\n.*✗ cluster: \d+ s/s);
@@ -137,7 +148,7 @@ describe('--all', () => {
   });
 
   test('counts no result of uncommitted code, and none of a trial', () => {
-    clone.write('packages/a/src/audit.ts', '');
+    clone.write('packages/a/src/unlisted.ts', '');
     const { said } = clone.run('scripts/test --all audit', { KRILLMANAGER_TRIAL: '1' });
     expect(said).toMatch(/and trial 0\n.*\| audit \| uncommitted \| outdated \|/s);
     clone.run('scripts/test drill');

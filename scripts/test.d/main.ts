@@ -3,11 +3,11 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { runCheck } from './checks.ts';
 import { choose, type Plan } from './choose.ts';
-import { findCommit } from './git.ts';
+import { cleanCommit, findCommit } from './git.ts';
 import { expectedMinutes, runInLanes } from './lanes.ts';
 import { isForRelease, type Options, parseOptions, Refusal } from './options.ts';
 import { buildFor, installTools } from './prepare.ts';
-import { provenCommit, readProofs, releaseTable, remember } from './proofs.ts';
+import { readProofs, releaseTable, remember } from './proofs.ts';
 import { earlierPass, runSuite } from './run-suite.ts';
 import { say, seconds } from './say.ts';
 import { anyNeeds, readSuites, type Suite } from './suites.ts';
@@ -42,19 +42,21 @@ function setEnvironment(options: Options, suites: readonly Suite[]): void {
   else env['KRILLMANAGER_TRIAL'] = '1';
 }
 
-async function runSuites(options: Options, suites: readonly Suite[]): Promise<Tally> {
+/** @param commit what the results stand for; null if the working tree has other code */
+async function runSuites(
+  options: Options,
+  suites: readonly Suite[],
+  commit: string | null,
+): Promise<Tally> {
   const { scope, named, resumes } = options;
-  // Logs and results stay until the next run with the same options.
-  const results = `dist/test-results/${[scope, ...named].join('-').slice(0, 200)}`;
-  if (!resumes) rmSync(results, { recursive: true, force: true });
+  // Logs and results stay until the next run with the same options. A release keeps them all.
+  const name = isForRelease(options) ? scope : [scope, ...named].join('-').slice(0, 200);
+  const results = `dist/test-results/${name}`;
+  if (!resumes && !isForRelease(options)) rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
-  // The release is built, so a commit during the run must not change what a result stands for.
-  const commits = new Map(
-    isForRelease(options) ? suites.map((each) => [each, provenCommit(each)]) : [],
-  );
   const tallies: Tally[] = [];
   await runInLanes(suites, availableParallelism(), async (suite, givesWay) => {
-    const earlier = earlierPass(suite, results);
+    const earlier = resumes ? earlierPass(suite, results) : null;
     if (earlier !== null) {
       say(`✓ ${suite.name}: in the earlier run`);
       tallies.push(earlier);
@@ -63,8 +65,7 @@ async function runSuites(options: Options, suites: readonly Suite[]): Promise<Ta
     const began = seconds();
     const tally = await runSuite(suite, { results, givesWay, isLive: suites.length === 1 });
     tallies.push(tally);
-    const commit = commits.get(suite);
-    if (commit === undefined) return;
+    if (!isForRelease(options)) return;
     const [hasPassed, isFull] = [tally.failures.length === 0, scope === 'full'];
     const proof = { commit, hasPassed, isFull, minutes: seconds(began) / 60 };
     remember(suite.name, proof);
@@ -73,6 +74,8 @@ async function runSuites(options: Options, suites: readonly Suite[]): Promise<Ta
 }
 
 async function runPlan(options: Options, { checks, suites, skipped }: Plan): Promise<Tally> {
+  // A commit during the run must not get the results of the code that was built before it.
+  const commit = cleanCommit();
   setEnvironment(options, suites);
   if (!installTools(suites)) return { ...nothing, failures: ['bootstrap failed'] };
   const [built, ...checked] = await Promise.all([
@@ -84,7 +87,12 @@ async function runPlan(options: Options, { checks, suites, skipped }: Plan): Pro
     return addUp([...checked, built]);
   }
   say(`KRILLMANAGER_SEED=${process.env['KRILLMANAGER_SEED']}`);
-  return addUp([{ ...nothing, skipped }, ...checked, built, await runSuites(options, suites)]);
+  return addUp([
+    { ...nothing, skipped },
+    ...checked,
+    built,
+    await runSuites(options, suites, commit),
+  ]);
 }
 
 function whyNoHosts(): string | null {

@@ -32,12 +32,13 @@ export const wrongUsage = (what: string): Refusal =>
 
 export function parseOptions(args: readonly string[], env: NodeJS.ProcessEnv): Options {
   const { values, positionals: named } = parseOrRefuse(args);
-  const given = scopes.filter((scope) => values[scope] !== undefined);
-  const [first] = given;
-  if ((first === 'since' || first === 'turn') && given.length + named.length > 1) {
-    throw wrongUsage(`--${first} chooses the suites by itself`);
+  // In the order of the command line.
+  const given = Object.keys(values).flatMap((key) => scopes.filter((scope) => scope === key));
+  const chooser = given.find((scope) => scope === 'since' || scope === 'turn');
+  if (chooser !== undefined && given.length + named.length > 1) {
+    throw wrongUsage(`--${chooser} chooses the suites by itself`);
   }
-  const isFull = env['KRILLMANAGER_FULL'] === '1' && first !== 'since' && first !== 'turn';
+  const isFull = env['KRILLMANAGER_FULL'] === '1' && chooser === undefined;
   return {
     scope: isFull ? 'full' : (given.at(-1) ?? 'readme'),
     since: values.since ?? '',

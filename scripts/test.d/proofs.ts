@@ -6,7 +6,7 @@ import { whySelected } from './selects.ts';
 import type { Suite } from './suites.ts';
 
 export interface Proof {
-  /** Null if the suite ran with changes that can break it, and that no commit has. */
+  /** Null if the suite ran with uncommitted changes. */
   readonly commit: string | null;
   readonly hasPassed: boolean;
   readonly isFull: boolean;
@@ -19,12 +19,6 @@ const file = 'dist/test-results/release.json';
 
 export const readProofs = (): Proofs =>
   existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-
-/** The commit for which a result of this suite holds, as the working tree is now. */
-export function provenCommit(suite: Suite): string | null {
-  const head = findCommit('HEAD');
-  return head !== null && whySelected(suite, changesSince(head)) === null ? head : null;
-}
 
 export function remember(name: string, proof: Proof): void {
   mkdirSync(dirname(file), { recursive: true });

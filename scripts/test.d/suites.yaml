@@ -76,6 +76,7 @@ older-data:
   paths:
     - packages/{krill-data/src/restore,supervisor/src/trial}
     - docker/{krill,images.lock.json}
+    - packages/krill-data/src/{layout,stored-json,manifests}
 publishers:
   needs: [root, krill]
   minutes: 2
@@ -98,6 +99,7 @@ reissue:
   paths:
     - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
     - docker/{krill,images.lock.json}
+    - packages/{cli/src/commands/reissue,core/src/plan/plan-reissue}
 review-hold:
   needs: [krill]
   minutes: 1
@@ -152,6 +154,7 @@ release:
   paths:
     - scripts/{release,build,images}
     - "{docker,templates/units,packages/core/src/services/container-spec}"
+    - "{pnpm-lock.yaml,package.json,scripts/cargo-tool}"
 serving:
   needs: [hosts]
   minutes: 6
@@ -161,6 +164,7 @@ serving:
     - docker/{nginx,rsyncd,images.lock.json}
     - packages/core/src/services/{access,caching,limits,nginx-directives,serving-spec}
     - packages/krillsync/src/{tree,daemon}
+    - packages/host/src/files/render-template
 
 # One server
 
@@ -172,6 +176,7 @@ backup:
     - packages/{cli/src,node/src}/backup
     - packages/{cli/src,krill-data/src}/restore
     - packages/{krill-data/src/archive,supervisor/src/export,cli/src/commands/backup,agent/src/tasks/backups}
+    - packages/krill-data/src/{layout,stored-json}
 first-roa:
   needs: [hosts, routinator]
   minutes: 2
@@ -186,6 +191,7 @@ mirror:
     - packages/core/src/{services/mirror,plan/plan-mirror}
     - packages/cli/src/{init/mirror,init/try-origins,probe}
     - packages/{krillsync/src/source,agent/src/tasks/origins}
+    - templates/nginx.conf
     - packages/audit/src/follow
 moved-krill:
   needs: [hosts, routinator]
@@ -195,6 +201,7 @@ moved-krill:
     - packages/{cli,krill-data}/src/restore
     - packages/{krill-data/src/version,testkit/src/proof/fixtures}
     - docs/moving-in.md
+    - docker/krill
 off-site:
   needs: [hosts, routinator]
   minutes: 4
@@ -211,6 +218,7 @@ package:
   paths:
     - scripts/{package,release,build.d/release,lab-base}
     - templates/units
+    - "{pnpm-lock.yaml,package.json}"
 third-party:
   needs: [hosts, routinator]
   minutes: 3
@@ -252,6 +260,7 @@ clients:
     - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
     - packages/{core/src/services/serving-spec,docker/src/named-containers}
     - "{templates/nginx.conf,docker/rsyncd,docs/serving.md}"
+    - packages/{core/src/plan/plan-serving,core/src/plan/steps/serving,krillsync/src/main}
 debian13:
   needs: [hosts, routinator]
   minutes: 7
@@ -282,6 +291,8 @@ drill:
     - packages/agent/src/{cluster,reconcile,run-agent,tasks/split-brain,tasks/healing,tasks/glusterd,tasks/docker}
     - packages/{supervisor,host/src/brick,host/src/volume,node/src/storage,core/src/policy}
     - "{docker/krill,scripts/lab.d/power}"
+    - packages/agent/src/tasks/{compare-bricks,poll-storage,storage,reverts,swarm-state,scheduler,all-tasks}
+    - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
 hold:
   needs: [hosts, routinator]
@@ -290,6 +301,7 @@ hold:
   paths:
     - packages/{krillsync/src/checks,audit/src/review-hold,core/src/model/held-,agent/src/tasks/hold}
     - packages/cli/src/{commands/accept,audit,roas/apply-roas,roas/served-roas}
+    - packages/{agent/src/tasks/audit,cli/src/commands/audit}
 ipv6:
   needs: [hosts, routinator]
   minutes: 3
@@ -306,6 +318,7 @@ killed-init:
     - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-storage}
     - packages/core/src/plan/steps/{cluster,join,krill,volume}
     - packages/supervisor/src/{guard,initialise}
+    - packages/{cli/src/run,cli/src/init,cli/src/commands/init,node/src/machine}
 monitoring:
   needs: [hosts, routinator]
   minutes: 6
@@ -314,6 +327,7 @@ monitoring:
     - packages/agent/src/{api/metrics,status}
     - packages/core/src/model/{cluster-faults,fold-faults}
     - docs/monitoring/{alerts.yml,dashboard.json}
+    - packages/{node/src/metrics-text,core/src/model/fault-codes,krillsync/src/daemon}
 nodes:
   needs: [hosts, routinator]
   minutes: 5
@@ -321,6 +335,7 @@ nodes:
   paths:
     - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{next-membership,is-removed}
+    - packages/core/src/execute/observe
 own-settings:
   needs: [hosts, routinator, pebble]
   releases: ["85a6ef85"]
@@ -331,6 +346,7 @@ own-settings:
     - packages/core/src/services/{krill,proxy,nginx-directives}
     - packages/{node/src/trial,supervisor/src/krill-configuration,supervisor/src/krill-secrets}
     - docs/{serving,logins,hsm,proxy}.md
+    - "{templates/nginx.conf,docker/krill}"
     - packages/{audit/src/follow,agent/src/tasks/self-probe}
 public-certificate:
   needs: [hosts, routinator, pebble]
@@ -339,6 +355,9 @@ public-certificate:
   paths:
     - packages/{host/src,node/src,agent/src/tasks}/acme
     - packages/{host/src/certificates,cli/src/init/public-certificate,cli/src/commands/renew}
+    - packages/{cli/src/commands/certs,core/src/model/acme-state}
+    - packages/agent/src/tasks/{certificates,own-certificate,served-certificate}
+    - templates/nginx.conf
 recipes:
   needs: [hosts, optimised, routinator]
   minutes: 6
@@ -360,6 +379,8 @@ replace:
   paths:
     - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,copies,steps/volume}
     - packages/{host/src/brick,agent/src/tasks/healing,agent/src/cluster/readmission}
+    - packages/{cli/src/run,node/src/agents-client,node/src/recruitment,core/src/policy}
+    - packages/agent/src/tasks/{poll-storage,prepare-storage,storage}
 restore:
   needs: [hosts, routinator]
   minutes: 10
@@ -375,6 +396,7 @@ scale:
   paths:
     - packages/krillsync/src/{tree,update}
     - packages/{core/src/services/limits,node/src/logs,supervisor/src/krill-configuration,testkit/src/registry}
+    - packages/cli/src/{commands/logs,report}
 security:
   needs: [hosts, routinator]
   minutes: 5
@@ -385,6 +407,8 @@ security:
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - packages/host/src/firewall
     - docs/after-a-theft.md
+    - packages/{cli/src/commands/replace-keys,host/src/files/glusterfs-tls-files}
+    - packages/agent/src/tasks/{firewall,closed-ports}
 sequence:
   needs: [hosts, routinator]
   minutes: 11
@@ -392,6 +416,7 @@ sequence:
   paths:
     - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/is-removed}
+    - packages/cli/src/commands/leave
 to-debian13:
   needs: [hosts, routinator]
   minutes: 7
@@ -408,6 +433,7 @@ upgrade:
     - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
     - packages/{node/src/release,node/src/cluster-port,cli/src/upgrade,supervisor/src/records}
     - "{scripts/release,scripts/earlier-release,templates/units,docker}"
+    - packages/node/src/{store,local-store,agents-client,read-reports}
     - packages/agent/src/cluster/{heartbeats,degraded/health-frames}
 upgrade-all:
   needs: [hosts, routinator]
@@ -425,6 +451,7 @@ upgrade-command:
   paths:
     - packages/cli/src/{upgrade,commands/upgrade}
     - packages/{node/src/release,core/src/plan/plan-release,core/src/plan/steps/release}
+    - packages/core/src/execute/observe
 
 # With a kernel and a clock of their own
 

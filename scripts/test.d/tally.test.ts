@@ -33,6 +33,11 @@ test.each([
     results('failed', 'passed'),
     '✗ s: a: why\n1 passed, 1 failed',
   ],
+  [
+    'that skips all',
+    results('passed', 'pending'),
+    '! skipped: s: is pending\n✗ s: no test has run\n0 passed, 1 failed',
+  ],
 ])('a suite %s has failed', (_, text, said) => {
   expect(reportOf(text)).toBe(said);
 });

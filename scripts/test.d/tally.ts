@@ -27,11 +27,13 @@ interface FileResult {
   }[];
 }
 
-/** Reads Jest's results. A suite without results has failed. */
+/** Reads Jest's results. A suite that has proven nothing has failed. */
 export function readTally(suite: string, file: string): Tally {
   const results = readResults(file);
-  if (results.length > 0) return addUp(results.map((result) => tallyOf(suite, result)));
-  return { ...nothing, failures: [`${suite}: Jest has exited without results`] };
+  const tally = addUp(results.map((result) => tallyOf(suite, result)));
+  if (tally.passed + tally.failures.length > 0) return tally;
+  const why = results.length === 0 ? 'Jest has exited without results' : 'no test has run';
+  return { ...tally, failures: [`${suite}: ${why}`] };
 }
 
 function readResults(file: string): readonly FileResult[] {
