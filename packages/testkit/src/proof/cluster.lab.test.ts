@@ -146,9 +146,9 @@ describe('a second init', () => {
   });
 
   test('run dry writes nothing, not even a log or a lock', async () => {
-    // Without what changes by itself: heartbeats, the supervisor's reports, the probe's work directory.
+    // Without what changes by itself: heartbeats, the supervisor's reports, and the probes' files.
     const state =
-      'find /etc /run/krillmanager /var/lib/krillmanager/local /var/log/krillmanager -name ".krillmanager-*" -prune -o -type f -not -path "*/heartbeats/*" -not -path "/run/krillmanager/supervisor/*" -not -path "*/access/*" -printf "%p %i %T@\\n" | sort';
+      'find /etc /run/krillmanager /var/lib/krillmanager/local /var/log/krillmanager -name ".krillmanager-*" -prune -o -type f -not -name krillmanager-probe -not -path "*/heartbeats/*" -not -path "/run/krillmanager/supervisor/*" -not -path "*/access/*" -printf "%p %i %T@\\n" | sort';
     const before = await lab.sh('h1', state);
     await cluster.init('--dry-run');
     expect(await lab.sh('h1', state)).toBe(before);
