@@ -108,7 +108,7 @@ test('CI fails in a shallow clone, which would always get the same turn', () => 
 
 test('CI counts a run that is killed as failed', () => {
   clone.write('scripts/test', '#!/bin/sh\nkill -9 $$');
-  expect(clone.run('.ci/run').said).toMatch(/\n0 passed, 1 failed$/);
+  expect(clone.run('.ci/run').said).toMatch(/^Both runs:\n0 passed, 1 failed$/m);
 });
 
 test('a suite names its failed tests when it ends, because the run may be cut off', () => {

@@ -34,7 +34,7 @@ audit:
 ca-life:
   needs: [krill, routinator]
   minutes: 2
-  proves: A Krill below a second one, krillsync's hold and the audit go through 15 random events. After each, a full run of rpki-client has to agree. `KRILLMANAGER_EVENTS=300` gives a longer run
+  proves: A Krill below a second one, krillsync's hold and the audit go through 19 random events, among them bursts, suspensions, reverts and a publisher that misbehaves. rpki-client and Routinator follow over RRDP with their caches, and have to agree with the audit. `KRILLMANAGER_EVENTS=300` gives a longer run
   paths:
     - packages/{audit,krillsync/src/checks}
     - docker/{krill,images.lock.json}
@@ -95,7 +95,7 @@ real-krill:
 reissue:
   needs: [root, krill, routinator]
   minutes: 1
-  proves: A real Krill is reverted, or runs 2 hours to 100 days ahead under libfaketime. rpki-client and Routinator follow with their caches. A CA loses its directory
+  proves: A real Krill is reverted, or runs 2 hours to 100 days ahead under libfaketime. rpki-client and Routinator follow with their caches, also from ten serials ahead and through a burst. A CA loses its directory
   paths:
     - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
     - docker/{krill,images.lock.json}

@@ -12,7 +12,7 @@ const place = { dir: '/var/tmp/krillmanager-lab-sequence', net: '10.65.0', net6:
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const roas = smallTestbed.cas * smallTestbed.roas;
-/** The suite `cluster` also goes to five nodes, and back to four. */
+/** The suite `nodes` also goes to five nodes, and back to four. */
 const newcomers: readonly LabHost[] = isFull ? ['h4', 'h5'] : ['h4'];
 
 jest.setTimeout(20 * minuteMs);
