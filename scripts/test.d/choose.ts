@@ -59,7 +59,8 @@ function reasons(
       const lacksHosts = machine.whyNoHosts !== null;
       return (suite) => {
         if (isInReadme(suite)) return "the README's test command";
-        const standsIn = lacksHosts && !needsAll(suite) && !suite.needs.includes('hosts');
+        const needsMore = suite.needs.some((need) => need === 'hosts' || need === 'optimised');
+        const standsIn = lacksHosts && !needsAll(suite) && !needsMore;
         return standsIn ? 'hosts cannot run here, and it needs none' : null;
       };
     }

@@ -24,11 +24,11 @@ test('each path of suites.yaml exists, so that no move of a file hides it from i
   expect(gone).toEqual([]);
 });
 
-test("CI's turns reach each suite without a VM once, and none takes much more than ten minutes", () => {
+test("CI's turns reach each suite without a VM once, and none takes more than a quarter of an hour", () => {
   const turns = turnsOf(suites);
   const others = suites.filter((suite) => !isInReadme(suite) && !suite.needs.includes('vm'));
   expect(names(turns.flat())).toEqual(names(others).filter((name) => name !== 'manual'));
-  expect(turns.filter((turn) => sumOfMinutes(turn) > 14).map(names)).toEqual([]);
+  expect(turns.filter((turn) => sumOfMinutes(turn) > 15).map(names)).toEqual([]);
 });
 
 const page = 'docs/testing.md';

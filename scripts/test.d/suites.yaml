@@ -15,7 +15,7 @@ unit:
   proves: Each package by itself, and the commands on [a simulated cluster](#unit)
 cluster:
   needs: [hosts]
-  minutes: 9
+  minutes: 7
   proves: "[The quickstart](#cluster), what relying parties get, a failover, a power cut and a restore"
 manual:
   needs: []
@@ -33,7 +33,7 @@ audit:
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
 ca-life:
   needs: [krill, routinator]
-  minutes: 2
+  minutes: 4
   proves: A Krill below a second one, krillsync's hold and the audit go through 19 random events, among them bursts, suspensions, reverts and a publisher that misbehaves. rpki-client and Routinator follow over RRDP with their caches, and have to agree with the audit. `KRILLMANAGER_EVENTS=300` gives a longer run
   paths:
     - packages/{audit,krillsync/src/checks}
@@ -57,7 +57,7 @@ initialise:
     - docker/{krill,images.lock.json}
 interrupted-krill:
   needs: [root, krill]
-  minutes: 3
+  minutes: 2
   proves: A real Krill is killed within a call (with `--full`, at each write of each call in a CA's life), or a write fails, or a name is too long. It keeps what it has accepted, and publishes what it lists
   paths:
     - packages/krill-data/src/{start,check-data,empty-files,tasks}
@@ -79,7 +79,7 @@ older-data:
     - packages/krill-data/src/{layout,stored-json,manifests}
 publishers:
   needs: [root, krill]
-  minutes: 2
+  minutes: 3
   proves: A publisher that is no Krill sends objects that validators refuse, or keeps growing. The objects are removed, and the publisher is named
   paths:
     - packages/{supervisor/src/publishers,core/src/model/validator-limits,krill-data/src/snapshot-objects}
@@ -94,7 +94,7 @@ real-krill:
     - packages/supervisor/src/{watch-hang,judge-silence,krill-activity}
 reissue:
   needs: [root, krill, routinator]
-  minutes: 1
+  minutes: 2
   proves: A real Krill is reverted, or runs 2 hours to 100 days ahead under libfaketime. rpki-client and Routinator follow with their caches, also from ten serials ahead and through a burst. A CA loses its directory
   paths:
     - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
@@ -107,7 +107,7 @@ review-hold:
   paths:
     - packages/krillsync/src/checks
 roas:
-  needs: [krill]
+  needs: [krill, optimised]
   minutes: 1
   proves: "`roas export` and `roas apply` with a real Krill and krillsync's hold, up to 10,000 rows"
   paths:
@@ -246,14 +246,14 @@ bad-servers:
     - packages/{cli/src/init,cli/src/__snapshots__/bad-servers,host/src/facts,node/src/node-facts}
 broken-release:
   needs: [hosts, routinator]
-  minutes: 9
+  minutes: 12
   proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
   paths:
     - packages/{cli/src/upgrade,node/src/release,core/src/plan/steps/release,agent/src/tasks/release}
     - scripts/release
 clients:
   needs: [hosts, routinator]
-  minutes: 7
+  minutes: 8
   proves: "[Clients notice nothing](#clients) of several nodes, a load balancer, or parts that are replaced or down"
   paths:
     - packages/krillsync/src/{barrier,update}
@@ -296,7 +296,7 @@ drill:
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
 hold:
   needs: [hosts, routinator]
-  minutes: 5
+  minutes: 7
   proves: An update that removes a whole CA is held on all nodes, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
     - packages/{krillsync/src/checks,audit/src/review-hold,core/src/model/held-,agent/src/tasks/hold}
@@ -427,7 +427,7 @@ to-debian13:
 upgrade:
   needs: [hosts, routinator]
   releases: ["9de533c8"]
-  minutes: 12
+  minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
     - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
