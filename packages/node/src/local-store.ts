@@ -50,7 +50,7 @@ export function localStore(files: HostFiles) {
     for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
-    await files.remove(at('audit-cache'));
+    for (const name of ['audit-cache', 'docker-root']) await files.remove(at(name));
     await files.remove(paths.identity);
   };
   return {
