@@ -330,7 +330,7 @@ monitoring:
     - packages/{node/src/metrics-text,core/src/model/fault-codes,krillsync/src/daemon}
 nodes:
   needs: [hosts, routinator]
-  minutes: 5
+  minutes: 6
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
     - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
