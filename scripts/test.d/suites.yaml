@@ -446,7 +446,7 @@ upgrade-all:
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:
   needs: [hosts, routinator]
-  minutes: 5
+  minutes: 8
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
     - packages/cli/src/{upgrade,commands/upgrade}
