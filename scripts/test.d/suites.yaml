@@ -444,6 +444,7 @@ upgrade-all:
   paths:
     - packages/{core/src/records,node/src/release,node/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
+# Its minutes are a lower bound: the timed run was stopped then.
 upgrade-command:
   needs: [hosts, routinator]
   minutes: 8
