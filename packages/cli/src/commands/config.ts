@@ -12,6 +12,7 @@ import {
   holdPassesRenewals,
   removesRefusedObjects,
   serviceSettings,
+  shutsOutDegraded,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { readGivenFiles } from '../configuration/given-files.ts';
@@ -31,14 +32,16 @@ import type { Context } from '../run/context.ts';
 export async function configShow(context: Context): Promise<number> {
   const { configuration: given } = await read(context);
   const { defaultsVersion: version = 1 } = (await applied(context)) ?? { defaultsVersion };
-  const bgp = comparesWithBgp({ ...given, defaultsVersion: version });
-  const maxDelayMinutes = holdDelayMinutes({ ...given, defaultsVersion: version });
-  const passRenewals = holdPassesRenewals({ ...given, defaultsVersion: version });
-  const removeRefusedObjects = removesRefusedObjects({ ...given, defaultsVersion: version });
+  const settings = { ...given, defaultsVersion: version };
+  const bgp = comparesWithBgp(settings);
+  const maxDelayMinutes = holdDelayMinutes(settings);
+  const passRenewals = holdPassesRenewals(settings);
+  const removeRefusedObjects = removesRefusedObjects(settings);
   // Their defaults depend on the cluster, whose settings only root can read.
   const configuration = context.machine.isRoot
     ? {
         ...given,
+        storage: { ...given.storage, shutOutDegraded: shutsOutDegraded(settings) },
         krill: { ...given.krill, bgp, removeRefusedObjects },
         hold: { ...given.hold, maxDelayMinutes, passRenewals },
       }

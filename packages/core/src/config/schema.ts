@@ -234,7 +234,7 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'whether the healthy nodes shut out a stalled disk, a hanging brick or a failing link; if not set, the agents only report them',
+        'whether the healthy nodes shut out a stalled disk, a hanging brick or a failing link; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed',
       ),
   }),
   managers: z

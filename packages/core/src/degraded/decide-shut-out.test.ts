@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
+import type { ClusterSettings } from '../model/cluster.ts';
 import { fault } from '../model/fault.ts';
 import { foldFaults } from '../model/fold-faults.ts';
 import { type Ip, parseIp } from '../model/ip.ts';
-import { decideShutOut, noShutOuts } from './decide-shut-out.ts';
+import { decideShutOut, noShutOuts, shutsOutDegraded } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
 import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';
 
@@ -112,4 +113,14 @@ test('status shows one cause, and hides no fault of another node', () => {
     ['disk-stalls', [a]],
     ['docker-down', [c]],
   ]);
+});
+
+test.each([
+  { formedWith: 3, shutOutDegraded: undefined, isOn: false },
+  { formedWith: 3, shutOutDegraded: true, isOn: true },
+  { formedWith: 4, shutOutDegraded: undefined, isOn: true },
+  { formedWith: 4, shutOutDegraded: false, isOn: false },
+])('defaults $formedWith and the key $shutOutDegraded give $isOn', (row) => {
+  const storage = { shutOutDegraded: row.shutOutDegraded } as ClusterSettings['storage'];
+  expect(shutsOutDegraded({ storage, defaultsVersion: row.formedWith })).toBe(row.isOn);
 });

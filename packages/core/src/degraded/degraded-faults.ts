@@ -58,18 +58,24 @@ function describeCause(cause: Cause): Fault {
       'kill glusterfsd there with SIGKILL: the agent starts it again',
     );
   }
-  return cause.passesSmall
-    ? fault(
-        'link-fails',
-        `${names} lose full-size packets between them, although small ones pass`,
-        'compare the MTU of both servers with that of the network between them',
-      )
-    : fault(
-        'link-fails',
-        `${names} do not reach each other, although both are up`,
-        'check the routes and firewalls between them',
-      );
+  const [what, todo] = linkTexts[cause.loses];
+  return fault('link-fails', `${names} ${what}`, todo);
 }
+
+const linkTexts = {
+  all: [
+    'do not reach each other, although both are up',
+    'check the routes and firewalls between them',
+  ],
+  large: [
+    'lose full-size packets between them, although small ones pass',
+    'compare the MTU of both servers with that of the network between them',
+  ],
+  some: [
+    'lose many packets between them',
+    'look for errors and congestion on that path, e.g. with mtr',
+  ],
+} as const;
 
 function describeDisk({ strain, waitsMs, usualMs }: DiskHealth): string {
   if (waitsMs >= 5000) return `has not finished a write for ${durationText(waitsMs)}`;

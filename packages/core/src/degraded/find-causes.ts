@@ -10,7 +10,7 @@ import {
 export type Cause = { readonly nodes: readonly Ip[] } & (
   | { readonly kind: 'disk'; readonly disk: DiskHealth }
   | { readonly kind: 'brick' }
-  | { readonly kind: 'link'; readonly passesSmall: boolean }
+  | { readonly kind: 'link'; readonly loses: 'all' | 'large' | 'some' }
 );
 
 /** A ROA needs dozens of synced writes in turn. A spinning disk takes a tenth of this for one. */
@@ -41,18 +41,15 @@ function slowDisk(ip: Ip, { disks, brick }: HealthReport, { reports }: HealthPic
 
 /** One end is enough, because a link may fail in one direction. */
 function failingLinks({ nodes, reports }: HealthPicture): readonly Cause[] {
-  const fails = (from: Ip, to: Ip): boolean =>
-    reports.get(from)?.links.some((link) => link.to === to && link.strain >= failingStrain) ??
-    false;
+  const failing = (from: Ip, to: Ip) =>
+    reports.get(from)?.links.filter((link) => link.to === to && link.strain >= failingStrain) ?? [];
   const isUnheard = (by: Ip, ip: Ip): boolean => reports.get(by)?.unheard.includes(ip) ?? false;
-  return nodes.flatMap((one, at) =>
-    nodes
-      .slice(at + 1)
-      .filter((other) => fails(one, other) || fails(other, one))
-      .map((other) => ({
-        kind: 'link' as const,
-        nodes: [one, other],
-        passesSmall: !isUnheard(one, other) && !isUnheard(other, one),
-      })),
-  );
+  const causeOf = (one: Ip, other: Ip): readonly Cause[] => {
+    const ends = [...failing(one, other), ...failing(other, one)];
+    if (ends.length === 0) return [];
+    const isSilent = isUnheard(one, other) || isUnheard(other, one);
+    const loses = ends.every((end) => end.isAnswering) ? 'some' : isSilent ? 'all' : 'large';
+    return [{ kind: 'link', nodes: [one, other], loses }];
+  };
+  return nodes.flatMap((one, at) => nodes.slice(at + 1).flatMap((other) => causeOf(one, other)));
 }

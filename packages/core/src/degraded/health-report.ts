@@ -32,6 +32,8 @@ export interface BrickHealth extends BrickReport {
 export interface LinkHealth {
   readonly to: Ip;
   readonly strain: Strain;
+  /** Answers come in time, so a high strain is from packets that had to be repeated. */
+  readonly isAnswering: boolean;
 }
 
 /** What the firewalls reject, so that a degraded part looks like a dead one. */
@@ -75,7 +77,7 @@ export const healthReportSchema = recordOf<HealthReport>(() => ({
     runs: flag,
     strain: number,
   }).nullable(),
-  links: list({ to: text, strain: number }),
+  links: list({ to: text, strain: number, isAnswering: flag }),
   unheard: texts,
   isManager: flag,
   hasKrill: flag,

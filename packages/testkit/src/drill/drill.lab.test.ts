@@ -21,13 +21,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 jest.setTimeout(15 * minuteMs);
 
-beforeAll(async () => {
-  // Only the long drill has faults that last.
-  await cluster.form(
-    hosts,
-    `${smallTestbed.configuration}storage: { shutOutDegraded: ${isFull} }\n`,
-  );
-}, 40 * minuteMs);
+beforeAll(() => cluster.form(hosts, smallTestbed.configuration), 40 * minuteMs);
 
 afterAll(() => lab.down(), minuteMs);
 

@@ -66,9 +66,7 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   cluster.release = options.release ?? null;
   const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
   say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
-  // Rule 7 needs this key. An earlier release would refuse it.
-  const shutsOut = cluster.release === null ? 'storage: { shutOutDegraded: true }\n' : '';
-  await cluster.form(hosts, `${smallTestbed.configuration}${shutsOut}`);
+  await cluster.form(hosts, smallTestbed.configuration);
   const history = new History(`${seed}-on-${nodes}`);
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);

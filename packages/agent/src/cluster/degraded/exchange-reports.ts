@@ -1,5 +1,5 @@
 import type { RequestOptions } from 'node:https';
-import type { HealthReport, Ip, LinkHealth } from '@krillmanager/core';
+import { failingStrain, type HealthReport, type Ip, type LinkHealth } from '@krillmanager/core';
 import { type Pulse, pulse } from '../pulse.ts';
 import {
   answerSchema,
@@ -9,6 +9,7 @@ import {
   questionSchema,
   readLines,
 } from './health-frames.ts';
+import { lossGauge } from './loss-gauge.ts';
 import { nextStrain, strainGauge } from './strain.ts';
 
 /** An older report is not known. One that a third node passes on is up to three ticks old. */
@@ -26,6 +27,7 @@ interface ExchangeOptions {
   readonly hears: (peer: Ip) => boolean;
   /** The nodes to which the kernel has to repeat packets. */
   readonly findLosses: () => Promise<readonly Ip[]>;
+  readonly countRetransmissions: () => Promise<ReadonlyMap<Ip, number>>;
   readonly mtu: () => number;
   readonly monotonicMs: () => number;
 }
@@ -41,6 +43,7 @@ interface Link {
 export function exchangeReports(options: ExchangeOptions, connect = pulse<HealthAnswer>) {
   const { self, way, own, hears, findLosses, mtu, monotonicMs } = options;
   const links = new Map<Ip, Link>();
+  const someLost = lossGauge(options.countRetransmissions);
   const known = new Map<Ip, { readonly report: HealthReport; readonly atMs: number }>();
 
   const recent = (withinMs = reportValidMs) =>
@@ -60,6 +63,7 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
   const open = (peer: Ip): Link => {
     const heard = ({ askedAt, reports }: HealthAnswer): void => {
       link.unanswered = 0;
+      someLost.answered(peer, monotonicMs() - askedAt);
       for (const { ip, ageMs, report } of reports) {
         const atMs = askedAt - ageMs;
         if (links.has(ip) && atMs > (known.get(ip)?.atMs ?? 0)) known.set(ip, { report, atMs });
@@ -92,6 +96,7 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
       link.pulse.close();
       links.delete(ip);
       known.delete(ip);
+      someLost.forget(ip);
     }
     for (const ip of others) if (!links.has(ip)) links.set(ip, open(ip));
   };
@@ -101,6 +106,7 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     tick: (): void => {
       const isAnyLate = [...links].some((each) => each[1].unanswered > 0 && isMeasured(each));
       if (isAnyLate) losses.tick();
+      someLost.tick([...links].flatMap(([ip, { unanswered }]) => (unanswered <= 2 ? [ip] : [])));
       for (const [ip, link] of links) {
         // An agent that is only slow does not make its link fail.
         const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.lostAtMs <= lossValidMs;
@@ -111,7 +117,11 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
       for (const link of links.values()) link.pulse.beat();
     },
     links: (): readonly LinkHealth[] =>
-      [...links].flatMap(([to, { strain }]) => (strain > 0 ? [{ to, strain }] : [])),
+      [...links].flatMap(([to, link]) => {
+        const strain = Math.max(link.strain, someLost.strain(to));
+        const isAnswering = link.strain < failingStrain;
+        return strain > 0 ? [{ to, strain, isAnswering }] : [];
+      }),
     /** The nodes to which a link can be measured now. */
     measured: (): readonly Ip[] => [...links].filter(isMeasured).map(([ip]) => ip),
     refusing: (): readonly Ip[] =>

@@ -11,9 +11,11 @@ import {
   messageOf,
   noShutOuts,
   servedPorts,
+  shutsOutDegraded,
 } from '@krillmanager/core';
 import {
   applyShutOut,
+  countRetransmissions,
   monotonicMs,
   mtuOf,
   runCommand,
@@ -77,6 +79,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     own,
     hears,
     findLosses: () => unacknowledgedPeers(clusterPort),
+    countRetransmissions: () => countRetransmissions(clusterPort),
     mtu: () => mtu,
     monotonicMs,
   });
@@ -117,7 +120,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
         drained: settings.drained ?? [],
         managers: managersFor(settings, settings.nodes.length),
         bricks: node.bricks(),
-        isOn: settings.storage.shutOutDegraded === true,
+        isOn: shutsOutDegraded(settings),
       },
       before?.memory ?? noShutOuts,
       monotonicMs(),

@@ -14,7 +14,7 @@ import fc from 'fast-check';
 import { exchangeReports } from './exchange-reports.ts';
 import { nextStrain, tickMs } from './strain.ts';
 
-type LinkState = 'ok' | 'cut' | 'small';
+type LinkState = 'ok' | 'cut' | 'small' | 'lossy';
 
 /** Nodes are numbered from 0. */
 interface Weather {
@@ -25,6 +25,8 @@ interface Weather {
   readonly paused?: readonly number[];
   /** These agents are too busy to finish a handshake with node 0. */
   readonly slow?: readonly number[];
+  /** All agents answer late. */
+  readonly busy?: true;
   readonly earlierRelease?: readonly number[];
 }
 
@@ -59,6 +61,8 @@ async function simulate(count: number) {
         hears: (ip) => hears(at, nodes.indexOf(ip)),
         findLosses: async () =>
           nodes.filter((_, to) => weather.link?.(at, to) === 'small' || isCut(at, to)),
+        countRetransmissions: async () =>
+          new Map(nodes.map((ip, to) => [ip, way(at, to) === 'lossy' ? nowMs : 0])),
         mtu: () => 0,
         monotonicMs: () => nowMs,
       },
@@ -67,9 +71,10 @@ async function simulate(count: number) {
         const write = (line: string) => answers(heard)(Buffer.from(line));
         return {
           beat: () => {
-            if (way(at, to) !== 'ok' || !hears(at, to) || isEarlier(to)) return;
+            const lateMs = way(at, to) === 'lossy' || weather.busy ? 300 : 0;
+            if (['cut', 'small'].includes(way(at, to)) || !hears(at, to) || isEarlier(to)) return;
             if (to === 0 && weather.slow?.includes(at)) return;
-            answerers[to]?.({ write })(Buffer.from(question(nowMs)));
+            answerers[to]?.({ write })(Buffer.from(question(nowMs - lateMs)));
           },
           isRefused: () => isEarlier(to),
           isUnrouted: () => false,
@@ -124,6 +129,7 @@ test.each<[string, Weather, string, RegExp]>([
   ['a stalled disk', { stalled: [1] }, 'node 10.0.0.2', /^the disk of 10.0.0.2 has not finished/],
   ['a cut link', { link: between('cut', '02') }, 'link 10.0.0.1,10.0.0.3', /do not reach/],
   ['a wrong MTU', { link: between('small', '20') }, 'link 10.0.0.1,10.0.0.3', /full-size/],
+  ['a lossy link', { link: between('lossy', '01') }, 'link 10.0.0.1,10.0.0.2', /lose many packets/],
 ])('%s is shut out, is named by all, and comes back', async (_, weather, shutOut, text) => {
   const { pass, inForce, decisions } = await simulate(3);
   expect(await pass(15, weather)).toEqual([shutOut]);
@@ -154,6 +160,8 @@ test.each<[string, number, Weather]>([
   ['a node is down', 60, { down: [1] }],
   ['a node is cut off from all', 60, { link: between('cut', '10', '12') }],
   ['a busy agent gets no answer from one other', 60, { slow: [1] }],
+  ['all agents answer late', 60, { busy: true }],
+  ['all links lose packets', 60, { link: () => 'lossy' }],
   ['an agent is paused', 60, { paused: [1] }],
 ])('nothing is shut out if %s, nor afterwards', async (_, seconds, weather) => {
   const { pass } = await simulate(3);

@@ -6,9 +6,12 @@ export const tickMs = 1000;
 /** After a pause of the agent, one tick comes before an answer that has long arrived. */
 const overdueTicks = 2;
 
+export const strainAfter = (strain: Strain, isBad: boolean): Strain =>
+  isBad ? Math.min(failingStrain + 1, strain + 1) : Math.max(0, strain - 0.25);
+
 /** @param unanswered ticks since the probe was sent; 0 if it is answered */
 export const nextStrain = (strain: Strain, unanswered: number): Strain =>
-  unanswered >= overdueTicks ? Math.min(failingStrain + 1, strain + 1) : Math.max(0, strain - 0.25);
+  strainAfter(strain, unanswered >= overdueTicks);
 
 /**
  * Runs a probe at each tick, but never two at once: one that hangs keeps a thread.

@@ -1,0 +1,23 @@
+import { type Ip, parseIp } from '@krillmanager/core';
+import { runCommand } from '../run.ts';
+
+/**
+ * For each server, how many packets the kernel has repeated on the open connections from or to this
+ * port. /proc has only those that still wait.
+ */
+export async function countRetransmissions(port: number): Promise<ReadonlyMap<Ip, number>> {
+  const filter = `sport = :${port} or dport = :${port}`;
+  const options = ['--tcp', '--info', '--numeric', '--no-header', '--oneline'];
+  return retransmissionsIn((await runCommand(['ss', ...options, filter])).stdout);
+}
+
+export function retransmissionsIn(listing: string): ReadonlyMap<Ip, number> {
+  const counts = new Map<Ip, number>();
+  for (const line of listing.split('\n')) {
+    const [, address] = /^(?:\S+\s+){4}\[?(?:::ffff:)?([\da-f.:]+)\]?:\d+\s/.exec(line) ?? [];
+    if (address === undefined) continue;
+    const peer = parseIp(address);
+    counts.set(peer, (counts.get(peer) ?? 0) + Number(/ retrans:\d+\/(\d+)/.exec(line)?.[1] ?? 0));
+  }
+  return counts;
+}
