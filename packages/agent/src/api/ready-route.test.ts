@@ -37,7 +37,7 @@ test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
   ['its status fails', { status: () => Promise.reject(new Error('no')) }, 200, []],
   ['NGINX fails meanwhile', { status: never, serving: looking(refused) }, 503, [/NGINX: refused/]],
   ['NGINX is late', { serving: { look: never, last: () => served(null) } }, 200, []],
-  ['NGINX is late again', { serving: { look: never, last: () => refused } }, 503, []],
+  ['NGINX is late again', { serving: { look: never, last: () => refused } }, 503, [/refused/]],
   ['nothing is known', { status: never, serving: { look: never, last: () => null } }, 503, [/yet/]],
   ['the agent starts', { view: () => null }, 503, [/starting/]],
   ['it is in another cluster', { isForeign: () => true }, 503, []],

@@ -11,6 +11,8 @@ const stopped = 'the cluster is stopped: "krillmanager start" starts it';
 
 /** The maximum age of a look for a load balancer. Commands get a current status. */
 const sharedForMs = 1000;
+/** A whole status asks Docker and the volume. While a node is ready, nobody waits for its problems. */
+const problemsForMs = 10_000;
 /** Balancers often wait for one second only. */
 const answerWithinMs = 500;
 
@@ -37,18 +39,19 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
   };
   const recentLook = sharedAnswer(look, clock, sharedForMs);
   const recentStatus = sharedAnswer(ports.status, clock, sharedForMs);
+  const olderStatus = sharedAnswer(recentStatus, clock, problemsForMs);
 
   const judge = async (): Promise<Answer> => {
     const now = view();
     if (now === null) return answer(false, [doing()]);
     const late = sleep(answerWithinMs, null, { ref: false });
-    const [found, status] = await Promise.all([
-      Promise.race([recentLook(), late]),
-      // The task "history" reports a status that keeps failing.
-      Promise.race([recentStatus().catch(() => null), late]),
-    ]);
-    const served = found ?? serving.last();
-    const ready = served !== null && isReady({ ...served, foreign: isForeign(), faults: faults() });
+    const served = (await Promise.race([recentLook(), late])) ?? serving.last();
+    const isReadyNow = (): boolean =>
+      served !== null && isReady({ ...served, foreign: isForeign(), faults: faults() });
+    // The task "history" reports a status that keeps failing.
+    const asked = (isReadyNow() ? olderStatus() : recentStatus()).catch(() => null);
+    const status = await Promise.race([asked, late]);
+    const ready = isReadyNow();
     const problems = status?.problems ?? [...reasons(served), ...faults().map(describeFault)];
     const drained = isDrained(now) ? [drainedNote] : [];
     const told = now.memory.settings?.stopped ? [stopped] : [...drained, ...problems];
