@@ -19,6 +19,9 @@ RUN groupadd --gid 1012 krill \
  && rm -f /etc/passwd- /etc/group- /etc/shadow- /etc/gshadow- \
  # Fails here, and not in a cluster, if the machine that built them has newer libraries.
  && krill --version && krillc --version
+# The supervisor learns from this what Krill can do.
+ARG PATCHES
+ENV KRILLMANAGER_KRILL_PATCHES=${PATCHES}
 USER 1012:1012
 # Not on the volume: a directory there has no path any more once a copy has come or gone, and
 # nothing can be executed in the container then, its health check neither.

@@ -2,6 +2,9 @@
 
 rust_needed=1.88.0
 
+# KRILLMANAGER_KRILL may name Krill's programs. Only the suites compile Routinator.
+needs_rust() { is_for lab || { is_for local hosts && [[ ! -e ${KRILLMANAGER_KRILL-} ]]; }; }
+
 install_rust() {
   local suffix found
   if is_new_enough "$(rustc --version 2>/dev/null | awk '{ print $2 }')"; then return; fi

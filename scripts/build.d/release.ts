@@ -21,14 +21,25 @@ const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs'];
 
 export type Parts = {
   readonly version: string;
+  /** The version, with the suffix of its Krill. */
+  readonly name: string;
   readonly executable: string;
   /** The archive of container images. Its description lies beside it and ends in .json. */
   readonly images: string;
 };
 
-/** The identity of a release: its version and the first 12 digits of the executable's hash. */
-export function releaseId({ version, executable }: Parts): string {
-  return `${version}-${fileSha256(executable).slice(0, 12)}`;
+/** The identity of a release: its name and the first 12 digits of the executable's hash. */
+export function releaseId({ name, executable }: Parts): string {
+  return `${name}-${fileSha256(executable).slice(0, 12)}`;
+}
+
+const descriptionOf = (images: string): string => images.replace(/\.tar$/, '.json');
+
+/** Such as "+krill0.16.1" or "+krill0.17.0.given.5d41402a". It is empty for the patched Krill. */
+export function krillSuffix(images: string): string {
+  const { patches, builds } = JSON.parse(readFileSync(descriptionOf(images), 'utf8'));
+  // The version of a Debian package takes no hyphen.
+  return patches.krill.length > 0 ? '' : `+krill${builds.krill.replaceAll(/[+-]/g, '.')}`;
 }
 
 /**
@@ -45,12 +56,12 @@ export function releaseInputs(parts: Parts): string {
 export function packRelease(parts: Parts, output: string): void {
   const staging = mkdtempSync('dist/.release-');
   try {
-    const top = `krillmanager-${parts.version}`;
+    const top = `krillmanager-${parts.name}`;
     layOut(parts, join(staging, top));
     // The images are half of the archive and seldom change. So they are compressed once, and the
     // result is kept beside them. Compressed parts of a tar, joined in order, are a valid
     // compressed tar.
-    const images = `${parts.images}.${parts.version}.gz`;
+    const images = `${parts.images}.${parts.name}.gz`;
     if (!existsSync(images)) compress(staging, [`${top}/images.tar`], images);
     const others = readdirSync(join(staging, top)).filter((name) => name !== 'images.tar');
     compress(staging, others.map((name) => `${top}/${name}`).sort(), `${staging}/others`);
@@ -88,7 +99,7 @@ function layOut(parts: Parts, top: string): void {
   // Links instead of copies, because each file has a hundred megabytes. tar follows the links.
   symlinkSync(resolve(parts.executable), join(top, 'krillmanager'));
   symlinkSync(resolve(parts.images), join(top, 'images.tar'));
-  cpSync(parts.images.replace(/\.tar$/, '.json'), join(top, 'images.json'));
+  cpSync(descriptionOf(parts.images), join(top, 'images.json'));
   cpSync('templates', join(top, 'templates'), { recursive: true });
   cpSync('templates/units', join(top, 'units'), { recursive: true });
   cpSync('scripts/release/install', join(top, 'install'));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 /** SHA-256 of texts and file contents, in hexadecimal. */
 export function sha256(...parts: readonly (string | Buffer)[]): string {
@@ -23,7 +23,7 @@ export async function step(
   inputs: string,
   make: () => void | Promise<void>,
 ): Promise<void> {
-  const stamp = `dist/.inputs/${output.slice(output.lastIndexOf('/') + 1)}`;
+  const stamp = join(dirname(output), '.inputs', basename(output));
   const fresh = existsSync(output) && existsSync(stamp) && readFileSync(stamp, 'utf8') === inputs;
   const started = performance.now();
   if (!fresh) {

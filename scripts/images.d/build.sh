@@ -13,7 +13,7 @@ hash_of() {
 image_reference() {
   local name=$1 inputs
   inputs=$(hash_of docker/base docker/apt "docker/$name" scripts/images.d/base.sh
-    [ "$name" != krill ] || trial_suffix
+    [ "$name" != krill ] || { trial_suffix && build_name krill; }
     jq -c --arg name "$name" '[.base, .upstream[$name], .packages[$name]]' "$lock")
   echo "127.0.0.1:9/krillmanager/$name:$(sha256sum <<<"$inputs" | cut -c1-16)"
 }
@@ -65,11 +65,14 @@ provide_apt() {
 }
 
 build_image() {
-  local name=$1 context=$builder_dir/context/$1
+  local name=$1 context=$builder_dir/context/$1 patches=()
   mkdir -p "$context"
   jq -r --arg name "$name" '.packages[$name] | to_entries[] | "\(.key)=\(.value)"' "$lock" >"$context/packages"
-  [ "$name" != krill ] || krill_binaries "$context/bin"
-  docker_build "$name" "$(image_reference "$name")" \
+  if [ "$name" = krill ]; then
+    krill_binaries "$context/bin"
+    patches=(--build-arg "PATCHES=$(patch_names krill | paste -sd,)")
+  fi
+  docker_build "$name" "$(image_reference "$name")" "${patches[@]}" \
     --build-arg BASE=krillmanager/base --build-arg APT=krillmanager/apt \
     --build-arg http_proxy --build-arg https_proxy --build-arg no_proxy
 }
@@ -79,7 +82,9 @@ krill_binaries() {
   from=$(cargo_tool krill)
   mkdir -p "$1"
   for binary in krill krillc; do
-    strip --strip-all -o "$1/$binary" "$from/$binary"
+    cp "$from/$binary" "$1"
+    # Given programs keep their checksums.
+    [ "$krill_kind" = given ] || strip --strip-all "$1/$binary"
   done
 }
 
@@ -98,10 +103,10 @@ describe_images() {
   local name
   for name in $(image_names); do
     jq -n --arg key "$name" --arg value "$(image_reference "$name")" '{ key: $key, value: $value }'
-  done | jq -s --arg sha256 "$(sha256sum "$1" | cut -d' ' -f1)" --arg krill "$(pinned_upstream krill)" \
-    --argjson patches "$(patches_of krill | jq -Rn '[inputs | capture("/[0-9]+-(?<name>[^/]+)[.]patch$").name]')" \
+  done | jq -s --arg sha256 "$(sha256sum "$1" | cut -d' ' -f1)" --arg krill "$krill_version" \
+    --argjson patches "$(patch_names krill | jq -Rn '[inputs]')" --arg build "$(build_name krill)" \
     --argjson packages "$(installed_packages)" --arg trial "$(trial_suffix)" '{
       archive: "images.tar", sha256: $sha256, images: from_entries,
       versions: { krill: $krill, nginx: $packages.nginx, rsync: $packages.rsync },
-      patches: { krill: $patches }, packages: $packages } + if $trial == "" then {} else { trial: true } end'
+      patches: { krill: $patches }, builds: { krill: $build }, packages: $packages } + if $trial == "" then {} else { trial: true } end'
 }

@@ -6,6 +6,11 @@ pinned_upstream() {
   jq -er --arg name "$1" '.upstream[$name]' "$lock"
 }
 
+# shellcheck source=/dev/null
+source "$root/scripts/images.d/choose-krill.sh"
+
+version_of() { if [ "$1" = krill ]; then echo "$krill_version"; else pinned_upstream "$1"; fi; }
+
 rust_is_recent() {
   local version
   version=$(rustc --version 2>/dev/null | awk '{ print $2 }') || return 1
@@ -13,19 +18,25 @@ rust_is_recent() {
 }
 
 # The patches of a program, in the order in which they apply.
-patches_of() { find "$root/docker" -path "$root/docker/$1/patches/*.patch" | LC_ALL=C sort; }
+patches_of() {
+  [ "$1" != krill ] || [ "$krill_kind" = patched ] || return 0
+  find "$root/docker" -path "$root/docker/$1/patches/*.patch" | LC_ALL=C sort
+}
+
+patch_names() { patches_of "$1" | sed -E 's|.*/[0-9]+-(.+)[.]patch$|\1|'; }
 
 # Prints "0.16.1+3f2a9c1b" for a program with patches: another patch makes another build.
 build_name() {
   local patches
+  [ "$1$krill_kind" != krillgiven ] || { echo "$krill_version+given.$krill_hash" && return; }
   patches=$(patches_of "$1" | xargs --no-run-if-empty --delimiter='\n' cat)
-  echo "$(pinned_upstream "$1")${patches:++$(sha256sum <<<"$patches" | cut -c1-8)}"
+  echo "$(version_of "$1")${patches:++$(sha256sum <<<"$patches" | cut -c1-8)}"
 }
 
 # With KRILLMANAGER_TRIAL=1, Krill is compiled without optimisation, unless the machine has the
 # optimised one already. Prints the suffix that keeps all of such a build apart from a release.
 trial_suffix() {
-  [ "${KRILLMANAGER_TRIAL:-}" != 1 ] || [ -d "$cache/krill-$(build_name krill)" ] || echo -trial
+  [ "${KRILLMANAGER_TRIAL:-}" != 1 ] || [ "$krill_kind" = given ] || [ -d "$cache/krill-$(build_name krill)" ] || echo -trial
 }
 
 # patched_source NAME VERSION: prints a directory with the published source and our patches.
@@ -83,10 +94,11 @@ show_progress() {
   [ ! -t 2 ] || printf '\r\e[K' >&2
 }
 
-# Prints the directory that holds the binaries of NAME at its pinned version, building them if need be.
+# Prints the directory that holds the binaries of NAME, building them if need be.
 cargo_tool() {
   local name=$1 version built building
-  version=$(pinned_upstream "$name")
+  [ "$name$krill_kind" != krillgiven ] || { echo "$krill_given" && return; }
+  version=$(version_of "$name")
   built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building
   [ "$name" != krill ] || built+=$(trial_suffix)
   if [ ! -x "$built/bin/$name" ]; then

@@ -5,9 +5,9 @@ archive() { printf '%s' "$root"/dist/krillmanager-*.tar.gz; }
 # The release in dist/, e.g. 1.0.0-0123456789ab
 built_release() {
   local version sum
-  version=$(sed -n 's/.*"version": *"\([^"]*\)".*/\1/p' "$root/package.json" | head -1)
+  version=$(basename "$(archive)" .tar.gz)
   sum=$(sha256sum "$root/dist/krillmanager")
-  printf '%s-%s' "$version" "${sum:0:12}"
+  printf '%s-%s' "${version#krillmanager-}" "${sum:0:12}"
 }
 
 install_everywhere() {

@@ -11,11 +11,14 @@ interface ImageList {
   readonly packages?: Readonly<Record<string, string>>;
   /** Absent in releases whose Krill has none. */
   readonly patches?: { readonly krill: readonly string[] };
+  readonly builds?: { readonly krill: string };
 }
 
 export interface InstalledRelease extends Release {
   /** The names of our patches in Krill. */
   readonly krillPatches: readonly string[];
+  /** Such as 0.16.1, 0.16.1+3f2a9c1b or 0.17.0+given.5d41402a. Releases before 1.2.0 do not say it. */
+  readonly krillBuild?: string | undefined;
   /** The Debian packages in its images, with their versions. */
   readonly packages: Readonly<Record<string, string>>;
   /** The date of these packages. Earlier releases do not say it. */
@@ -43,6 +46,7 @@ export async function installedRelease(root: string = paths.release): Promise<In
       images: list.images,
       krillVersion: list.versions.krill,
       krillPatches: list.patches?.krill ?? [],
+      krillBuild: list.builds?.krill,
       packages: list.packages ?? {},
       refreshed,
       directory,
