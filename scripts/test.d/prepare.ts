@@ -28,6 +28,22 @@ export async function buildFor(suites: readonly Suite[], isFull: boolean): Promi
     const how = process.env['KRILLMANAGER_TRIAL'] === '1' ? [] : ['--optimised'];
     builds.push(['Krill', 'scripts/cargo-tool', ...how, 'krill']);
   }
+  if (anyNeeds(suites, 'unpatched')) {
+    const onHosts = suites.some(
+      ({ needs }) => needs.includes('unpatched') && needs.includes('hosts'),
+    );
+    const how = onHosts
+      ? ['scripts/build', '--output', 'dist/unpatched']
+      : ['scripts/cargo-tool', 'krill'];
+    // No suite times it.
+    builds.push([
+      'the unpatched Krill',
+      'env',
+      'KRILLMANAGER_TRIAL=1',
+      'KRILLMANAGER_KRILL=unpatched',
+      ...how,
+    ]);
+  }
   if (anyNeeds(suites, 'routinator'))
     builds.push(['Routinator', 'scripts/cargo-tool', 'routinator']);
   for (const commit of new Set(suites.flatMap((suite) => releasesOf(suite, isFull)))) {

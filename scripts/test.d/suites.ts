@@ -5,7 +5,9 @@ import { z } from 'zod';
 
 /** suites.yaml explains each field. */
 const row = z.strictObject({
-  needs: z.array(z.enum(['root', 'krill', 'hosts', 'vm', 'optimised', 'routinator', 'pebble'])),
+  needs: z.array(
+    z.enum(['root', 'krill', 'unpatched', 'hosts', 'vm', 'optimised', 'routinator', 'pebble']),
+  ),
   releases: z.array(z.string()).default([]),
   releasesIfFull: z.array(z.string()).default([]),
   minutes: z.number().nonnegative(),

@@ -1,7 +1,7 @@
 # All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if --ci leaves it out.
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
-#           optimised: the Krill of a release; routinator, pebble: these are compiled first
+#           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble: these are compiled first
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
@@ -98,6 +98,7 @@ reissue:
   proves: A real Krill is reverted, or runs 2 hours to 100 days ahead under libfaketime. rpki-client and Routinator follow with their caches, also from ten serials ahead and through a burst. A CA loses its directory
   paths:
     - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
+    - packages/krill-data/src/{manifests,reissue-manifests,store-lock}
     - docker/{krill,images.lock.json}
     - packages/{cli/src/commands/reissue,core/src/plan/plan-reissue}
 review-hold:
@@ -113,12 +114,20 @@ roas:
   paths:
     - packages/{cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
 suspended-child:
-  needs: [root, krill]
+  needs: [root, krill, unpatched]
   minutes: 2
   proves: A child that was suspended once keeps its certificate at its parent's key rollover or transfer, or gets it back
   paths:
     - packages/{supervisor/src/suspensions,krill-data/src/child-certificates}
     - docker/{krill,images.lock.json}
+unpatched:
+  needs: [root, krill, unpatched, routinator]
+  minutes: 1
+  proves: The supervisor repairs an unpatched Krill after a revert, after two manifests within a second, and after requests for unknown CAs
+  paths:
+    - packages/supervisor/src/{reissue,unpatched}
+    - packages/krill-data/src/{manifest,reissue-manifests,store-lock}
+    - docker/images.lock.json
 
 # The parts, on hosts
 
@@ -237,6 +246,14 @@ wizard:
 
 # Clusters
 
+any-krill:
+  needs: [hosts, unpatched]
+  minutes: 14
+  proves: "`upgrade` changes to [the unpatched Krill](which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
+  paths:
+    - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
+    - packages/{core/src/model/krill-capabilities,agent/src/tasks/krill-writes,host/src/brick/synchronous}
+    - scripts/images.d/{choose-krill,cargo-tool}
 bad-servers:
   needs: [hosts]
   minutes: 3

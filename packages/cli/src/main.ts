@@ -77,9 +77,18 @@ async function krillTrial(): Promise<number> {
   return (await import('@krillmanager/supervisor/trial/try-krill')).runKrillTrial();
 }
 
-/** `restore` starts this process in a container. */
-async function krillRehearsal(): Promise<number> {
-  return (await import('@krillmanager/supervisor/trial/rehearse-krill')).runKrillRehearsal();
+/** `restore` and `upgrade` start this process in a container. */
+async function krillRehearsal(argv: readonly string[]): Promise<number> {
+  return (await import('@krillmanager/supervisor/trial/rehearse-krill')).runKrillRehearsal(argv);
+}
+
+/** `upgrade` starts this process of the new release. Earlier releases rely on its output. */
+async function tryKrillOnCopy(): Promise<number> {
+  const { tryNewKrill } = await import('./upgrade/try-new-krill.ts');
+  const { contextOf } = await import('./run/context.ts');
+  const failure = await tryNewKrill(contextOf(await openMachine(), { json: true }));
+  output.stdout(JSON.stringify({ failure }));
+  return 0;
 }
 
 async function changeRelease(): Promise<number> {
@@ -134,6 +143,7 @@ const ownPrograms = new Map([
   ['krill-supervisor', krillSupervisor],
   ['krill-trial', krillTrial],
   ['krill-rehearsal', krillRehearsal],
+  ['try-new-krill', tryKrillOnCopy],
   ['change-release', changeRelease],
   ['upload-logs', uploadLogs],
   ['review-hold', reviewHold],

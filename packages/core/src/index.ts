@@ -38,6 +38,7 @@ export type { ClusterFault } from './model/fold-faults.ts';
 export * from './model/held-together.ts';
 export * from './model/held-update.ts';
 export * from './model/ip.ts';
+export * from './model/krill-capabilities.ts';
 export * from './model/next-steps.ts';
 export type * from './model/node-facts.ts';
 export * from './model/node-status.ts';

@@ -8,6 +8,7 @@ export { refusedFiles } from './brick/failed-writes.ts';
 export { markForHeal } from './brick/mark-for-heal.ts';
 export { ownBrick, readBrickIds } from './brick/own-brick.ts';
 export { brickPinger } from './brick/ping-brick.ts';
+export { synchronousDirectories } from './brick/synchronous-directories.ts';
 export { inspectCertificate, isSignedBy } from './certificates/certificate-names.ts';
 export { compareCertificates, isPair } from './certificates/compare-certificates.ts';
 export { describeCertificate } from './certificates/describe-chain.ts';
@@ -27,6 +28,7 @@ export {
 export { readCertificates, readPair, requireFit } from './certificates/read-pair.ts';
 export * from './facts/local-facts.ts';
 export { allListeningPorts, countConnections, unacknowledgedPeers } from './facts/net-tables.ts';
+export { countRetransmissions } from './facts/retransmissions.ts';
 export { filesBelow } from './files/files-below.ts';
 export {
   readGivenFile,

@@ -35,8 +35,8 @@ export function krillApi(send: KrillTransport) {
     /** Every CA issues a new manifest. */
     forcePublish: () => post('bulk/cas/force_publish'),
 
-    /** From our patch: new manifests with numbers above the clock, and no object that is not valid yet. */
-    reissue: (ca: string) => post(`cas/${ca}/reissue`),
+    /** Only with the capability `replacesPostdated`: replaces the objects that are not valid yet. */
+    replacePostdated: (ca: string) => post(`cas/${ca}/reissue`),
 
     addCa: (handle: string) => post('cas', { handle }),
     ca: (ca: string) => get<CaInfo>(`cas/${ca}`),

@@ -20,7 +20,8 @@ export {
 export { checkData } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { findEmptyFiles } from './empty-files.ts';
-export { readNotification, snapshotBytes } from './published-files.ts';
+export { readManifestDates } from './manifest-dates.ts';
+export { krillsRsyncTree, readNotification, snapshotBytes } from './published-files.ts';
 export {
   type CaConfiguration,
   type CertifiedKey,
@@ -28,6 +29,7 @@ export {
   readCaConfiguration,
   readCertifiedKeys,
 } from './read-ca.ts';
+export { isOutdated, outdateManifests, raiseAnchor, runTasksNow } from './reissue-manifests.ts';
 export { readRepository, readRepositoryUris } from './repository.ts';
 export { convertData } from './restore/convert-data.ts';
 export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
@@ -39,8 +41,10 @@ export { checkManifests } from './restore/raise-manifests.ts';
 export { type OpenSnapshot, openSnapshot, type SnapshotObject } from './snapshot-objects.ts';
 export { adoptRepository } from './start/adopt-repository.ts';
 export { prepareData } from './start/prepare-data.ts';
+export { dropStrayLocks } from './store-lock.ts';
 export {
   advanceTasks,
+  issuingTasks,
   publishedCa,
   readDumpFetch,
   readPendingPublishing,

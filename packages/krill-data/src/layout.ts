@@ -14,10 +14,13 @@ export const layout = {
   /** A test bed's trust anchor. */
   anchorProxy: 'ta_proxy',
   anchorSigner: 'ta_signer/ta',
+  tasks: 'tasks',
   pendingTasks: 'tasks/pending',
   runningTasks: 'tasks/running',
   /** When each CA last reached its parents and its repository. */
   contacts: 'status',
+  /** One directory for each store, and below it one for each entity. */
+  locks: '.locks',
   temporary: '.tmp',
   /** What Krill has published. krillsync reads it. */
   rrdp: 'repo/rrdp',

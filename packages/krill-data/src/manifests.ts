@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseStored, storedText } from './stored-json.ts';
+import { readStored } from './stored-json.ts';
 
 /** Number and times of the current manifest and CRL of one key. */
 const revision = z.object({ number: z.int(), this_update: z.string(), next_update: z.string() });
@@ -24,22 +24,40 @@ export interface Manifests {
 }
 
 /** The manifests in a CA's file below ca_objects. @throws UnknownData */
-export const parseCaManifests = (text: string, file: string): Manifests =>
-  manifestsIn(parseStored(text, caObjects, file));
+export function parseCaManifests(text: string, file: string): Manifests {
+  readStored(text, caObjects, file);
+  return findManifests(text);
+}
 
 /** The manifests in a command or snapshot of a trust anchor's signer. @throws UnknownData */
-export const parseAnchorManifests = (text: string, file: string): Manifests =>
-  manifestsIn(parseStored(text, z.object({}), file));
+export function parseAnchorManifests(text: string, file: string): Manifests {
+  readStored(text, z.object({}), file);
+  return findManifests(text);
+}
 
-const manifestsIn = (stored: object): Manifests => ({
-  revisions: [...revisionsBelow(stored)],
-  text: () => storedText(stored),
-});
-
-function* revisionsBelow(value: unknown): Iterable<Revision> {
-  if (typeof value !== 'object' || value === null) return;
-  for (const [key, each] of Object.entries(value)) {
-    if (key === 'revision' && revision.safeParse(each).success) yield each;
-    else yield* revisionsBelow(each);
+/**
+ * Parses only the revisions, and leaves all other bytes as they are. A CA's file may have hundreds of
+ * megabytes, and the supervisor has to renew its locks each second.
+ */
+export function findManifests(text: string): Manifests {
+  // The texts are at the even places, and the revisions between them.
+  const parts = text.split(/(?<="revision":\s?)(\{[^{}]*\})/);
+  const found = new Map<number, Revision>();
+  for (let at = 1; at < parts.length; at += 2) {
+    const value: unknown = JSON.parse(parts[at] ?? '');
+    if (revision.safeParse(value).success) found.set(at, value as Revision);
   }
+  const written = (part: string, at: number): string =>
+    found.has(at) ? JSON.stringify(found.get(at), null, 2) : part;
+  return { revisions: [...found.values()], text: () => parts.map(written).join('') };
+}
+
+/** No CA issues a manifest each millisecond. So the clock is above all numbers that were ever used. */
+export function raiseTo(revisions: readonly Revision[], least: number): void {
+  for (const each of revisions) each.number = Math.max(each.number, Math.ceil(least));
+}
+
+/** Krill renews a manifest some hours before the end that it has stored. */
+export function letEnd(revisions: readonly Revision[], atMs: number): void {
+  for (const each of revisions) each.next_update = new Date(atMs).toISOString();
 }

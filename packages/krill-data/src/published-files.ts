@@ -17,3 +17,6 @@ export async function snapshotBytes(data: string): Promise<number> {
   const file = path === null ? join(layout.repository, 'snapshot.json') : join(layout.rrdp, path);
   return (await stat(join(data, file)).catch(() => null))?.size ?? 0;
 }
+
+/** It begins at the repository's base URI. In a cluster, no service reads it. */
+export const krillsRsyncTree = (data: string): string => join(data, 'repo/rsync/current');

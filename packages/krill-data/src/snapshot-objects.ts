@@ -88,7 +88,8 @@ interface Line {
   end: number;
 }
 
-async function eachLine(
+/** Memory holds only the start of a line. */
+export async function eachLine(
   chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
   take: (line: Readonly<Line>) => void,
 ): Promise<void> {

@@ -36,9 +36,10 @@ export const readDumpFetch = async (data: string): Promise<number | undefined> =
     ({ kind }) => kind === 'refresh_bgp_announcements_info',
   )?.dueMs;
 
-/** These tasks issue the manifests that are due. */
-export const isIssuing = ({ kind }: Task): boolean =>
-  kind === 'all_cas_republish_if_needed' || kind === 'renew_testbed_ta';
+/** These tasks issue the manifests that are due: those of all CAs, and of a test bed's trust anchor. */
+export const issuingTasks = { cas: 'all_cas_republish_if_needed', anchor: 'renew_testbed_ta' };
+
+export const isIssuing = ({ kind }: Task): boolean => Object.values(issuingTasks).includes(kind);
 
 /** A task that is due later has failed. Krill repeats it after 5 minutes or an hour. */
 const soonMs = 120_000;

@@ -7,15 +7,18 @@ import { unless } from './abortable.ts';
 import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
+import { krillCapabilities } from './krill-capabilities.ts';
 import { krillEnvironment } from './krill-configuration.ts';
 import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
 import { PublisherGuard } from './publishers/publisher-guard.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
 import { type Refusal, RefusalAfterStart } from './refusal.ts';
+import { reissueCas } from './reissue/reissue-cas.ts';
 import { Reissuer } from './reissue/reissuer.ts';
 import type { Supervision, Task } from './supervision.ts';
 import { StaleSuspensions } from './suspensions/stale-suspensions.ts';
+import { StandIn } from './unpatched/stand-in.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
 import { watchHang } from './watch-hang.ts';
@@ -52,11 +55,14 @@ export async function runKrill(
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const publishes = task.settings.krill.mode !== 'third-party';
-  const reissuer = new Reissuer({ ...supervision, publishes }, over);
+  const can = krillCapabilities();
+  const reissue = reissueCas({ ...supervision, can }, over);
+  const reissuer = new Reissuer({ ...supervision, publishes, reissue }, over);
   const publishers = new PublisherGuard({ ...supervision, ...task }, over);
-  const suspensions = new StaleSuspensions(supervision, over);
+  const suspensions = new StaleSuspensions({ ...supervision, can }, over);
+  const standIn = new StandIn({ ...supervision, publishes, can }, over);
   const watched = watchKrill(supervision, task, over, async () => {
-    const found = [reissuer.findings, suspensions.findings, publishers.findings];
+    const found = [reissuer.findings, suspensions.findings, publishers.findings, standIn.findings];
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
     return { faults: found.flatMap((each) => each.faults), notes };
   });
@@ -64,15 +70,22 @@ export async function runKrill(
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
   else krill.stop();
-  const caWatched = failure === undefined ? watchCa(supervision, task.settings.krill, over) : null;
-  const reissued = failure === undefined ? reissuer.run(supervision.lookEveryMs) : null;
-  const guarded = failure === undefined ? publishers.run(supervision.lookEveryMs / 4) : null;
-  const repaired = failure === undefined ? suspensions.run(supervision.lookEveryMs) : null;
+  const everyMs = supervision.lookEveryMs;
+  const attendants =
+    failure === undefined
+      ? [
+          watchCa(supervision, task.settings.krill, over),
+          reissuer.run(everyMs),
+          publishers.run(everyMs / 4),
+          suspensions.run(everyMs),
+          standIn.run(everyMs / 4),
+        ]
+      : [];
   const { code, how: exit } = await krill.ended;
   keeper.lost.throwIfAborted();
   if (failure !== undefined) throw unfinished(failure, task);
   const how = (await hung) ? killedForHang : exit;
-  await Promise.all([watched, caWatched, reissued, repaired, guarded]);
+  await Promise.all([watched, ...attendants]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;

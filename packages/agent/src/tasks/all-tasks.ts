@@ -19,6 +19,7 @@ import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
 import { checkKrillReport } from './krill-report.ts';
 import { recordKrillSeen } from './krill-seen.ts';
+import { syncKrillWrites } from './krill-writes.ts';
 import { keepLink } from './link.ts';
 import { copyLogs, countRequests, rotateLogs } from './logs.ts';
 import { resolveOrigins } from './origins.ts';
@@ -76,6 +77,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   backupTasks,
   checkAccounts,
   checkSettings,
+  syncKrillWrites,
   checkKrillFiles,
   checkKrillMemory,
   checkKrillReport,

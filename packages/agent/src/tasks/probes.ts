@@ -1,4 +1,5 @@
-import { minuteMs, paths } from '@krillmanager/core';
+import { join } from 'node:path';
+import { capabilitiesOf, minuteMs, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   applyClusterPorts,
@@ -13,6 +14,7 @@ import {
   resolveName,
   runCommand,
   syncGlusterdWrites,
+  synchronousDirectories,
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { askPeer, httpAgents } from '@krillmanager/node/agents-client';
@@ -22,6 +24,7 @@ import { requestCounts } from '@krillmanager/node/logs/request-counts';
 import { type Machine, ourselves } from '@krillmanager/node/machine';
 import { hasFreshTroubles, servedBelow } from '@krillmanager/node/read-reports';
 import { installationOf } from '@krillmanager/node/release/installation';
+import { installedRelease } from '@krillmanager/node/release/installed-release';
 import { tcpAnswers, tcpReaches } from '@krillmanager/node/tcp-answers';
 import { missingFiles } from '@krillmanager/node/trial/missing-files';
 
@@ -44,6 +47,8 @@ export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown
   installationOf,
   uploadBackups,
   syncGlusterdWrites,
+  krillCan: async () => capabilitiesOf((await installedRelease()).krillPatches),
+  krillOnBrick: synchronousDirectories(join(paths.brick, onVolume.krill)),
   rotateLogs: logRotation(machine),
   requests: requestCounts(machine.clock),
   firewall: {

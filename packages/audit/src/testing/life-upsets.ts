@@ -4,9 +4,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { minuteMs } from '@krillmanager/core';
 import { prepareData, readNotification } from '@krillmanager/krill-data';
+import { krillCapabilities } from '@krillmanager/supervisor/krill-capabilities';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
 import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
+import { reissueCas } from '@krillmanager/supervisor/reissue/reissue-cas';
 import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
 import { Reissuer } from '@krillmanager/supervisor/reissue/reissuer';
 import { StaleSuspensions } from '@krillmanager/supervisor/suspensions/stale-suspensions';
@@ -33,7 +35,7 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
   const { dir, ours, settle } = krills;
   const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
   for (const file of [places.clock, places.reissue]) mkdirSync(dirname(file), { recursive: true });
-  const supervision = { places, api: ours.api, say: () => undefined };
+  const supervision = { places, api: ours.api, can: krillCapabilities(), say: () => undefined };
   const guard = new PublisherGuard({ ...supervision, settings: ours.settings, delayMs: 0 }, never);
   let suspensions = new StaleSuspensions(supervision, never);
   const customer = await OutsidePublisher.add(ours.socket, 'customer');
@@ -98,7 +100,8 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
     });
     if (life.below(2) === 0) await node.lookAtTrouble();
     suspensions = new StaleSuspensions(supervision, never);
-    await new Reissuer({ ...supervision, publishes: true }, never).look();
+    const reissue = reissueCas(supervision, never);
+    await new Reissuer({ ...supervision, publishes: true, reissue }, never).look();
     life.addRoas('top', 1);
     return `validators were ${lost.length} serials ahead`;
   }

@@ -17,6 +17,7 @@ import {
   writable,
 } from '@krillmanager/core';
 import { orWhenMissing, runContainer, systemClock, withWorkDirectory } from '@krillmanager/host';
+import { krillsRsyncTree } from '@krillmanager/krill-data';
 import { servedBelow } from '@krillmanager/node/read-reports';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
 import { awaitTree } from './await-tree.ts';
@@ -26,23 +27,26 @@ interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
   readonly fromOwnCopy: boolean;
   /** What other repositories have answered since this time is not fetched again. */
   readonly cachedSinceMs: number;
+  /** Another data directory. It is audited against the rsync tree that Krill has written there. */
+  readonly copy?: string;
 }
 
 /** Audits Krill's data against what this server serves, and what other repositories publish. */
 export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
-  (settings: ClusterSettings, { fromOwnCopy, cachedSinceMs, ...asked }: Asked) =>
+  (settings: ClusterSettings, { fromOwnCopy, cachedSinceMs, copy, ...asked }: Asked) =>
     withWorkDirectory(paths.state, async (work) => {
-      const data = join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
+      const data = copy ?? join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
       if ((await orWhenMissing(null, realpath(data))) === null) {
         throw new UserError("Krill's data cannot be read here", {
           hint: 'see "krillmanager status"',
         });
       }
+      const own = await ownRepository(settings);
       return auditCas({
         ...asked,
         data,
-        own: await ownRepository(settings),
+        own: own && copy ? { ...own, tree: krillsRsyncTree(copy), outdated: null } : own,
         shell: rsyncContainer(containers, join(work, 'fetched')),
         validator: validatorContainer(containers, join(work, 'judged')),
         cache: { file: join(paths.local, 'audit-cache'), sinceMs: cachedSinceMs },

@@ -1,10 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { count, reissueOnly, timeText } from '@krillmanager/core';
+import { capabilitiesOf, count, reissueOnly, timeText } from '@krillmanager/core';
 import { countReissued, type Manifests } from '../restore/count-reissued.ts';
 import { describeOthers } from '../restore/describe-others.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
+
+const keepsPostdated =
+  'This Krill keeps objects that it has signed with a clock that was ahead. If "krillmanager audit" finds one, roll the key of its CA.';
 
 /** Makes relying parties and parents accept Krill's data, after the servers or their clock went back. */
 export async function reissueCommand(context: Context): Promise<number> {
@@ -39,7 +42,13 @@ export async function reissueCommand(context: Context): Promise<number> {
       const cas = await countReissued(before, machine);
       const done = `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
       const goesOn = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
-      const lines = [done, ...(cas.left > 0 ? [goesOn] : []), ...toTell];
+      const { replacesPostdated } = capabilitiesOf((await machine.release()).krillPatches);
+      const lines = [
+        done,
+        ...(cas.left > 0 ? [goesOn] : []),
+        ...(replacesPostdated ? [] : [keepsPostdated]),
+        ...toTell,
+      ];
       print({ event: 'finished', ok: true, steps, others, cas }, `${lines.join('\n')}\n`);
     },
   });

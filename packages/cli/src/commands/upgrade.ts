@@ -14,7 +14,9 @@ import {
   UserError,
   usageError,
   type WantedRelease,
+  whichKrillPage,
 } from '@krillmanager/core';
+import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
@@ -70,6 +72,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     const { release: to, krillVersion } = release;
     const before = settings.release === to ? releaseBefore(own, [to], to) : settings.release;
     const schema = await machine.schemaOf(release.directory);
+    await tryOtherKrill(context, release);
     return install(context, {
       settings,
       wanted: { to, sha256, file, schema },
@@ -82,12 +85,14 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
 /** The services of all nodes take the installed release, also after a package was installed. */
 async function followRelease(context: Context): Promise<number> {
   const { machine, print } = context;
-  const { release, krillVersion } = await machine.release();
+  const installed = await machine.release();
+  const { release, krillVersion } = installed;
   const own = await ownStatus(machine.agents).catch(() => null);
   // "upgrade FILE" has asked, and has made a backup.
   const isAsked = own?.installation?.change?.to === release;
   const present = isAsked ? null : await machine.krillData.version().catch(() => null);
   const isOther = present !== null && present !== krillVersion;
+  if (isOther) await tryOtherKrill(context, installed);
   return changeCluster(context, {
     name: 'upgrade',
     scope: isOther ? afterBackup(everything) : everything,
@@ -149,6 +154,20 @@ const converted = (cause: Error, release: string, { backup }: ClusterSettings): 
       cause,
     },
   );
+
+/** @throws UserError if another version of Krill does not work with a copy of the data */
+async function tryOtherKrill({ machine, say }: Context, release: InstalledRelease): Promise<void> {
+  const { krillVersion, krillBuild, directory } = release;
+  const present = await machine.krillData.version();
+  // A release that does not name its build has no trial.
+  if (present === null || present === krillVersion || krillBuild === undefined) return;
+  say(`Trying Krill ${krillVersion} on a copy of the data …`);
+  const failure = await machine.tryKrillOf(directory);
+  if (failure === null) return;
+  throw new UserError(`Krill ${krillVersion} has failed its trial, at ${failure}`, {
+    hint: `nothing was changed, and the data stays that of Krill ${present}; see ${whichKrillPage}`,
+  });
+}
 
 /** Krill may change its data, so that an earlier version cannot read it. */
 async function confirmKrill({ confirm }: Context, present: string, krillVersion: string) {

@@ -10,7 +10,6 @@ import {
   onVolume,
   paths,
   printable,
-  type Release,
   readable,
   releaseDir,
   tmpfs,
@@ -29,15 +28,19 @@ import {
   type OpenedBackup,
 } from '@krillmanager/krill-data';
 import type { Machine } from '@krillmanager/node/machine';
-import { installedRelease } from '@krillmanager/node/release/installed-release';
+import {
+  type InstalledRelease,
+  installedRelease,
+} from '@krillmanager/node/release/installed-release';
 import { imagesToLoad, loadImages } from '@krillmanager/node/release/load-images';
 import { tryKrillOffline } from '@krillmanager/node/trial/try-krill-offline';
 import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
 
 type Ports = Pick<Machine, 'containers' | 'local' | 'clock'>;
 
-async function loadedRelease(ports: Ports): Promise<Release> {
-  const release = await installedRelease();
+/** @param directory of a release that is not installed yet */
+export async function loadedRelease(ports: Ports, directory?: string): Promise<InstalledRelease> {
+  const release = await installedRelease(directory);
   // Before `init`, no agent has loaded Krill's image.
   const missing = await imagesToLoad([release.images.krill], ports);
   const all = Object.values(release.images);
@@ -65,11 +68,12 @@ export const rehearseHere =
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
-    const { refusal, warnings } = await runKrill(
+    const { refusal, warnings } = await runRehearsal(
       { ...backup, data: copy },
       settings,
       release,
       containers,
+      'start',
     );
     await rm(copy, { recursive: true });
     if (refusal !== null) {
@@ -89,26 +93,30 @@ export const rehearseHere =
     };
   };
 
-async function runKrill(
+/** @param how `exercise` also changes the data, and keeps Krill's rsync tree */
+export async function runRehearsal(
   { data, trustAnchor }: OpenedBackup,
   settings: ClusterSettings,
-  release: Release,
+  release: InstalledRelease,
   containers: Containers,
+  how: 'start' | 'exercise',
 ): Promise<Rehearsal> {
   await mkdir(trustAnchor, { recursive: true });
+  // Krill syncs each file of its rsync tree, at every serial.
+  const treeBytes = settings.limits.krillRsyncTreeMiB * mebibyte;
+  const rsyncTree = tmpfs(`${rehearsalPlaces.data}/repo/rsync`, treeBytes);
   const spec = {
     ...krillSpec(release, '', settings),
     name: `krill-rehearsal-${process.pid}`,
-    argv: [executable(release), 'krill-rehearsal'],
+    argv: [executable(release), 'krill-rehearsal', how],
     // The unpacked files belong to root.
     user: '0:0',
     mounts: [
       writable(data, rehearsalPlaces.data),
       writable(trustAnchor, rehearsalPlaces.trustAnchor),
-      readable(releaseDir(release)),
+      readable(release.directory, releaseDir(release)),
       tmpfs(rehearsalPlaces.work),
-      // Krill syncs each file of its rsync tree, at every serial.
-      tmpfs(`${rehearsalPlaces.data}/repo/rsync`, settings.limits.krillRsyncTreeMiB * mebibyte),
+      ...(how === 'start' ? [rsyncTree] : []),
     ],
     isOffline: true,
     health: null,

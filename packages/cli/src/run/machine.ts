@@ -58,7 +58,7 @@ import { readManifests } from '../restore/count-reissued.ts';
 import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
 import { rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
-import { knowsCommand, runInstalled, schemaOf } from '../upgrade/run-installed.ts';
+import { knowsCommand, runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
 
 /** Standard output or standard error. Only a terminal has columns. */
 export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -174,6 +174,7 @@ function openParts(machine: Machine) {
     release: installedRelease,
     openRelease,
     schemaOf,
+    tryKrillOf,
     installed: { knowsCommand, run: runInstalled },
     copyToVolume: (file: string, path: string) =>
       copyDurably(file, join(paths.volume, path), rootOnly),

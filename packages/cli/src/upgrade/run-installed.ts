@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { paths, UserError } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
@@ -43,4 +44,13 @@ export async function schemaOf(directory: string): Promise<object> {
       cause,
     });
   }
+}
+
+/** Lets the release in this directory try its Krill on a copy of the data. @returns what has failed */
+export async function tryKrillOf(directory: string): Promise<string | null> {
+  const program = join(directory, 'krillmanager');
+  const running = spawn(program, ['try-new-krill'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const [said, [code, signal]] = await Promise.all([text(running.stdout), once(running, 'close')]);
+  if (code !== 0) return `the trial has ended with ${signal ?? `exit code ${code}`}`;
+  return (JSON.parse(said) as { readonly failure: string | null }).failure;
 }

@@ -4,7 +4,13 @@ import { reissuePace } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
-import { parseAnchorManifests, parseCaManifests, type Revision } from '../manifests.ts';
+import {
+  letEnd,
+  parseAnchorManifests,
+  parseCaManifests,
+  type Revision,
+  raiseTo,
+} from '../manifests.ts';
 import { UnknownData } from '../stored-json.ts';
 import { isIssuing, readPending } from '../tasks.ts';
 
@@ -39,11 +45,9 @@ export async function raiseManifests(
 ): Promise<void> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
-    for (const revision of revisions) {
-      // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
-      const jumped = revision.number + mostPerSecond * seconds;
-      revision.number = Math.max(jumped, Math.ceil(nowMs), least);
-    }
+    for (const revision of revisions) revision.number += mostPerSecond * seconds;
+    // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
+    raiseTo(revisions, Math.max(nowMs, least));
   };
   const cas = new Set(await listCas(data));
   // Those that are known to be outdated take the first turns, and the others the last.
@@ -107,10 +111,6 @@ function followDates(revisions: readonly Revision[], served: readonly Revision[]
         revision.this_update = this_update;
     }
   }
-}
-
-function letEnd(revisions: readonly Revision[], atMs: number): void {
-  for (const revision of revisions) revision.next_update = new Date(atMs).toISOString();
 }
 
 const filesIn = async (data: string, directory: string): Promise<readonly string[]> =>

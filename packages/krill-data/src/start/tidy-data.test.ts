@@ -71,6 +71,13 @@ test('only an entity without any file is removed', async () => {
   expect((await readdir(join(data, 'signers'))).toSorted()).toEqual(['odd', 'version']);
 });
 
+test('the directory of a CA that was never stored is removed', async () => {
+  for (const ca of ['empty', 'new']) await mkdir(join(data, 'cas', ca), { recursive: true });
+  await writeFile(join(data, 'cas/new/command-0.json'), '{}');
+  await dropEmptyEntities(data);
+  expect(await readdir(join(data, 'cas'))).toEqual(['new']);
+});
+
 test('contacts that cannot be moved away do not stop the start', async () => {
   await heardOf(101);
   await rm(join(data, '.tmp'), { recursive: true });

@@ -2,9 +2,10 @@ import { opendir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { snapshotPath } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
+import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 
-/** Stores with a directory for each entity. Krill itself repairs `cas`, which may have thousands. */
+/** Stores with a directory for each entity, beside `cas`. */
 const entityStores = ['signers', 'properties', 'pubd', 'pubd_objects', 'ta_proxy', 'ta_signer'];
 
 /**
@@ -19,7 +20,19 @@ export async function dropEmptyEntities(data: string): Promise<void> {
     }
   };
   // Krill may well run with a directory that cannot be read or removed.
-  await Promise.allSettled(entityStores.map((store) => dropIn(join(data, store))));
+  await Promise.allSettled([
+    ...entityStores.map((store) => dropIn(join(data, store))),
+    dropEmptyCas(data),
+  ]);
+}
+
+/** There may be thousands of CAs. One that has objects has had commands, so it is not opened. */
+async function dropEmptyCas(data: string): Promise<void> {
+  const objects = new Set(await orWhenMissing([], readdir(join(data, layout.caObjects))));
+  for (const ca of await listCas(data)) {
+    const path = join(data, layout.cas, ca);
+    if (!objects.has(`${ca}.json`) && (await isEmpty(path))) await rmdir(path);
+  }
 }
 
 /** A signer has a file for each key that it ever made, so only one entry is read. */

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { ReissueRecord } from '@krillmanager/core';
 import { reissueSchema } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
+import { raiseAnchor } from '@krillmanager/krill-data';
 import type { Places } from '../paths.ts';
 import { readGuarded } from '../records.ts';
 import { Refusal } from '../refusal.ts';
@@ -29,4 +30,5 @@ export async function recordColdStart(places: Places, wanted: AbortSignal): Prom
   const record = await readReissue(places);
   const because = record.because ?? 'boot';
   await writeReissue(places, { ...record, because, needsSession: true }, wanted);
+  await raiseAnchor(places.data, Date.now(), wanted);
 }

@@ -29,7 +29,6 @@ function krillWith(count: number, publishes = true) {
   };
   const calls: string[] = [];
   const api = apiWith(async (path, method) => {
-    if (path.includes(`/${state.failing}/`)) return null;
     if (method === 'POST') calls.push(path.replace(/^.api.v1.\w+./, ''));
     if (path.endsWith('session_reset')) {
       [state.serialAtMs, state.session] = [Date.now(), state.session + 1];
@@ -38,7 +37,13 @@ function krillWith(count: number, publishes = true) {
     const { cas, session, serialAtMs } = state;
     return Buffer.from(JSON.stringify({ cas, session, last_update: new Date(serialAtMs) }));
   });
-  const start = () => new Reissuer({ places, api, publishes, say: () => undefined }, never);
+  const reissue = async (cas: readonly string[]) => {
+    calls.push(...cas.filter((ca) => ca !== state.failing).map((ca) => `${ca}/reissue`));
+    const failed = cas.filter((ca) => ca === state.failing);
+    return new Map(failed.map((ca) => [ca, new Error(`${ca} cannot sign`)]));
+  };
+  const start = () =>
+    new Reissuer({ places, api, publishes, reissue, say: () => undefined }, never);
   let reissuer = start();
   const clockIs = (state: ClockState, jumpedMs = 0) =>
     put(places.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });

@@ -17,6 +17,7 @@ import { lateLooks } from '../policy.ts';
 import { readGuarded } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 import { clockOffsetMs, isSynchronised } from './clock.ts';
+import { anchor, type ReissueCas } from './reissue-cas.ts';
 import { readReissue, writeReissue } from './reissue-record.ts';
 
 /** The clocks of two nodes may differ this much. */
@@ -34,6 +35,7 @@ const retriesPerLook = 5;
 interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
   /** It has its own repository. */
   readonly publishes: boolean;
+  readonly reissue: ReissueCas;
 }
 
 interface Round {
@@ -172,17 +174,11 @@ export class Reissuer {
   async #continueRound(round: Round, nowMs: number): Promise<void> {
     const [present, beganMs] = [await this.#listCas(), performance.now()];
     const due = nowMs < round.dueMs ? [] : [...round.left].slice(0, reissuePace.cas);
-    const errors: unknown[] = [];
-    for (const ca of new Set([...due, ...[...this.#failed].slice(0, retriesPerLook)])) {
-      if (this.#over.aborted || !(await this.#trustsClock())) return;
-      if (due.includes(ca)) round.left.delete(ca);
-      this.#failed.delete(ca);
-      if (!present.has(ca)) continue;
-      await this.#reissue(ca, round).catch((error: unknown) => {
-        this.#failed.add(ca);
-        errors.push(error);
-      });
-    }
+    const turn = new Set([...due, ...[...this.#failed].slice(0, retriesPerLook)]);
+    const errors = await this.#reissue([...turn.intersection(present)], round);
+    for (const ca of due) round.left.delete(ca);
+    for (const ca of turn) this.#failed.delete(ca);
+    for (const ca of errors.keys()) this.#failed.add(ca);
     if (due.length > 0) round.dueMs = nowMs + reissuePace.everyMs;
     if (this.#order !== null) await this.#store({ order: this.#order.id });
     if (round.left.size === 0 && !round.isRepeat) {
@@ -193,16 +189,21 @@ export class Reissuer {
       this.#round = null;
       this.#krill.say('all manifests are reissued');
     }
-    if (errors.length > 0) throw errors[0];
+    if (errors.size > 0) throw errors.values().next().value;
     this.#failure = null;
   }
 
-  async #reissue(ca: string, { isRepeat }: Round): Promise<void> {
-    const { api } = this.#krill;
-    await api.reissue(ca);
-    // Its own certificate may be postdated, too.
-    if (this.#record.because !== 'boot' && !isRepeat && ca !== anchor)
-      await api.sync(ca, 'parents');
+  async #reissue(cas: readonly string[], { isRepeat }: Round) {
+    const { api, reissue } = this.#krill;
+    const requireClock = async (): Promise<void> => {
+      if (!(await this.#trustsClock())) throw new Error('the clock has jumped');
+    };
+    const errors = new Map(cas.length === 0 ? [] : await reissue(cas, requireClock));
+    if (this.#record.because === 'boot' || isRepeat) return errors;
+    // Their own certificates may be postdated, too.
+    for (const ca of cas.filter((each) => each !== anchor && !errors.has(each)))
+      await api.sync(ca, 'parents').catch((error: unknown) => errors.set(ca, error));
+    return errors;
   }
 
   async #listCas(): Promise<Set<string>> {
@@ -216,9 +217,6 @@ export class Reissuer {
     this.#record = record;
   }
 }
-
-/** The trust anchor of a test bed. Without one, Krill ignores the call. */
-const anchor = 'ta';
 
 type Reason = NonNullable<ReissueRecord['because']>;
 

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Fault, fault, messageOf } from '@krillmanager/core';
+import { type Fault, fault, type KrillCapabilities, messageOf } from '@krillmanager/core';
 import { ChildCertificates, type StaleSuspension } from '@krillmanager/krill-data';
 import { unless } from '../abortable.ts';
 import { lateLooks } from '../policy.ts';
@@ -14,15 +14,19 @@ interface Left extends StaleSuspension {
   readonly obstacle: Obstacle;
 }
 
+interface Krill extends Repairer {
+  readonly can: Pick<KrillCapabilities, 'keepsUnsuspended'>;
+}
+
 const seeLog = 'see "krillmanager logs krill"';
 
 /**
  * Krill 0.16 keeps the suspended certificate of a child that it unsuspends. At the parent's next key
  * rollover or loss of resources, that one replaces the published one. This finds such children, and
- * repairs them through the API.
+ * repairs them through the API. Our patch prevents the loss, but an earlier Krill may have caused it.
  */
 export class StaleSuspensions {
-  readonly #krill: Repairer;
+  readonly #krill: Krill;
   readonly #over: AbortSignal;
   readonly #parents = new Map<string, ChildCertificates>();
   /** The CA that was asked longest ago comes first. */
@@ -32,7 +36,7 @@ export class StaleSuspensions {
   #interrupted: string | null = null;
 
   /** @param over aborts when Krill has exited */
-  constructor(krill: Repairer, over: AbortSignal) {
+  constructor(krill: Krill, over: AbortSignal) {
     this.#krill = krill;
     this.#over = over;
   }
@@ -107,7 +111,7 @@ export class StaleSuspensions {
   async #repairChildren(ca: string, certificates: ChildCertificates, budget: { repairs: number }) {
     const left: Left[] = [];
     // A child that gets its certificate back is at risk again.
-    for (const isLost of [true, false]) {
+    for (const isLost of this.#krill.can.keepsUnsuspended ? [true] : [true, false]) {
       for (const stale of await certificates.findStale()) {
         if (stale.isLost !== isLost || (!isLost && budget.repairs === 0)) continue;
         this.#over.throwIfAborted();

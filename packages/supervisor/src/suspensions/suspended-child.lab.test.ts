@@ -5,10 +5,14 @@ import { type KrillTransport, krillApi, overSocket } from '@krillmanager/krill-a
 import { ChildCertificates, readCertifiedKeys } from '@krillmanager/krill-data';
 import { placesBelow } from '../paths.ts';
 import { patienceMs } from '../testing/killable.ts';
+import { krillBuild } from '../testing/krill-build.ts';
 import { LoneKrill } from '../testing/lone-krill.ts';
 import { StaleSuspensions } from './stale-suspensions.ts';
 
 // Each test begins with a child that was suspended and unsuspended. Its parent has 10.0.0.0/24.
+// Krill is unpatched, unless a test says otherwise.
+
+const unpatched = `${krillBuild('unpatched').programs}/krill`;
 
 let original: LoneKrill;
 let krill: LoneKrill;
@@ -35,6 +39,7 @@ const adopt = (by: string, ca: string, prefix: string) =>
 beforeAll(async () => {
   original = await LoneKrill.prepare();
   krill = original;
+  krill.program = unpatched;
   await krill.restart();
   await run(`parents remove --ca ${child} --parent testbed`);
   await adopt(parent, child, '10.0.0.0/24');
@@ -43,6 +48,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   krill = await LoneKrill.prepare(original);
+  krill.program = unpatched;
   await krill.restart();
 });
 afterEach(() => krill.remove());
@@ -54,7 +60,8 @@ const recordFile = () => `${krill.root}/child-repair.json`;
 function supervisor(through = (send: KrillTransport) => send) {
   const places = { ...placesBelow(krill.root), data: krill.data, childRepair: recordFile() };
   const api = krillApi(through(overSocket(krill.socket, patienceMs)));
-  const suspensions = new StaleSuspensions({ places, api, say: () => undefined }, never);
+  const can = { keepsUnsuspended: krill.program !== unpatched };
+  const suspensions = new StaleSuspensions({ places, api, can, say: () => undefined }, never);
   return async () => {
     await suspensions.look();
     await krill.rests();
@@ -96,6 +103,15 @@ test.each(events)('the child keeps its certificate at %s', async (_, event) => {
   const count = commands();
   expect([await look(), commands()]).toEqual([nothing, count]);
   expect(await krill.read('bulk/cas/issues')).toEqual({ cas: {} });
+});
+
+test.each(events)('the patched Krill needs no repair before %s', async (_, event) => {
+  krill.program = 'krill';
+  await krill.restart();
+  const count = commands();
+  expect([await supervisor()(), commands()]).toEqual([nothing, count]);
+  await event();
+  expect(await isCertified()).toBe(true);
 });
 
 // If the first expectation fails, Krill has repaired its fault, and this folder can go.

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { quickKeys } from '../../../testkit/src/registry/quick-keys.ts';
 import { runProgram } from '../../../testkit/src/run-program.ts';
+import { krillBuild } from './krill-build.ts';
 import { compileCache } from './staged-supervisor.ts';
 
-const cargoTool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
-/** Another directory with krill and krillc shows what a Krill without our patches does. */
-export const programs =
-  process.env['KRILL_PROGRAMS'] ?? execFileSync(cargoTool, ['krill'], { encoding: 'utf8' }).trim();
+/** KRILLMANAGER_KRILL shows what another Krill does. */
+const built = krillBuild();
+export const { programs } = built;
 /** The first start of a test bed makes some forty keys, and the machine may be busy. */
 export const patienceMs = 300_000;
 
@@ -42,6 +42,7 @@ export function startKillable(root: string, argv: readonly string[]) {
     env: {
       PATH: `${root}/bin:${programs}:${process.env['PATH']}`,
       KILL_AT_WRITE: order,
+      ...built.environment,
       ...socketOf(root),
       ...compileCache,
     },

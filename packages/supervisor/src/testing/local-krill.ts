@@ -9,12 +9,12 @@ import { quickKeys } from '../../../testkit/src/registry/quick-keys.ts';
 import { awaitAnswer } from '../initialise.ts';
 import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
 import { startKrill } from '../krill-process.ts';
-
-const tool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
+import { krillBuild } from './krill-build.ts';
 
 /** Puts the real Krill into this process's PATH. Its keys are good for tests only. */
-export function useRealKrill(): void {
-  const programs = execFileSync(tool, ['krill'], { encoding: 'utf8' }).trim();
+export function useRealKrill(which?: 'unpatched'): void {
+  const { programs, environment } = krillBuild(which);
+  Object.assign(process.env, environment);
   process.env['PATH'] = `${programs}:${process.env['PATH']}`;
   process.env['LD_PRELOAD'] = quickKeys();
 }

@@ -37,6 +37,8 @@ export class LoneKrill {
   readonly data: string;
   readonly socket: string;
   process!: Killable;
+  /** For the next start. */
+  program = 'krill';
 
   private constructor(root: string) {
     this.root = root;
@@ -61,7 +63,7 @@ export class LoneKrill {
     await rm(join(data, 'repo/rsync'), { recursive: true, force: true });
     const wanted = new AbortController().signal;
     await prepareData(data, { publishes: true, suspends: false }, wanted);
-    this.process = startKillable(root, ['krill', '-c', join(root, 'krill.conf')]);
+    this.process = startKillable(root, [this.program, '-c', join(root, 'krill.conf')]);
     if (!(await this.rests())) throw new Error(`Krill has exited: ${this.process.said()}`);
   }
 

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { dataPatches } from '@krillmanager/core';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 
 const supervisor = fileURLToPath(new URL('./stage-supervisor.ts', import.meta.url));
@@ -21,7 +22,7 @@ export class StagedSupervisor {
     const flags = ['--disable-warning=ExperimentalWarning'];
     const path = `${join(root, 'bin')}:${process.env['PATH']}`;
     this.process = spawn(process.execPath, [...flags, supervisor, root, clusterId], {
-      env: { PATH: path, ...compileCache },
+      env: { PATH: path, KRILLMANAGER_KRILL_PATCHES: dataPatches.join(), ...compileCache },
       stdio: ['ignore', 'inherit', 'pipe'],
     });
     this.process.stderr?.on('data', (chunk: Buffer) => {

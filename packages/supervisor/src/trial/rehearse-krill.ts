@@ -11,12 +11,15 @@ import { unless } from '../abortable.ts';
 import { awaitAnswer, keepTrustAnchor } from '../initialise.ts';
 import { krillKeys } from '../krill-configuration.ts';
 import { startKrill } from '../krill-process.ts';
+import { exerciseKrill } from './exercise-krill.ts';
 
 export interface Rehearsal {
   /** Why this data cannot work; null if it does. */
   readonly refusal: string | null;
   /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
   readonly warnings: readonly string[];
+  /** After an exercise: the CA that has got a ROA. */
+  readonly withRoa?: string | null;
 }
 
 /** As the container of a rehearsal sees them. */
@@ -29,10 +32,12 @@ export const rehearsalPlaces = {
 /**
  * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish.
  * The caller keeps it from the network, because it would talk to the real parents.
+ * @param exercises see `exerciseKrill`
  */
 export async function rehearseKrill(
   settings: ClusterSettings,
   { data, trustAnchor, work }: typeof rehearsalPlaces,
+  exercises = false,
 ): Promise<Rehearsal> {
   const places = { data, socket: join(work, 'sock'), pid: join(work, 'pid') };
   // Signers and providers of logins are out of reach.
@@ -67,10 +72,13 @@ export async function rehearseKrill(
   const tryAll = async (): Promise<Rehearsal> => {
     const api = krillApi(overSocket(places.socket, 10 * minuteMs, 512 * mebibyte));
     await awaitAnswer(api.health, wanted);
-    const found = await tryCas(await listCas(data), api, String(keys['service_uri']));
+    const address = String(keys['service_uri']);
+    const { publishing, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'testbed')
       await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
-    return found;
+    if (!exercises) return { refusal: null, warnings };
+    const withRoa = await exerciseKrill({ places, api }, settings, publishing, wanted);
+    return { refusal: null, warnings, withRoa };
   };
   try {
     return await unless(wanted, tryAll());
@@ -83,7 +91,7 @@ export async function rehearseKrill(
   }
 }
 
-async function tryCas(cas: readonly string[], api: KrillApi, address: string): Promise<Rehearsal> {
+async function tryCas(cas: readonly string[], api: KrillApi, address: string) {
   const publishing: string[] = [];
   for (const ca of cas) {
     const info = await api.ca(ca).catch((cause: unknown) => {
@@ -100,7 +108,7 @@ async function tryCas(cas: readonly string[], api: KrillApi, address: string): P
     const why = await whyNotPublished(ca, api);
     if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
   }
-  return { refusal: null, warnings };
+  return { publishing, warnings };
 }
 
 /** Krill does one task at a time, and may first renew the manifests of all CAs. */
@@ -113,8 +121,9 @@ async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null
 }
 
 /** The main function of a rehearsal's container. It reads the settings, and prints the result. */
-export async function runKrillRehearsal(): Promise<number> {
+export async function runKrillRehearsal(argv: readonly string[]): Promise<number> {
   const settings = (await json(process.stdin)) as ClusterSettings;
-  process.stdout.write(JSON.stringify(await rehearseKrill(settings, rehearsalPlaces)));
+  const result = await rehearseKrill(settings, rehearsalPlaces, argv.includes('exercise'));
+  process.stdout.write(JSON.stringify(result));
   return 0;
 }

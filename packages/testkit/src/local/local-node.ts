@@ -26,6 +26,7 @@ export async function startLocalNode(
   dir: string,
   size: { readonly cas: number; readonly roas: number },
   ends: AsyncDisposableStack,
+  which?: 'unpatched',
 ) {
   // Started by root, rsyncd and rpki-client change to other users.
   chmodSync(dir, 0o755);
@@ -41,7 +42,7 @@ export async function startLocalNode(
   };
   const uris = { rrdp: `${web}/rrdp/notification.xml`, rsync: `${rsync}/repo/` };
 
-  useRealKrill();
+  useRealKrill(which);
   const testbed = {
     rrdp_base_uri: `${web}/rrdp/`,
     rsync_jail: uris.rsync,

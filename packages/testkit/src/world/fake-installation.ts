@@ -6,6 +6,8 @@ import type { VolumeTree } from './volume-tree.ts';
 export interface FakeRelease extends Release {
   /** Why a server goes back to the release before. */
   readonly problem?: string;
+  /** What fails when its Krill is tried on a copy of the data. */
+  readonly failsTrial?: string;
   /** What its `config schema` prints; absent: the same as this checkout. */
   readonly schema?: object;
 }

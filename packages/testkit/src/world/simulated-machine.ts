@@ -5,6 +5,7 @@ import type { CommandMachine } from '@krillmanager/cli';
 import type { Role } from '@krillmanager/core';
 import {
   configurationJsonSchema,
+  dataPatches,
   type Ip,
   paths,
   type Release,
@@ -164,6 +165,7 @@ export function simulatedMachine(
     },
     schemaOf: async (directory) =>
       world.releases.get(basename(directory))?.schema ?? configurationJsonSchema(),
+    tryKrillOf: async (directory) => world.releases.get(basename(directory))?.failsTrial ?? null,
     installed: { knowsCommand: async () => true, run: runInstalled },
     copyToVolume: (file, path) => ports.files.write(path, file, rootOnly),
   };
@@ -175,7 +177,8 @@ export function simulatedMachine(
 
 const installed = (release: Release) => ({
   ...release,
-  krillPatches: [],
+  krillPatches: dataPatches,
+  krillBuild: release.krillVersion,
   packages: {},
   directory: join(paths.releases, release.release),
   templates,

@@ -1,6 +1,14 @@
 import type { Probes, TaskPorts } from '@krillmanager/agent/logic';
 import type { RepositoryVersion } from '@krillmanager/core';
-import { auditFindings, noAudit, onVolume, readableToAll, rootOnly } from '@krillmanager/core';
+import {
+  auditFindings,
+  capabilitiesOf,
+  dataPatches,
+  noAudit,
+  onVolume,
+  readableToAll,
+  rootOnly,
+} from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { auditState } from '@krillmanager/node/read-reports';
 import { recordComparison } from '@krillmanager/node/storage/comparison-record';
@@ -62,6 +70,8 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     missingFiles: async () => [],
     uploadBackups: async () => ({ isEncrypted: true }),
     syncGlusterdWrites: async () => undefined,
+    krillCan: async () => capabilitiesOf(dataPatches),
+    krillOnBrick: { identity: async () => null, set: refuse, clear: refuse },
     rotateLogs: async () => undefined,
     requests: { look: async () => undefined, metrics: () => [] },
     firewall: { apply: async () => undefined, isLoaded: async () => true },

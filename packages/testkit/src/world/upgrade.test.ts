@@ -132,6 +132,18 @@ test('another Krill gets a question and a backup, also by package', async () => 
   expect(await backups(world)).toHaveLength(1);
 });
 
+test('a Krill that fails its trial changes nothing, also by package', async () => {
+  const world = await prepare();
+  const failsTrial = 'auditing it: CA main is missing';
+  const newer = { ...release, release: 'newer', krillVersion: '0.17.0', failsTrial };
+  world.releases.set('newer', newer);
+  await expect(krillmanager(world, h1, 'upgrade --yes newer')).rejects.toThrow(failsTrial);
+  await requireRelease(world, release.release);
+  for (const { installation } of world.nodes) installation.present = newer;
+  await expect(krillmanager(world, h1, 'upgrade --yes')).rejects.toThrow(failsTrial);
+  expect(await backups(world)).toEqual([]);
+});
+
 test('the former release does not come back by itself to data that was converted', async () => {
   const world = await prepare();
   const problem = 'NGINX does not start';

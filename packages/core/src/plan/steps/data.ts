@@ -82,7 +82,7 @@ export const dataHandlers: Handlers<DataStep> = {
     },
   },
   'objects.reissue': {
-    describe: () => 'reissue all manifests, and the objects that are not valid yet',
+    describe: () => 'let all CAs reissue their manifests',
     apply: ({ id }, context) => reissue(id, context),
   },
   'data.return': {

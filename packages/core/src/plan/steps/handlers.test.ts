@@ -246,10 +246,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'parents.rejoin', id: 'r', cas: ['ca'], destructive: true },
     'if a parent has a newer key, leave it and join it again; it revokes its certificates',
   ],
-  'objects.reissue': [
-    { kind: 'objects.reissue', id: 'r' },
-    'reissue all manifests, and the objects that are not valid yet',
-  ],
+  'objects.reissue': [{ kind: 'objects.reissue', id: 'r' }, 'let all CAs reissue their manifests'],
   'data.return': [{ kind: 'data.return', id: 'r' }, 'stop Krill and give it its former data'],
   'release.stage': [{ kind: 'release.stage', file: '/r', name: 'x' }, 'copy /r to the volume'],
   'release.clear': [{ kind: 'release.clear' }, 'remove the archive from the volume'],

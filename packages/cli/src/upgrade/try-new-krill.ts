@@ -1,0 +1,97 @@
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import {
+  type CaAudit,
+  type ClusterSettings,
+  hardwareSigners,
+  messageOf,
+  printable,
+} from '@krillmanager/core';
+import {
+  type BackupSource,
+  checkManifests,
+  convertData,
+  exportAtQuietMoment,
+  makeBackup,
+  openBackup,
+} from '@krillmanager/krill-data';
+import { readKrill } from '../backup/read-krill.ts';
+import { loadedRelease, runRehearsal } from '../restore/rehearse-here.ts';
+import type { Context } from '../run/context.ts';
+import { presentCluster } from '../run/present-cluster.ts';
+
+/**
+ * Runs this release's Krill on a copy of the cluster's data, without a network. The release that is
+ * installed calls it, because only this one has the readers for that Krill.
+ * @returns what has failed; null if nothing has
+ */
+export const tryNewKrill = (context: Context): Promise<string | null> =>
+  context.machine.withWorkDirectory((work) => tryOnCopy(context, work)).then(() => null, messageOf);
+
+async function tryOnCopy(context: Context, work: string): Promise<void> {
+  const { machine, say } = context;
+  const { containers } = machine;
+  const { settings } = await presentCluster(machine);
+  const step = <T>(name: string, run: () => Promise<T>): Promise<T> => {
+    say(`  ${name} …`);
+    return run().catch((cause: unknown) => {
+      throw new Error(`${name}: ${printable(messageOf(cause))}`, { cause });
+    });
+  };
+  const release = await step('loading its image', () =>
+    loadedRelease(machine, dirname(process.execPath)),
+  );
+  const backUp = async (name: string, source: Pick<BackupSource, 'krill' | 'volume'>) => {
+    const [file, opened] = [join(work, `${name}.tgz`), join(work, name)];
+    const about = { configuration: null, release: release.release, cluster: '', now: new Date() };
+    await makeBackup(file, { ...source, ...about, progress: () => undefined });
+    await mkdir(opened);
+    return openBackup(file, opened);
+  };
+  const copy = await step('copying the data', () =>
+    readKrill(context, settings, (source) => backUp('before', source)),
+  );
+  const { data } = copy;
+  const asked = { fromOwnCopy: false, cachedSinceMs: machine.clock.now() };
+  const before = await step('auditing the cluster', () => machine.auditCas(settings, asked));
+  await step('converting the copy', () =>
+    convertData(copy, work, { containers, release, settings }),
+  );
+  const withRoa = await step('running Krill on it', async () => {
+    const found = await runRehearsal(copy, settings, release, containers, 'exercise');
+    if (found.refusal !== null) throw new Error(found.refusal);
+    return found.withRoa ?? null;
+  });
+  if (withRoa === null) say('! No CA can sign a ROA in the copy, so that is not tried');
+  await step('making a backup of it', async () => {
+    const volume = dirname(dirname(data));
+    const after = await backUp('after', { krill: exportAtQuietMoment(data), volume });
+    await checkManifests(after.data);
+    await machine.checkData(after.data, hardwareSigners(settings).length > 0);
+  });
+  await step('auditing it', async () => {
+    const after = await machine.auditCas(settings, { ...asked, copy: data });
+    const worse = findWorse(before.cas, after.cas, withRoa, settings);
+    if (worse !== null) throw new Error(worse);
+  });
+}
+
+/** What was wrong before is no fault of the new Krill. */
+export function findWorse(
+  before: readonly CaAudit[],
+  after: readonly CaAudit[],
+  withRoa: string | null,
+  { krill }: Pick<ClusterSettings, 'krill'>,
+): string | null {
+  const now = new Map(after.map((ca) => [ca.handle, ca]));
+  for (const { handle, configured, valid, unchecked } of before) {
+    const ca = now.get(handle);
+    if (ca === undefined) return `CA ${handle} is missing`;
+    if (unchecked !== null || valid < configured) continue;
+    // Without a network, a third party's repository does not get the new ROA.
+    const unpublished = handle === withRoa && krill.mode === 'third-party' ? 1 : 0;
+    if (ca.valid + unpublished < ca.configured || (handle === withRoa && ca.configured === 0))
+      return `rpki-client takes ${ca.valid} of the ${ca.configured} ROAs of CA ${handle}`;
+  }
+  return null;
+}

@@ -1,0 +1,101 @@
+import { readdir, readFile, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { orWhenMissing, writeDurably } from '@krillmanager/host';
+import { layout } from './layout.ts';
+import { findManifests, letEnd, type Revision, raiseTo } from './manifests.ts';
+import { withStoreLock } from './store-lock.ts';
+import { UnknownData } from './stored-json.ts';
+import { parseTasks, readPending, type Task } from './tasks.ts';
+
+// Krill has no call that sets a manifest's number, or that reissues one CA. But it reads a CA's objects
+// from their file each time, and a regular task renews the manifests that are about to expire.
+
+const fileOf = (ca: string): string => join(layout.caObjects, `${ca}.json`);
+
+async function readManifests(data: string, file: string) {
+  const text = await orWhenMissing(null, readFile(join(data, file), 'utf8'));
+  if (text === null) return null;
+  const manifests = findManifests(text);
+  if (manifests.revisions.length === 0 && text.includes('"current_set"'))
+    throw new UnknownData(file, 'it has no manifest');
+  return manifests;
+}
+
+/** @returns whether the file has a manifest */
+async function changeManifests(
+  data: string,
+  file: string,
+  change: (revisions: readonly Revision[]) => void,
+  wanted: AbortSignal,
+): Promise<boolean> {
+  const manifests = await readManifests(data, file);
+  if (manifests === null || manifests.revisions.length === 0) return false;
+  change(manifests.revisions);
+  await writeDurably(join(data, file), manifests.text(), { mode: 0o600, wanted });
+  return true;
+}
+
+/**
+ * Makes the manifests of a CA due, while Krill runs.
+ * @param least the next ones have higher numbers
+ */
+export async function outdateManifests(
+  data: string,
+  ca: string,
+  least: number,
+  wanted: AbortSignal,
+): Promise<void> {
+  const outdate = (revisions: readonly Revision[]): void => {
+    raiseTo(revisions, least);
+    letEnd(revisions, Date.now());
+  };
+  await withStoreLock(data, layout.caObjects, wanted, () =>
+    changeManifests(data, fileOf(ca), outdate, wanted),
+  );
+}
+
+/** Whether Krill has yet to renew a manifest that was made due. */
+export const isOutdated = async (data: string, ca: string): Promise<boolean> =>
+  ((await readManifests(data, fileOf(ca)))?.revisions ?? []).some(
+    ({ next_update }) => Date.parse(next_update) <= Date.now(),
+  );
+
+/** Krill keeps the trust anchor of a test bed in memory. So call this before it starts. */
+export async function raiseAnchor(data: string, least: number, wanted: AbortSignal): Promise<void> {
+  const names = await orWhenMissing([], readdir(join(data, layout.anchorSigner)));
+  const raise = (name: string) =>
+    changeManifests(data, join(layout.anchorSigner, name), (all) => raiseTo(all, least), wanted);
+  const newestFirst = names
+    .filter((name) => /^command-\d+\.json$/.test(name))
+    .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }));
+  for (const name of newestFirst) if (await raise(name)) break;
+  await raise('snapshot.json');
+}
+
+/**
+ * Lets a running Krill do these regular tasks now, and waits until it has.
+ * @throws the reason of `wanted`
+ */
+export async function runTasksNow(data: string, kinds: readonly string[], wanted: AbortSignal) {
+  const isWanted = ({ kind }: Task): boolean => kinds.includes(kind);
+  const path = (name: string): string => join(data, layout.pendingTasks, name);
+  const dueMs = Date.now();
+  /** Repeats a look at the pending tasks, while none of these runs, until it succeeds. */
+  const until = async (look: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
+    const attempt = async (): Promise<boolean> => {
+      const running = await orWhenMissing([], readdir(join(data, layout.runningTasks)));
+      return (
+        !parseTasks(running).some(isWanted) && look((await readPending(data)).filter(isWanted))
+      );
+    };
+    while (!(await withStoreLock(data, layout.tasks, wanted, attempt)))
+      await pause(500, undefined, { signal: wanted });
+  };
+  // One that runs may have passed a CA already. A starting Krill has not made its tasks yet.
+  await until(async (pending) => {
+    for (const { name, kind } of pending) await rename(path(name), path(`${dueMs}-${kind}`));
+    return pending.length > 0;
+  });
+  await until(async (pending) => pending.every((task) => task.dueMs !== dueMs));
+}

@@ -1,0 +1,56 @@
+import { type KrillCapabilities, minuteMs } from '@krillmanager/core';
+import { isOutdated, issuingTasks, outdateManifests, runTasksNow } from '@krillmanager/krill-data';
+import type { Places } from '../paths.ts';
+import type { Supervision } from '../supervision.ts';
+
+/** The trust anchor of a test bed. Without one, it is ignored. */
+export const anchor = 'ta';
+
+/**
+ * Lets these CAs issue manifests with numbers above the clock.
+ * @param requireClock comes before each use of the clock, and throws if that is in doubt
+ * @returns the CAs that have not, with the errors
+ */
+export type ReissueCas = (
+  cas: readonly string[],
+  requireClock: () => Promise<void>,
+) => Promise<ReadonlyMap<string, unknown>>;
+
+interface Krill extends Pick<Supervision, 'api'> {
+  readonly places: Pick<Places, 'data'>;
+  readonly can: Pick<KrillCapabilities, 'replacesPostdated'>;
+}
+
+/** With thousands of CAs, Krill's task takes longer. It still finds each manifest that is due. */
+const patienceMs = minuteMs;
+
+/** The same for every Krill, by the means with which `restore` prepares older data (docs/adr/0035). */
+export const reissueCas =
+  ({ places: { data }, api, can }: Krill, over: AbortSignal): ReissueCas =>
+  async (all, requireClock) => {
+    const errors = new Map<string, unknown>();
+    const cas = all.filter((ca) => ca !== anchor);
+    for (const ca of cas) {
+      await requireClock();
+      try {
+        await outdateManifests(data, ca, Date.now(), over);
+        if (can.replacesPostdated) await api.replacePostdated(ca);
+      } catch (error) {
+        over.throwIfAborted();
+        errors.set(ca, error);
+      }
+    }
+    const tasks = [issuingTasks.cas, ...(all.includes(anchor) ? [issuingTasks.anchor] : [])];
+    const late = AbortSignal.timeout(patienceMs);
+    try {
+      await runTasksNow(data, tasks, AbortSignal.any([over, late]));
+    } catch (error) {
+      if (late.aborted) return errors;
+      throw error;
+    }
+    for (const ca of cas) {
+      if (!errors.has(ca) && (await isOutdated(data, ca)))
+        errors.set(ca, new Error(`Krill has not reissued the manifest of its CA ${ca}`));
+    }
+    return errors;
+  };

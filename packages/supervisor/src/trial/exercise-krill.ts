@@ -1,0 +1,98 @@
+import { randomInt } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type ClusterSettings, hardwareSigners, messageOf, minuteMs } from '@krillmanager/core';
+import type { KrillApi } from '@krillmanager/krill-api';
+import {
+  ChildCertificates,
+  openSnapshot,
+  readNotification,
+  readPendingPublishing,
+} from '@krillmanager/krill-data';
+import { krillCapabilities } from '../krill-capabilities.ts';
+import { isUnwritten, readPublication } from '../publication.ts';
+import { reissueCas } from '../reissue/reissue-cas.ts';
+
+interface Krill {
+  readonly places: { readonly data: string };
+  readonly api: KrillApi;
+}
+
+/**
+ * Asks of another version of Krill what the supervisor asks every day. It changes the data.
+ * @param publishing the CAs that publish in this Krill
+ * @returns the CA that has got a ROA; null if none can sign one here
+ * @throws Error that names the step
+ */
+export async function exerciseKrill(
+  krill: Krill,
+  settings: ClusterSettings,
+  publishing: readonly string[],
+  wanted: AbortSignal,
+): Promise<string | null> {
+  const { api, places } = krill;
+  const publishes = settings.krill.mode !== 'third-party';
+  const cas = await step('listing the CAs', api.cas);
+  await step('listing the issues', async () => Object.entries(await api.issues()));
+  await step("reading the CAs' children", async () => {
+    for (const ca of cas) await new ChildCertificates(places.data, ca).findStale();
+  });
+  // A backup has no RRDP files.
+  if (publishes) await step('beginning an RRDP session', api.resetSession);
+  const hasKeys = hardwareSigners(settings).length === 0;
+  const signer = hasKeys ? await findSigner(api, [...publishing, ...cas]) : null;
+  if (signer !== null) {
+    const { ca, prefix, length } = signer;
+    await step(`reissuing the manifest of CA ${ca}`, async () => {
+      const reissue = reissueCas({ ...krill, can: krillCapabilities() }, wanted);
+      for (const error of (await reissue([ca], async () => undefined)).values()) throw error;
+    });
+    // A private AS number, so the CA does not have this ROA yet.
+    const added = [{ asn: randomInt(4_200_000_000, 4_294_967_295), prefix, max_length: length }];
+    await step(`adding a ROA to CA ${ca}`, () => api.updateRoas(ca, { added, removed: [] }));
+  }
+  if (publishes) await step('publishing', () => awaitSnapshot(krill, wanted));
+  return signer?.ca ?? null;
+}
+
+const step = <T>(name: string, work: () => Promise<T>): Promise<T> =>
+  work().catch((cause: unknown) => {
+    throw new Error(`${name} fails: ${messageOf(cause)}`, { cause });
+  });
+
+/** The first CA with addresses, and its first address. */
+async function findSigner(api: KrillApi, cas: readonly string[]) {
+  for (const ca of cas) {
+    const { ipv4, ipv6 } = (await api.ca(ca)).resources;
+    const [address = ''] = (ipv4 || ipv6).split(/[/,-]/);
+    const length = ipv4 ? 32 : 128;
+    if (address !== '') return { ca, prefix: `${address}/${length}`, length };
+  }
+  return null;
+}
+
+/** Krill looks for new tasks twice a second. */
+const restsAfterMs = 3000;
+
+/** Waits until Krill has no change left to publish, and reads its snapshot. */
+async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promise<void> {
+  const endMs = performance.now() + 30 * minuteMs;
+  for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
+    const now = await readPublication(api, places);
+    if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');
+    const isBusy = (await readPendingPublishing(places.data)).some(
+      (task) => task.dueMs < Date.now(),
+    );
+    const version = JSON.stringify(now);
+    if (!isBusy && !isUnwritten(now) && version === before) break;
+    if (performance.now() > endMs) throw new Error('Krill does not write its RRDP files');
+    before = version;
+  }
+  await using snapshot = await openSnapshot(
+    places.data,
+    (await readNotification(places.data)) ?? '',
+  );
+  const { publishers } = await api.repositoryStats();
+  const objects = Object.values(publishers).reduce((sum, each) => sum + each.objects, 0);
+  if (snapshot.objects.length !== objects)
+    throw new Error(`the snapshot has ${snapshot.objects.length} of ${objects} objects`);
+}

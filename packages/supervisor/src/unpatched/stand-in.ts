@@ -1,0 +1,100 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  capabilityNotes,
+  type Fault,
+  fault,
+  type KrillCapabilities,
+  messageOf,
+  minuteMs,
+  reissuePace,
+} from '@krillmanager/core';
+import {
+  dropStrayLocks,
+  issuingTasks,
+  outdateManifests,
+  runTasksNow,
+} from '@krillmanager/krill-data';
+import { unless } from '../abortable.ts';
+import type { Supervision } from '../supervision.ts';
+import { followManifests } from './same-second.ts';
+
+interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
+  /** It has its own repository. */
+  readonly publishes: boolean;
+  readonly can: KrillCapabilities;
+}
+
+/** Krill removes old deltas and sessions at any time, so single failures are normal. */
+const lastingFailures = 12;
+
+/** Repairs from outside what our patches prevent, while a Krill without them runs. */
+export class StandIn {
+  readonly #krill: Krill;
+  readonly #over: AbortSignal;
+  readonly #findRepeated: ReturnType<typeof followManifests>;
+  #repeated = new Set<string>();
+  #failure: { readonly why: string; readonly times: number } | null = null;
+
+  /** @param over aborts when Krill has exited */
+  constructor(krill: Krill, over: AbortSignal) {
+    this.#krill = krill;
+    this.#over = over;
+    this.#findRepeated = followManifests(krill.places.data);
+  }
+
+  /** Until Krill ends. Never rejects. */
+  async run(everyMs: number): Promise<void> {
+    while (!this.#over.aborted) {
+      await unless(this.#over, this.look()).catch(() => undefined);
+      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
+    }
+  }
+
+  /** Never rejects. */
+  async look(): Promise<void> {
+    const { can, publishes } = this.#krill;
+    try {
+      if (!can.leavesNoStrayLocks) await this.#dropLocks();
+      if (!can.datesManifests && publishes) await this.#renewRepeated();
+      this.#failure = null;
+    } catch (error) {
+      this.#failure = { why: messageOf(error), times: (this.#failure?.times ?? 0) + 1 };
+    }
+  }
+
+  get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
+    const { why = '', times = 0 } = this.#failure ?? {};
+    const what = `the supervisor cannot check Krill for the faults that patches prevent: ${why}`;
+    const unchecked = fault('krill-unchecked', what, 'see "krillmanager logs krill"');
+    return {
+      faults: times < lastingFailures ? [] : [unchecked],
+      notes: capabilityNotes(this.#krill.can),
+    };
+  }
+
+  async #dropLocks(): Promise<void> {
+    const count = await dropStrayLocks(this.#krill.places.data);
+    if (count > 0) this.#krill.say(`removed the locks of ${count} requests for unknown CAs`);
+  }
+
+  async #renewRepeated(): Promise<void> {
+    const { api, places, say } = this.#krill;
+    this.#repeated = this.#repeated.union(await this.#findRepeated());
+    if (this.#repeated.size === 0) return;
+    const { rsync_base: base } = await api.repositoryStats();
+    const publishers = [...this.#repeated].map((uri) => uri.slice(base.length).split('/')[0]);
+    const all = await api.cas();
+    const cas = all.filter((ca) => publishers.includes(ca));
+    // The next manifest needs a later second.
+    await pause(1000, undefined, { signal: this.#over });
+    for (const ca of cas) {
+      say(`CA ${ca} reissues its manifest, because it has the date of the one before`);
+      await outdateManifests(places.data, ca, 0, this.#over);
+    }
+    this.#repeated.clear();
+    // The task reads all CAs, and nothing is published meanwhile. It runs every five minutes anyway.
+    if (cas.length === 0 || all.length > reissuePace.cas) return;
+    const wanted = AbortSignal.any([this.#over, AbortSignal.timeout(minuteMs)]);
+    await runTasksNow(places.data, [issuingTasks.cas], wanted);
+  }
+}
