@@ -37,7 +37,7 @@ take_programs() {
   for name in krillc krill; do
     [ -f "$krill_given/$name" ] || fail "$1 has no program $name" 'it needs both krill and krillc'
     said=$("$krill_given/$name" --version 2>&1) ||
-      fail "$name from $1 does not run here: $said" "take the build for this CPU, and for Debian 12 or 13"
+      fail "$name from $1 does not run here: $said" "take the build for this machine's CPU and Debian release"
   done
   [[ $said =~ ^[Kk]rill\ ([0-9][0-9A-Za-z.-]*)$ ]] || fail "$1 has no Krill: its version is \"$said\"" 'name another one'
   krill_version=${BASH_REMATCH[1]}

@@ -20,7 +20,7 @@ export {
 export { checkData } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { findEmptyFiles } from './empty-files.ts';
-export { readManifestDates } from './manifest-dates.ts';
+export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
 export { krillsRsyncTree, readNotification, snapshotBytes } from './published-files.ts';
 export {
   type CaConfiguration,

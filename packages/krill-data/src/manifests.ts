@@ -20,37 +20,46 @@ export interface Manifests {
   /** The caller may change them. */
   readonly revisions: readonly Revision[];
   /** The whole file, with these changes. */
-  readonly text: () => string;
+  readonly content: () => Buffer;
 }
 
 /** The manifests in a CA's file below ca_objects. @throws UnknownData */
 export function parseCaManifests(text: string, file: string): Manifests {
   readStored(text, caObjects, file);
-  return findManifests(text);
+  return findManifests(Buffer.from(text));
 }
 
 /** The manifests in a command or snapshot of a trust anchor's signer. @throws UnknownData */
 export function parseAnchorManifests(text: string, file: string): Manifests {
   readStored(text, z.object({}), file);
-  return findManifests(text);
+  return findManifests(Buffer.from(text));
 }
 
 /**
  * Parses only the revisions, and leaves all other bytes as they are. A CA's file may have hundreds of
  * megabytes, and the supervisor has to renew its locks each second.
  */
-export function findManifests(text: string): Manifests {
-  // The texts are at the even places, and the revisions between them.
-  const parts = text.split(/(?<="revision":\s?)(\{[^{}]*\})/);
-  const found = new Map<number, Revision>();
-  for (let at = 1; at < parts.length; at += 2) {
-    const value: unknown = JSON.parse(parts[at] ?? '');
-    if (revision.safeParse(value).success) found.set(at, value as Revision);
+export function findManifests(bytes: Buffer): Manifests {
+  const found: { readonly start: number; readonly end: number; readonly value: Revision }[] = [];
+  for (let at = bytes.indexOf(key); at >= 0; at = bytes.indexOf(key, at + 1)) {
+    const start = at + key.length;
+    const [text] = /^\s*\{[^{}]*\}/.exec(bytes.toString('latin1', start, start + 1000)) ?? [];
+    const value: unknown = text && JSON.parse(text);
+    if (text && revision.safeParse(value).success)
+      found.push({ start, end: start + text.length, value: value as Revision });
   }
-  const written = (part: string, at: number): string =>
-    found.has(at) ? JSON.stringify(found.get(at), null, 2) : part;
-  return { revisions: [...found.values()], text: () => parts.map(written).join('') };
+  const content = (): Buffer =>
+    Buffer.concat([
+      ...found.flatMap(({ start, value }, at) => [
+        bytes.subarray(found[at - 1]?.end ?? 0, start),
+        Buffer.from(` ${JSON.stringify(value, null, 2)}`),
+      ]),
+      bytes.subarray(found.at(-1)?.end ?? 0),
+    ]);
+  return { revisions: found.map(({ value }) => value), content };
 }
+
+const key = '"revision":';
 
 /** No CA issues a manifest each millisecond. So the clock is above all numbers that were ever used. */
 export function raiseTo(revisions: readonly Revision[], least: number): void {

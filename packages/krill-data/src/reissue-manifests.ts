@@ -14,10 +14,10 @@ import { parseTasks, readPending, type Task } from './tasks.ts';
 const fileOf = (ca: string): string => join(layout.caObjects, `${ca}.json`);
 
 async function readManifests(data: string, file: string) {
-  const text = await orWhenMissing(null, readFile(join(data, file), 'utf8'));
-  if (text === null) return null;
-  const manifests = findManifests(text);
-  if (manifests.revisions.length === 0 && text.includes('"current_set"'))
+  const bytes = await orWhenMissing(null, readFile(join(data, file)));
+  if (bytes === null) return null;
+  const manifests = findManifests(bytes);
+  if (manifests.revisions.length === 0 && bytes.includes('"current_set"'))
     throw new UnknownData(file, 'it has no manifest');
   return manifests;
 }
@@ -32,23 +32,27 @@ async function changeManifests(
   const manifests = await readManifests(data, file);
   if (manifests === null || manifests.revisions.length === 0) return false;
   change(manifests.revisions);
-  await writeDurably(join(data, file), manifests.text(), { mode: 0o600, wanted });
+  await writeDurably(join(data, file), manifests.content(), { mode: 0o600, wanted });
   return true;
 }
 
 /**
- * Makes the manifests of a CA due, while Krill runs.
+ * Makes the manifests of a CA due, while Krill runs. The audit does not take them for late.
  * @param least the next ones have higher numbers
+ * @param renewalMs Krill renews a manifest this long before its end
  */
 export async function outdateManifests(
   data: string,
   ca: string,
-  least: number,
+  { least, renewalMs }: { readonly least: number; readonly renewalMs: number },
   wanted: AbortSignal,
 ): Promise<void> {
   const outdate = (revisions: readonly Revision[]): void => {
     raiseTo(revisions, least);
-    letEnd(revisions, Date.now());
+    letEnd(
+      revisions.filter((each) => !isDue(each, renewalMs)),
+      Date.now() + renewalMs,
+    );
   };
   await withStoreLock(data, layout.caObjects, wanted, () =>
     changeManifests(data, fileOf(ca), outdate, wanted),
@@ -56,10 +60,11 @@ export async function outdateManifests(
 }
 
 /** Whether Krill has yet to renew a manifest that was made due. */
-export const isOutdated = async (data: string, ca: string): Promise<boolean> =>
-  ((await readManifests(data, fileOf(ca)))?.revisions ?? []).some(
-    ({ next_update }) => Date.parse(next_update) <= Date.now(),
-  );
+export const isOutdated = async (data: string, ca: string, renewalMs: number): Promise<boolean> =>
+  ((await readManifests(data, fileOf(ca)))?.revisions ?? []).some((each) => isDue(each, renewalMs));
+
+const isDue = ({ next_update }: Revision, renewalMs: number): boolean =>
+  Date.parse(next_update) <= Date.now() + renewalMs;
 
 /** Krill keeps the trust anchor of a test bed in memory. So call this before it starts. */
 export async function raiseAnchor(data: string, least: number, wanted: AbortSignal): Promise<void> {

@@ -19,9 +19,11 @@ export async function readKrillVersion(data: string): Promise<string | null> {
   return versions.map(inNumbers).toSorted(byVersion).at(-1) ?? null;
 }
 
-/** Versions such as 0.16.1 or 0.16.0-rc1. */
+/** Versions such as 0.16.1. As in Krill, 0.17.0-dev comes before 0.17.0-rc1, and that before 0.17.0. */
 export const byVersion = (one: string, other: string): number =>
-  one.localeCompare(other, 'en', { numeric: true });
+  sortable(one).localeCompare(sortable(other), 'en', { numeric: true });
+
+const sortable = (version: string): string => (version.includes('-') ? version : `${version}-z`);
 
 /** Krill 0.9.0 and earlier wrote V0_9_0, or V0_8. */
 const inNumbers = (version: string): string =>

@@ -22,7 +22,7 @@ import { dumpWatch } from './watch-dump.ts';
 import { watchHang } from './watch-hang.ts';
 
 jest.setTimeout(3 * minuteMs);
-beforeAll(useRealKrill, 30 * minuteMs);
+beforeAll(() => useRealKrill(), 30 * minuteMs);
 
 let dir: string;
 let ends: (() => unknown)[];

@@ -1,5 +1,10 @@
 import { rm, stat, writeFile } from 'node:fs/promises';
-import { comparesWithBgp, describeEmptyFiles, messageOf } from '@krillmanager/core';
+import {
+  comparesWithBgp,
+  describeEmptyFiles,
+  manifestRenewalMs,
+  messageOf,
+} from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
@@ -55,12 +60,12 @@ export async function runKrill(
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const publishes = task.settings.krill.mode !== 'third-party';
-  const can = krillCapabilities();
-  const reissue = reissueCas({ ...supervision, can }, over);
+  const [can, renewalMs] = [krillCapabilities(), manifestRenewalMs(task.settings)];
+  const reissue = reissueCas({ ...supervision, can, renewalMs }, over);
   const reissuer = new Reissuer({ ...supervision, publishes, reissue }, over);
   const publishers = new PublisherGuard({ ...supervision, ...task }, over);
   const suspensions = new StaleSuspensions({ ...supervision, can }, over);
-  const standIn = new StandIn({ ...supervision, publishes, can }, over);
+  const standIn = new StandIn({ ...supervision, publishes, can, renewalMs }, over);
   const watched = watchKrill(supervision, task, over, async () => {
     const found = [reissuer.findings, suspensions.findings, publishers.findings, standIn.findings];
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];

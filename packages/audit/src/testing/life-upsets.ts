@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { minuteMs } from '@krillmanager/core';
+import { manifestRenewalMs, minuteMs } from '@krillmanager/core';
 import { prepareData, readNotification } from '@krillmanager/krill-data';
 import { krillCapabilities } from '@krillmanager/supervisor/krill-capabilities';
 import { placesBelow } from '@krillmanager/supervisor/paths';
@@ -35,7 +35,13 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
   const { dir, ours, settle } = krills;
   const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
   for (const file of [places.clock, places.reissue]) mkdirSync(dirname(file), { recursive: true });
-  const supervision = { places, api: ours.api, can: krillCapabilities(), say: () => undefined };
+  const supervision = {
+    places,
+    api: ours.api,
+    can: krillCapabilities(),
+    renewalMs: manifestRenewalMs(ours.settings),
+    say: () => undefined,
+  };
   const guard = new PublisherGuard({ ...supervision, settings: ours.settings, delayMs: 0 }, never);
   let suspensions = new StaleSuspensions(supervision, never);
   const customer = await OutsidePublisher.add(ours.socket, 'customer');

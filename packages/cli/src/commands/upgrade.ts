@@ -8,6 +8,7 @@ import {
   messageOf,
   mirrorOnly,
   paths,
+  type ReleaseOrder,
   releaseOnly,
   statusOfAll,
   UnfitRelease,
@@ -89,10 +90,11 @@ async function followRelease(context: Context): Promise<number> {
   const { release, krillVersion } = installed;
   const own = await ownStatus(machine.agents).catch(() => null);
   // "upgrade FILE" has asked, and has made a backup.
-  const isAsked = own?.installation?.change?.to === release;
+  const change = own?.installation?.change;
+  const isAsked = change?.to === release;
   const present = isAsked ? null : await machine.krillData.version().catch(() => null);
   const isOther = present !== null && present !== krillVersion;
-  if (isOther) await tryOtherKrill(context, installed);
+  if (!isAsked || (await lacksTrial(context, change))) await tryOtherKrill(context, installed);
   return changeCluster(context, {
     name: 'upgrade',
     scope: isOther ? afterBackup(everything) : everything,
@@ -155,10 +157,16 @@ const converted = (cause: Error, release: string, { backup }: ClusterSettings): 
     },
   );
 
+/** The former release has installed an archive, and was too old to try its Krill. */
+async function lacksTrial({ machine }: Context, { from, sha256 }: ReleaseOrder): Promise<boolean> {
+  const former = await machine.release(join(paths.releases, from)).catch(() => null);
+  return sha256 !== null && former?.krillBuild === undefined;
+}
+
 /** @throws UserError if another version of Krill does not work with a copy of the data */
 async function tryOtherKrill({ machine, say }: Context, release: InstalledRelease): Promise<void> {
   const { krillVersion, krillBuild, directory } = release;
-  const present = await machine.krillData.version();
+  const present = await machine.krillData.version().catch(() => null);
   // A release that does not name its build has no trial.
   if (present === null || present === krillVersion || krillBuild === undefined) return;
   say(`Trying Krill ${krillVersion} on a copy of the data …`);

@@ -4,8 +4,8 @@ import { orWhenMissing } from '../files/read-text.ts';
 import { runCommand } from '../run.ts';
 
 /**
- * With the attribute S on a directory, the kernel syncs each change of a name in it. New files and
- * directories inherit it, and each write to such a file is synced, too.
+ * With the attribute S on a directory, ext4 syncs each change of a name in it. XFS needs the mount
+ * option dirsync for that. New files and directories inherit it, and each write to such a file is synced.
  */
 export function synchronousDirectories(top: string) {
   // Exit code 1: a directory was removed meanwhile. The top one shows whether the file system can do it.

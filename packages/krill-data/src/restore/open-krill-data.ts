@@ -53,7 +53,7 @@ export function openKrillData(
         join(volume, former),
         present,
         { ...times, madeAtMs: times.nowMs },
-        (path, text) => writeAtomically(path, text, { ...owner, mode: 0o600 }),
+        (path, content) => writeAtomically(path, content, { ...owner, mode: 0o600 }),
       ),
     readSecret: async ({ secrets }, path) =>
       secrets === undefined ? null : orWhenMissing(null, readText(join(secrets, path))),

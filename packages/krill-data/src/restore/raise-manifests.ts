@@ -41,7 +41,7 @@ export async function raiseManifests(
   data: string,
   present: string,
   { madeAtMs, nowMs, issuedBeforeMs }: Times,
-  write: (path: string, text: string) => Promise<void> = writeFile,
+  write: (path: string, content: Buffer) => Promise<void> = writeFile,
 ): Promise<void> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
@@ -52,7 +52,7 @@ export async function raiseManifests(
   const cas = new Set(await listCas(data));
   // Those that are known to be outdated take the first turns, and the others the last.
   let [first, last] = [0, (await filesIn(data, layout.caObjects)).length - 1];
-  for await (const { file, revisions, text } of manifestsOfCas(data)) {
+  for await (const { file, revisions, content } of manifestsOfCas(data)) {
     const latest = await presentRevisions(present, file);
     const served = numbersOf(latest);
     const isServed = served.join() === numbersOf(revisions).join();
@@ -66,11 +66,11 @@ export async function raiseManifests(
     );
     raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
     followDates(revisions, latest);
-    await write(join(data, file), text());
+    await write(join(data, file), content());
   }
-  for await (const { file, revisions, text } of manifestsOfAnchor(data)) {
+  for await (const { file, revisions, content } of manifestsOfAnchor(data)) {
     raise(revisions, 0);
-    await write(join(data, file), text());
+    await write(join(data, file), content());
   }
   await askForManifests(data);
 }
@@ -90,10 +90,10 @@ export async function outdateChanged(data: string, present: string, sinceMs: num
   for (const file of await filesIn(present, layout.caObjects).catch(() => [])) {
     const changedMs = (await stat(join(present, file)).catch(() => null))?.mtimeMs ?? sinceMs;
     if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
-    const { revisions, text } = await readCa(data, file);
+    const { revisions, content } = await readCa(data, file);
     letEnd(revisions, sinceMs);
     followDates(revisions, await presentRevisions(present, file));
-    await writeFile(join(data, file), text(), { flush: true });
+    await writeFile(join(data, file), content(), { flush: true });
   }
 }
 
@@ -124,8 +124,8 @@ const readCa = async (data: string, file: string) =>
 /** One file at a time, because each may have many megabytes. */
 async function* manifestsOfCas(data: string) {
   for (const file of await filesIn(data, layout.caObjects)) {
-    const { revisions, text } = await readCa(data, file);
-    yield { file, revisions, text };
+    const { revisions, content } = await readCa(data, file);
+    yield { file, revisions, content };
   }
 }
 
@@ -135,10 +135,10 @@ async function* manifestsOfAnchor(data: string) {
   let isFound = files.length === 0;
   for (const file of files) {
     const stored = await readFile(join(data, file), 'utf8');
-    const { revisions, text } = parseAnchorManifests(stored, file);
+    const { revisions, content } = parseAnchorManifests(stored, file);
     if (revisions.length === 0) continue;
     isFound = true;
-    yield { file, revisions, text };
+    yield { file, revisions, content };
   }
   if (!isFound) throw new UnknownData(layout.anchorSigner, 'it has no manifest');
 }

@@ -16,7 +16,7 @@ import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-kr
 import { type Guarded, PublisherGuard } from './publisher-guard.ts';
 
 jest.setTimeout(10 * minuteMs);
-beforeAll(useRealKrill, 30 * minuteMs);
+beforeAll(() => useRealKrill(), 30 * minuteMs);
 
 let ends = new AsyncDisposableStack();
 afterEach(async () => {

@@ -19,6 +19,8 @@ export type ReissueCas = (
 interface Krill extends Pick<Supervision, 'api'> {
   readonly places: Pick<Places, 'data'>;
   readonly can: Pick<KrillCapabilities, 'replacesPostdated'>;
+  /** Krill renews a manifest this long before its end. */
+  readonly renewalMs: number;
 }
 
 /** With thousands of CAs, Krill's task takes longer. It still finds each manifest that is due. */
@@ -26,14 +28,14 @@ const patienceMs = minuteMs;
 
 /** The same for every Krill, by the means with which `restore` prepares older data (docs/adr/0035). */
 export const reissueCas =
-  ({ places: { data }, api, can }: Krill, over: AbortSignal): ReissueCas =>
+  ({ places: { data }, api, can, renewalMs }: Krill, over: AbortSignal): ReissueCas =>
   async (all, requireClock) => {
     const errors = new Map<string, unknown>();
     const cas = all.filter((ca) => ca !== anchor);
     for (const ca of cas) {
       await requireClock();
       try {
-        await outdateManifests(data, ca, Date.now(), over);
+        await outdateManifests(data, ca, { least: Date.now(), renewalMs }, over);
         if (can.replacesPostdated) await api.replacePostdated(ca);
       } catch (error) {
         over.throwIfAborted();
@@ -49,7 +51,7 @@ export const reissueCas =
       throw error;
     }
     for (const ca of cas) {
-      if (!errors.has(ca) && (await isOutdated(data, ca)))
+      if (!errors.has(ca) && (await isOutdated(data, ca, renewalMs)))
         errors.set(ca, new Error(`Krill has not reissued the manifest of its CA ${ca}`));
     }
     return errors;

@@ -1,9 +1,16 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, hardwareSigners, messageOf, minuteMs } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  hardwareSigners,
+  manifestRenewalMs,
+  messageOf,
+  minuteMs,
+} from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import {
   ChildCertificates,
+  isOutdated,
   openSnapshot,
   readNotification,
   readPendingPublishing,
@@ -11,6 +18,8 @@ import {
 import { krillCapabilities } from '../krill-capabilities.ts';
 import { isUnwritten, readPublication } from '../publication.ts';
 import { reissueCas } from '../reissue/reissue-cas.ts';
+
+const patienceMs = 10 * minuteMs;
 
 interface Krill {
   readonly places: { readonly data: string };
@@ -43,8 +52,15 @@ export async function exerciseKrill(
   if (signer !== null) {
     const { ca, prefix, length } = signer;
     await step(`reissuing the manifest of CA ${ca}`, async () => {
-      const reissue = reissueCas({ ...krill, can: krillCapabilities() }, wanted);
+      const renewalMs = manifestRenewalMs(settings);
+      const reissue = reissueCas({ ...krill, can: krillCapabilities(), renewalMs }, wanted);
       for (const error of (await reissue([ca], async () => undefined)).values()) throw error;
+      // With many CAs, Krill's task takes longer than the supervisor waits.
+      const endMs = performance.now() + patienceMs;
+      while (await isOutdated(places.data, ca, renewalMs)) {
+        if (performance.now() > endMs) throw new Error('Krill does not renew it');
+        await pause(restsAfterMs, undefined, { signal: wanted });
+      }
     });
     // A private AS number, so the CA does not have this ROA yet.
     const added = [{ asn: randomInt(4_200_000_000, 4_294_967_295), prefix, max_length: length }];
@@ -75,7 +91,7 @@ const restsAfterMs = 3000;
 
 /** Waits until Krill has no change left to publish, and reads its snapshot. */
 async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promise<void> {
-  const endMs = performance.now() + 30 * minuteMs;
+  const endMs = performance.now() + patienceMs;
   for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
     const now = await readPublication(api, places);
     if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');

@@ -40,8 +40,12 @@ export async function rehearseKrill(
   exercises = false,
 ): Promise<Rehearsal> {
   const places = { data, socket: join(work, 'sock'), pid: join(work, 'pid') };
-  // Signers and providers of logins are out of reach.
-  const plain = { ...settings, krill: { ...settings.krill, settings: {}, bgp: false } };
+  // Another version of Krill may refuse the operator's keys. Signers and logins are out of reach.
+  const tried = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
+    ([key]) => !/^auth_|signers?$|^rrdp_delta_interval/.test(key),
+  );
+  const own = { settings: Object.fromEntries(tried), bgp: false };
+  const plain = { ...settings, krill: { ...settings.krill, ...own } };
   const {
     benchmark: _b,
     rfc8181_log_dir: _p,

@@ -22,9 +22,11 @@ interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
   /** It has its own repository. */
   readonly publishes: boolean;
   readonly can: KrillCapabilities;
+  /** Krill renews a manifest this long before its end. */
+  readonly renewalMs: number;
 }
 
-/** Krill removes old deltas and sessions at any time, so single failures are normal. */
+/** Krill deletes a snapshot when it writes the next one, so single failures are normal. */
 const lastingFailures = 12;
 
 /** Repairs from outside what our patches prevent, while a Krill without them runs. */
@@ -78,18 +80,16 @@ export class StandIn {
   }
 
   async #renewRepeated(): Promise<void> {
-    const { api, places, say } = this.#krill;
+    const { api, places, say, renewalMs } = this.#krill;
     this.#repeated = this.#repeated.union(await this.#findRepeated());
     if (this.#repeated.size === 0) return;
     const { rsync_base: base } = await api.repositoryStats();
     const publishers = [...this.#repeated].map((uri) => uri.slice(base.length).split('/')[0]);
     const all = await api.cas();
     const cas = all.filter((ca) => publishers.includes(ca));
-    // The next manifest needs a later second.
-    await pause(1000, undefined, { signal: this.#over });
     for (const ca of cas) {
-      say(`CA ${ca} reissues its manifest, because it has the date of the one before`);
-      await outdateManifests(places.data, ca, 0, this.#over);
+      say(`CA ${ca} reissues its manifest, because it may have the date of the one before`);
+      await outdateManifests(places.data, ca, { least: 0, renewalMs }, this.#over);
     }
     this.#repeated.clear();
     // The task reads all CAs, and nothing is published meanwhile. It runs every five minutes anyway.

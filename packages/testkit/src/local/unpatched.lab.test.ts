@@ -41,12 +41,12 @@ test('a manifest with the date of the one before gets a successor', async () => 
   await standIn.look();
   await publishTwiceInOneSecond();
   const repeated = revision();
-  await standIn.look();
+  for (const _ of ['it may go on', 'the burst is over']) await standIn.look();
   await awaitServed();
   const next = revision();
   expect(next.number).toBe(repeated.number + 1);
   expect(next.this_update.slice(0, 19) > repeated.this_update.slice(0, 19)).toBe(true);
-  await standIn.look();
+  for (const _ of ['the successor', 'nothing new']) await standIn.look();
   expect(revision()).toEqual(next);
   expect(standIn.findings).toEqual({ faults: [], notes: [expect.stringContaining('which-krill')] });
   await node.validatorsAgree();

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect } from '@jest/globals';
-import { type ClockState, minuteMs } from '@krillmanager/core';
+import { type ClockState, hourMs, minuteMs } from '@krillmanager/core';
 import { prepareData } from '@krillmanager/krill-data';
 import { krillCapabilities } from '@krillmanager/supervisor/krill-capabilities';
 import { type Places, placesBelow } from '@krillmanager/supervisor/paths';
@@ -90,6 +90,7 @@ export function watchedNode(which?: 'unpatched') {
     places,
     api: krill.api,
     can: krillCapabilities(),
+    renewalMs: 8 * hourMs,
     publishes: true,
     say: () => undefined,
   });
