@@ -82,9 +82,9 @@ describe('--since', () => {
   });
 
   test('takes only the tests of documents for prose, and a suite for the code that it runs', () => {
-    clone.commit({ 'docs/drill.md': 'More words.\n' });
+    clone.commit({ 'docs/dev/drill.md': 'More words.\n' });
     expect(chosen('--since HEAD~1')).toBe('manual');
-    clone.commit({ 'docs/drill.md': '```sh\nscripts/drill\n```\n' });
+    clone.commit({ 'docs/dev/drill.md': '```sh\nscripts/drill\n```\n' });
     expect(chosen('--since HEAD~1')).toBe('manual drill');
   });
 });

@@ -10,7 +10,7 @@ unit: { needs: [], minutes: 8, proves: u }
 cluster: { needs: [hosts], minutes: 9, proves: c }
 manual: { needs: [], minutes: 1, proves: m }
 audit: { needs: [krill], minutes: 3, proves: a, paths: ["packages/a/src/{audit,chain}"] }
-drill: { needs: [hosts], minutes: 10, proves: d, paths: [docs/drill.md] }
+drill: { needs: [hosts], minutes: 10, proves: d, paths: [docs/dev/drill.md] }
 scale: { needs: [hosts, optimised], minutes: 5, proves: s }
 vm: { needs: [hosts, vm], minutes: 16, proves: v }`;
 
@@ -62,7 +62,7 @@ export function scratchClone() {
   for (const name of ['audit', 'cluster', 'drill', 'scale.full', 'vm.full']) {
     write(`packages/a/src/${name}.lab.test.ts`, '');
   }
-  write('docs/drill.md', '# The drill\n');
+  write('docs/dev/drill.md', '# The drill\n');
   write('.gitignore', 'dist\nnode_modules\n');
   const scripts = { format: 'true', lint: 'true', types: 'true', unused: 'true' };
   write('package.json', JSON.stringify({ type: 'module', scripts }));

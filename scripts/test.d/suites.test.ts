@@ -31,7 +31,7 @@ test("CI's turns reach each suite without a VM once, and none takes more than a 
   expect(turns.filter((turn) => sumOfMinutes(turn) > 15).map(names)).toEqual([]);
 });
 
-const page = 'docs/testing.md';
+const page = 'docs/dev/testing.md';
 const [begin, end] = ['<!-- suites -->', '<!-- end of suites -->'];
 
 /** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */

@@ -7,7 +7,7 @@
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
 #           file that it imports by a relative path. A page selects it only if one of its code blocks has changed
 #
-# After a change, write the table of docs/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
+# After a change, write the table of docs/dev/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
 
 unit:
   needs: [pebble]
@@ -189,13 +189,13 @@ backup:
 first-roa:
   needs: [hosts, routinator]
   minutes: 2
-  proves: "[The first ROA](first-roa.md): a new server, a second one as its RIR, and rpki-client"
+  proves: "[The first ROA](../first-roa.md): a new server, a second one as its RIR, and rpki-client"
   paths:
     - packages/{core/src/model/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
 mirror:
   needs: [hosts, routinator]
   minutes: 4
-  proves: "A [mirror](mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
+  proves: "A [mirror](../mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
   paths:
     - packages/core/src/{services/mirror,plan/plan-mirror}
     - packages/cli/src/{init/mirror,init/try-origins,probe}
@@ -249,7 +249,7 @@ wizard:
 any-krill:
   needs: [hosts, unpatched]
   minutes: 14
-  proves: "`upgrade` changes to [the unpatched Krill](which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
+  proves: "`upgrade` changes to [the unpatched Krill](../which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
   paths:
     - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
     - packages/{core/src/model/krill-capabilities,agent/src/tasks/krill-writes,host/src/brick/synchronous}
@@ -417,7 +417,7 @@ scale:
 security:
   needs: [hosts, routinator]
   minutes: 5
-  proves: The claims of [security](security.md), on four hosts, and [the page about a theft](after-a-theft.md) as written
+  proves: The claims of [security](../security.md), on four hosts, and [the page about a theft](../after-a-theft.md) as written
   paths:
     - packages/node/src/{cluster-port,storage/storage-tls,recruitment}
     - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,take-trust}
