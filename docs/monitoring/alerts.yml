@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: "Many ROAs would vanish, so publication is held{{ if $value }} until {{ humanizeTimestamp $value }}{{ end }}"
           todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.'
-          manual: "docs/operations.md#an-update-is-held"
+          manual: "docs/holds.md#an-update-is-held"
       - alert: KrillManagerNothingNew
         expr: time() - krillmanager_source_seen_timestamp_seconds > 60 and krillmanager_stopped == 0
         for: 5m

@@ -387,7 +387,7 @@ const table = {
   },
   'update-held': {
     means: 'An update waits for `krillmanager accept`',
-    manual: 'operations.md#an-update-is-held',
+    manual: 'holds.md#an-update-is-held',
     explains: ['node-behind'],
     ofCluster: true,
   },

@@ -238,7 +238,7 @@ test('the alert of a hold says when it ends', () => {
     exp_annotations: {
       summary: 'Many ROAs would vanish, so publication is held until 1970-01-01 00:30:00 +0000 UTC',
       todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.',
-      manual: 'docs/operations.md#an-update-is-held',
+      manual: 'docs/holds.md#an-update-is-held',
     },
   };
   const named = { eval_time: '2m', alertname: 'KrillManagerUpdateHeld', exp_alerts: [alert] };
