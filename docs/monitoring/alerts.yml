@@ -4,7 +4,7 @@ groups:
     rules:
       # What relying parties get.
       - alert: KrillManagerContentEnds
-        # The limit follows timing_publish_hours_before_next. Earlier releases do not give it.
+        # The limit follows timing_publish_hours_before_next. Releases before 1.1.0 may not give it.
         expr: >-
           krillmanager_content_end_timestamp_seconds - time()
           < (krillmanager_manifest_warning_seconds or 0 * krillmanager_content_end_timestamp_seconds + 4 * 3600)
@@ -28,7 +28,7 @@ groups:
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
       - alert: KrillManagerRoasInvalid
         # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
-        # The last part is for earlier releases, which name no CA.
+        # The last part is for releases before 1.1.0, which name no CA.
         expr: >-
           (max by (cluster, ca, reason) (krillmanager_audit_problems)
           unless max by (cluster, ca, reason) (krillmanager_audit_problems)

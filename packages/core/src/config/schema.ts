@@ -306,7 +306,7 @@ export const configurationSchema = z.strictObject({
       .max(10_080)
       .optional()
       .describe(
-        'a hold ends this long after a new or repaired payload began to wait behind it; 0 for no limit; if not set, 30 in a new cluster, and 0 in one that an earlier release formed',
+        'a hold ends this long after a new or repaired payload began to wait behind it; 0 for no limit; if not set, 30 in a new cluster, and 0 in one that was formed before 1.1.0',
       ),
   }),
   limits: section({

@@ -564,7 +564,7 @@ const table = {
     explains: ['krill-not-running'],
   },
   'krill-refused': {
-    means: 'A supervisor of an earlier release does not start Krill',
+    means: 'A supervisor from before 1.1.0 does not start Krill',
     manual: 'troubleshooting.md#when-krill-does-not-start',
     explains: ['krill-not-running'],
   },
@@ -613,7 +613,7 @@ const table = {
 
   // Without a code of its own.
   other: {
-    means: 'An earlier release has sent only a text, or Krill has too many problems to list',
+    means: 'An agent from before 1.1.0 has sent only a text, or Krill has too many problems to list',
     manual: 'reference.md#faults',
     explains: ['service-missing'],
   },
