@@ -33,8 +33,8 @@ function offer(rrdp: number, rsync: number, files: readonly string[] = ['ca']): 
 test.each<[string, () => void, number, string | null, string | null]>([
   ['nothing is served', () => undefined, 0, null, null],
   ['both are the same', () => offer(5, 5), 500, null, null],
-  ['rsync is a moment behind', () => offer(6, 5), 30, 'get serial 5, 30 s after', null],
-  ['rsync stays behind', () => offer(6, 5), 120, null, 'get serial 5, 120 s after'],
+  ['rsync is a moment behind', () => offer(6, 5), 30, 'get serial 5, 30 s behind', null],
+  ['rsync stays behind', () => offer(6, 5), 120, null, 'get serial 5, 120 s behind'],
   ['the tree is empty', () => offer(5, 5, []), 0, null, 'get nothing'],
 ])('when %s', async (_what, prepare, seconds, note, problem) => {
   prepare();
@@ -45,6 +45,17 @@ test.each<[string, () => void, number, string | null, string | null]>([
   expect(watch.notes.length === 0).toBe(note === null);
   expect(problemIn(watch) ?? '').toContain(problem ?? '');
   expect(problemIn(watch) === null).toBe(problem === null);
+});
+
+test('the note names no serial of RRDP, because `status` may show a later one above it', async () => {
+  offer(8, 7);
+  await watch.look();
+  offer(9, 7);
+  nowMs = 20_000;
+  await watch.look();
+  expect(watch.notes).toEqual([
+    'rsync clients get serial 7, 20 s behind RRDP: rsync follows at most twice a minute',
+  ]);
 });
 
 test('an empty repository is not a problem', async () => {

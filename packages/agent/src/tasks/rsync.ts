@@ -40,10 +40,11 @@ const rsyncBehind = (what: string): Findings => ({
   faults: [fault('rsync-behind', what, 'see "krillmanager logs krillsync"')],
 });
 
-const nameOf = ({ own, other, forMs }: Lag): string =>
-  own.session === other.session
-    ? `serial ${own.serial}, ${Math.round(forMs / 1000)} s after RRDP clients got serial ${other.serial}`
-    : `an older session, ${Math.round(forMs / 1000)} s after RRDP clients got session ${other.session}`;
+/** It leaves out `other`, the first version that rsync missed: RRDP may have a later one by now. */
+function nameOf({ own, other, forMs }: Lag): string {
+  const version = own.session === other.session ? `serial ${own.serial}` : 'an older session';
+  return `${version}, ${Math.round(forMs / 1000)} s behind RRDP`;
+}
 
 /** Reports that rsyncd refuses clients because it has too many connections, twice in a row. */
 export function checkRsyncConnections({
