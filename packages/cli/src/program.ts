@@ -43,6 +43,9 @@ const [yes, noInput, dryRun, json] = [
   new Option('--json', 'print JSON on standard output'),
 ];
 
+/** For the commands that never ask, so that scripts can always pass it. */
+const unneededYes = new Option('--yes').hideHelp();
+
 const ofConfiguration = [
   new Option(
     '--config <file>',
@@ -121,6 +124,7 @@ export async function runProgram(
   const add: Add = (parent, name, roles, options, run) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
+    if (!options.includes(yes)) command.addOption(unneededYes);
     return command.action(async () => {
       requireRole(machine, roles, nameOf(command));
       code = await run(contextOf(machine, givenOptions(command)), ...command.args);
