@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import type { NodeStatus } from '@krillmanager/core';
 import {
   agentPort,
@@ -94,6 +95,7 @@ export async function runAgent(
       ...link.seen(),
       cluster: known.tick?.view?.memory.cluster ?? null,
       serves: await readServedVersion(),
+      hostname: hostname(),
     }),
     spare: () => spareNow(machine, known.tick),
   });

@@ -14,6 +14,8 @@ export interface HistoryEvent {
   readonly node: Ip;
   readonly kind: 'problem' | 'away' | 'stopped' | 'healing' | 'krill' | 'certificate' | 'release';
   readonly text: string;
+  /** The problem is a held update. That is no `kind`, because 1.1.0 could not show another one. */
+  readonly isHold?: true;
   readonly fromMs: number;
   /** Null while it lasts. */
   readonly toMs: number | null;
@@ -28,7 +30,11 @@ export interface History {
   readonly events: readonly HistoryEvent[];
   /** The last known values whose change is an event. */
   readonly values: Values;
+  /** The last known names of the other nodes, for the time when they are silent. Absent in 1.1.0. */
+  readonly hostnames?: Hostnames;
 }
+
+export type Hostnames = Readonly<Partial<Record<Ip, string>>>;
 
 type Values = Readonly<Partial<Record<'certificate' | 'release', string>>>;
 
@@ -47,11 +53,14 @@ export const historySchema = recordOf<History>(() => ({
   serials: field.number.array().array(),
   events: field.list({ text: field.text, fromMs: field.number }),
   values: field.object(),
+  hostnames: field.map(field.text).optional(),
 }));
 
 interface Look {
   readonly status: NodeStatus;
   readonly heartbeats: SeenByHeartbeats;
+  /** Of the nodes that answer now. */
+  readonly hostnames?: Hostnames;
   readonly nowMs: number;
 }
 
@@ -70,12 +79,14 @@ export function record(before: History | null, look: Look): History | null {
     (change): HistoryEvent => ({ ...change, node: ip, fromMs: nowMs, toMs: nowMs }),
   );
   const events = [...follow(known.events, statesOf(ip, look, known.events), nowMs), ...changes];
+  const hostnames = Object.entries({ ...known.hostnames, ...look.hostnames });
   return {
     ...known,
     serials: withSerial(known.serials, serial, nowMs),
     // Those that last, or have ended most recently.
     events: events.toSorted((a, b) => endOf(a) - endOf(b)).slice(-eventsMaxCount),
     values,
+    hostnames: Object.fromEntries(hostnames.filter(([node]) => status.nodes.includes(node as Ip))),
   };
 }
 
@@ -115,7 +126,14 @@ function statesOf(
   const krill = hasPart(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
   return [
-    ...faultsOf(status).flatMap(({ what }) => (what === expected ? [] : [state('problem', what)])),
+    ...faultsOf(status)
+      .filter(({ what }) => what !== expected)
+      .map(
+        ({ code, what }): State => ({
+          ...state('problem', what),
+          ...(code === 'update-held' && { isHold: true }),
+        }),
+      ),
     ...(status.stopped === true ? [state('stopped')] : []),
     ...bricksBehind(ip, status).map((node) => ({ ...state('healing'), node })),
     ...(krill ? [startOfKrill(krill.startedAt)] : []),
@@ -162,9 +180,11 @@ function isSame(event: HistoryEvent, state: State, nowMs: number): boolean {
   // Each start of Krill is an event of its own.
   if (event.kind === 'krill') return event.toMs === null && event.text === state.text;
   const recurs = event.kind === 'problem' && nowMs - (event.toMs ?? nowMs) < recursWithinMs;
-  return (
-    (event.toMs === null || recurs) && withoutNumbers(event.text) === withoutNumbers(state.text)
-  );
+  // The words of a hold change with its review.
+  const isAlike =
+    (event.isHold === true && state.isHold === true) ||
+    withoutNumbers(event.text) === withoutNumbers(state.text);
+  return (event.toMs === null || recurs) && isAlike;
 }
 
 /** "… for 20 s" and "… for 40 s" are the same problem. */

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { first, nowMs, statusOf } from '../api/status-page/testing/example-cluster.ts';
+import { parseIp } from '@krillmanager/core';
+import { first, nowMs, second, statusOf } from '../api/status-page/testing/example-cluster.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
@@ -24,10 +25,21 @@ async function start(disk: { text: string | null; writes?: number }) {
 test('the history survives a restart of the agent, and the disk is written seldom', async () => {
   const disk = { text: null, writes: 0 };
   const agent = await start(disk);
-  for (let second = 0; second < 300; second += 1) await agent.after(1000);
+  for (let seconds = 0; seconds < 300; seconds += 1) await agent.after(1000);
   expect(disk.writes).toBe(1);
   const { history } = (await start(disk)).shared;
   expect(history?.events).toMatchObject([{ text: 'behind for 1 s', toMs: null }]);
+});
+
+test("a node's host name is kept while it is silent, also after a restart of the agent", async () => {
+  const disk = { text: null };
+  const agent = await start(disk);
+  await agent.after(1000);
+  agent.shared.hostnames = { [second]: 'rpki-b', [parseIp('10.0.0.9')]: 'removed' };
+  await agent.after(60_000);
+  const restarted = await start(disk);
+  await restarted.after(1000);
+  expect(restarted.shared.history?.hostnames).toEqual({ [second]: 'rpki-b' });
 });
 
 test.each(['{', '{}', 'null', '{"cluster":"c","events":[null]}'])(

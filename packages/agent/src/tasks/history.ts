@@ -24,7 +24,12 @@ export function addToHistory(
   status: NodeStatus,
   { link, clock, shared }: Pick<TaskPorts, 'link' | 'clock' | 'shared'>,
 ): void {
-  shared.history = record(shared.history, { status, heartbeats: link.seen(), nowMs: clock.now() });
+  shared.history = record(shared.history, {
+    status,
+    heartbeats: link.seen(),
+    hostnames: shared.hostnames,
+    nowMs: clock.now(),
+  });
 }
 
 /** Keeps this node's history for the status page. A restart of the agent loses a minute at most. */
@@ -53,6 +58,7 @@ export function keepHistory({
 /** The disk is not written for a problem whose numbers change. */
 const hasNews = (before: History | null, now: History): boolean =>
   before?.serials.at(-1)?.[0] !== now.serials.at(-1)?.[0] ||
+  JSON.stringify(before?.hostnames) !== JSON.stringify(now.hostnames) ||
   JSON.stringify(before?.events.map(timesOf)) !== JSON.stringify(now.events.map(timesOf));
 
 const timesOf = ({ fromMs, toMs }: HistoryEvent) => [fromMs, toMs];

@@ -58,3 +58,8 @@ test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
   else expect(problemIn(watch)).toMatch(problem);
   expect(watch.shared.peers.isForeign).toBe(isForeign);
 });
+
+test('the host names of the other nodes are noted', async () => {
+  const { shared } = await watched([{ ...report('old', 5), hostname: 'rpki-b' }, report('old', 5)]);
+  expect(shared.hostnames).toEqual({ '10.0.0.2': 'rpki-b' });
+});

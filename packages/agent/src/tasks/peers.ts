@@ -37,6 +37,12 @@ export function checkPeers({
       const versions = ours.flatMap((each) => each?.serves ?? []);
       const lag = trackLag(await served.rrdp(), versions, { count, nowMs: monotonicMs() });
       shared.peers = { lag, isOutdated, isForeign: foreign !== null };
+      shared.hostnames = Object.fromEntries(
+        others.flatMap((ip, at) => {
+          const hostname = reports[at]?.hostname;
+          return hostname === undefined ? [] : [[ip, hostname]];
+        }),
+      );
       const worst = foreign ?? (lag && lagFault(lag));
       return { faults: worst === null ? [] : [worst] };
     },

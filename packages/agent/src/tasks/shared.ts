@@ -7,7 +7,7 @@ import type {
 } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import type { Lag } from '../reconcile/lag.ts';
-import type { History } from '../status/history.ts';
+import type { History, Hostnames } from '../status/history.ts';
 import type { VolumeCopies } from './poll-storage.ts';
 
 /** What tasks tell each other, the loop and the routes. Each field has one writer. */
@@ -31,6 +31,8 @@ export const newShared = () => ({
     /** Another node has a newer epoch of this cluster: it was recovered. */
     isOutdated: false,
   },
+  /** Of the other nodes that answer. */
+  hostnames: {} as Hostnames,
   /** A disk, a brick or a link fails. A client that misses a brick may refuse files that are sound. */
   isDegraded: false,
   clock: { state: 'unmanaged', offsetMs: 0 } as ClockReport,

@@ -53,9 +53,11 @@ export const factsSchema = recordOf<NodeFacts>(() => ({
 export interface PeerReport {
   readonly cluster?: ClusterRecord | null;
   readonly serves?: RepositoryVersion | null;
+  readonly hostname?: string;
 }
 
 export const peerReportSchema = recordOf<PeerReport>(() => ({
   cluster: record(clusterSchema).nullish(),
   serves: object(version).nullish(),
+  hostname: text.optional(),
 }));

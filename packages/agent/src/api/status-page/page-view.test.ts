@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Ip, NodeStatus } from '@krillmanager/core';
+import { heldFault, type Ip, minuteMs, type NodeStatus } from '@krillmanager/core';
+import { record } from '../../status/history.ts';
 import { pageView } from './page-view.ts';
 import {
   event,
@@ -24,7 +25,7 @@ test('one look tells that all is well, and since when', () => {
   expect(view).toMatchObject({
     tone: 'ok',
     headline: 'All is well',
-    since: 'since 2026-12-21 14:07 UTC, for 41 h',
+    since: 'since 2026-12-21 14:07 UTC, for 41\u00a0h',
     serving: '3 of 3 nodes answer relying parties',
     problems: [],
   });
@@ -41,13 +42,13 @@ test('a node without power is a problem since it went away, with what to do', ()
   expect(view).toMatchObject({
     tone: 'bad',
     headline: 'One problem',
-    since: 'since 2026-12-23 07:19 UTC, for 12 min',
+    since: 'since 2026-12-23 07:19 UTC, for 12\u00a0min',
     serving: '2 of 3 nodes answer relying parties',
     problems: [{ where: third, what: 'its agent does not answer' }],
   });
   expect(view.problems[0]?.todo).toContain('systemctl status krillmanager-agent');
   expect(view.events).toEqual([
-    expect.objectContaining({ node: third, text: 'does not answer', length: '12 min so far' }),
+    expect.objectContaining({ node: third, text: 'does not answer', length: '12\u00a0min so far' }),
   ]);
 });
 
@@ -128,4 +129,43 @@ test('only the brick that is behind is shown as healing', () => {
     'brick is healing',
   ]);
   expect(notes.map(({ where }) => where)).toEqual(['', '']);
+});
+
+test('no line breaks between a number and its unit', () => {
+  const { since, facts, events } = pageView({ ...usual, answers: all() });
+  const shown = JSON.stringify([since, facts, events]);
+  expect(shown).toContain('(4\u00a0h ago)');
+  expect(shown).not.toMatch(/\d (s|min|h|days)\b/);
+});
+
+test('a silent node keeps the host name that another node remembers', () => {
+  const hostnames = { [second]: 'former-name', [third]: 'rpki-c' };
+  const histories = new Map([
+    [first, historyOf([])],
+    [second, { ...historyOf([]), hostnames }],
+  ]);
+  const answers = all({ [second]: { hostname: 'rpki-b' }, [third]: null });
+  const { nodes } = pageView({ ...usual, histories, answers });
+  expect(nodes.map(({ hostname }) => hostname)).toEqual(['', 'rpki-b', 'rpki-c']);
+});
+
+test('a hold is one event, also after its review, and is not called a problem', () => {
+  const held = { session: 's', serial: 9, of: 100, removed: 40, points: [] };
+  const losses = [{ what: 'ROA payloads', lost: 30, of: 90 }];
+  const review = { isHarmless: false, losses, points: [], example: null, waiting: 0 };
+  const looks = [[heldFault(held, first)], [heldFault({ ...held, review }, first)], []];
+  const heartbeats = { majority: true, nodes: {} };
+  const history = looks.reduce<ReturnType<typeof record>>(
+    (before, faults, at) =>
+      record(before, {
+        status: statusOf(first, { faults }),
+        heartbeats,
+        nowMs: nowMs + at * minuteMs,
+      }),
+    null,
+  );
+  const histories = new Map([[first, history ?? historyOf([])]]);
+  expect(pageView({ ...usual, histories, answers: all() }).events.map(({ text }) => text)).toEqual([
+    'held an update: “30 of 90 ROA payloads would vanish, so serial 9 is held”',
+  ]);
 });

@@ -57,13 +57,16 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     ...made,
     ...headlineOf(status, problems.length),
     name: own.domains?.krill ?? '',
-    since: since === null ? '' : `since ${timeText(since)}, for ${durationText(nowMs - since)}`,
+    since:
+      since === null
+        ? ''
+        : keepUnits(`since ${timeText(since)}, for ${durationText(nowMs - since)}`),
     serving: servingText(status, answers),
     problems,
     notes: notesOf(status),
     serialTitle: plotMs === 0 ? 'Serial' : `Serial, last ${durationText(plotMs + slotMs)}`,
     nodes: status.nodes.map((node) =>
-      nodeView(node, answers.get(node.ip), { status, plots, nowMs }),
+      nodeView(node, answers.get(node.ip), { status, plots, histories, nowMs }),
     ),
     facts: factsOf(status, own, { events, candidates, nowMs }),
     next: status.ca === null ? [] : nextSteps(status.ca).map(([what, how]) => ({ what, how })),
@@ -113,6 +116,10 @@ const problemView = ({ code, nodes, what, todo, manual }: ClusterFault) => ({
 const sentence = (text: string): string =>
   `${text.slice(0, 1).toUpperCase()}${text.slice(1)}${/[.!?…]$/.test(text) ? '' : '.'}`;
 
+/** A no-break space keeps "52 s" on one line. */
+const keepUnits = (text: string): string =>
+  text.replaceAll(/(?<=\d) (?=(s|min|h|days)\b)/g, '\u00a0');
+
 const healing = 'Stop no other server until all bricks are complete.';
 
 /** Several nodes often have the same note. */
@@ -130,13 +137,14 @@ function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
 interface Beside {
   readonly status: ClusterSummary;
   readonly plots: ReadonlyMap<Ip, string>;
+  readonly histories: ReadonlyMap<Ip, History>;
   readonly nowMs: number;
 }
 
 function nodeView(
   { ip, online, storage, copy, swarm, serial, problems }: ClusterSummary['nodes'][number],
   answer: NodeStatus | undefined,
-  { status, plots, nowMs }: Beside,
+  { status, plots, histories, nowMs }: Beside,
 ) {
   const cell = (text: string, tone: Tone = 'ok') => ({ text, tone });
   const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
@@ -144,7 +152,7 @@ function nodeView(
   const brick = brickHealth({ storage, copy });
   return {
     ip,
-    hostname: answer?.hostname ?? '',
+    hostname: answer?.hostname ?? rememberedHostname(ip, histories),
     tone,
     online,
     plot: plots.get(ip) ?? '',
@@ -158,6 +166,9 @@ function nodeView(
     ],
   };
 }
+
+const rememberedHostname = (ip: Ip, histories: ReadonlyMap<Ip, History>): string =>
+  [...histories.values()].flatMap(({ hostnames }) => hostnames?.[ip] ?? [])[0] ?? '';
 
 type Storage = NodeStatus['storage'];
 const copyTexts: Readonly<Record<Storage, string>> = {
@@ -222,7 +233,7 @@ function factsOf(
     ['Release', release],
     ['Cluster', cluster.id?.slice(0, 8) ?? null],
   ];
-  return facts.flatMap(([name, text]) => (text === null ? [] : [{ name, text }]));
+  return facts.flatMap(([name, text]) => (text === null ? [] : [{ name, text: keepUnits(text) }]));
 }
 
 function backupText(
@@ -234,25 +245,26 @@ function backupText(
   return `${timeText(atMs)} (${durationText(nowMs - atMs)} ago), on ${nodes.join(', ')}${copied}`;
 }
 
-function eventView({ node, kind, text, fromMs, toMs }: HistoryEvent, nowMs: number) {
+function eventView(event: HistoryEvent, nowMs: number) {
+  const { node, kind, fromMs, toMs } = event;
   const lasts = toMs === null;
-  const length = durationText((toMs ?? nowMs) - fromMs);
+  const length = keepUnits(durationText((toMs ?? nowMs) - fromMs));
   const isFault = kind === 'problem' || kind === 'away';
   return {
     node,
     at: timeText(fromMs),
-    text: eventText(kind, text, lasts),
+    text: keepUnits(eventText(event, lasts)),
     length: toMs === fromMs ? '' : `${length}${lasts ? ' so far' : ''}`,
     tone: (lasts && isFault ? 'bad' : 'ok') as Tone,
   };
 }
 
-function eventText(kind: HistoryEvent['kind'], text: string, lasts: boolean): string {
+function eventText({ kind, text, isHold }: HistoryEvent, lasts: boolean): string {
   switch (kind) {
     case 'problem': {
       // An event is one short line. Earlier releases have also stored what to do.
       const what = text.replace(/; .*/s, '');
-      return lasts ? what : `had a problem: “${what}”`;
+      return lasts ? what : `${isHold ? 'held an update' : 'had a problem'}: “${what}”`;
     }
     case 'away':
       return lasts ? 'does not answer' : 'did not answer';
