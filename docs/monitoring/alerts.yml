@@ -28,7 +28,7 @@ groups:
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
       - alert: KrillManagerRoasInvalid
         # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
-        # The last part is for releases before 1.1.0, which name no CA.
+        # The last part is for releases before 1.1.0, which may name no CA.
         expr: >-
           (max by (cluster, ca, reason) (krillmanager_audit_problems)
           unless max by (cluster, ca, reason) (krillmanager_audit_problems)

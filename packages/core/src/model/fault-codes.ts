@@ -613,7 +613,8 @@ const table = {
 
   // Without a code of its own.
   other: {
-    means: 'An agent from before 1.1.0 has sent only a text, or Krill has too many problems to list',
+    means:
+      'An agent from before 1.1.0 has sent only a text, or Krill has too many problems to list',
     manual: 'reference.md#faults',
     explains: ['service-missing'],
   },
