@@ -77,7 +77,8 @@ const isTold = (command: Command, name: string): boolean =>
   command.getOptionValueSource(name) !== 'default';
 
 function refuseUnknown(above: Command, command: Command): void {
-  const known = command.options.map((option) => option.attributeName());
+  // To ignore --yes does no harm: a command without it never asks.
+  const known = ['yes', ...command.options.map((option) => option.attributeName())];
   const foreign = above.options.filter((option) => {
     const name = option.attributeName();
     return above.opts()[name] !== undefined && isTold(above, name) && !known.includes(name);

@@ -124,7 +124,8 @@ export async function runProgram(
   const add: Add = (parent, name, roles, options, run) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
-    if (!options.includes(yes)) command.addOption(unneededYes);
+    // `krillc` and `help` have no options, and take it only before their names.
+    if (options.length > 0 && !options.includes(yes)) command.addOption(unneededYes);
     return command.action(async () => {
       requireRole(machine, roles, nameOf(command));
       code = await run(contextOf(machine, givenOptions(command)), ...command.args);

@@ -26,3 +26,7 @@ test('the help lists --yes only where it changes something', async () => {
   expect((await krillmanager(world, node, 'help status')).stdout).not.toContain('--yes');
   expect((await krillmanager(world, node, 'help drain')).stdout).toContain('  --yes ');
 });
+
+test('a command without options accepts --yes before its name', async () => {
+  expect((await krillmanager(world, node, '--yes help status')).code).toBe(0);
+});
