@@ -13,7 +13,9 @@ export const renewalOverdueMs = 4000;
 export const majorityOverdueMs = 2000;
 /** The loss of another node stalls the volume for 6 s. A longer silence is a fault of this node. */
 export const renewalHopelessMs = 10_000;
-/** The same on a single server, where no other Krill can start. */
+/** After a shut-out has begun. The agents set their rules up to two seconds apart. */
+export const shutOutKillsWithinMs = renewalHopelessMs + 2000;
+/** In place of `renewalHopelessMs` on a single server, where no other Krill can start. */
 export const aloneHopelessMs = 120_000;
 export const checkEveryMs = 100;
 /** The volume's client gives up on silent bricks after 5 s, and Krill is killed after 4 s. */

@@ -6,6 +6,7 @@ import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { deadline, unless } from './abortable.ts';
+import { awaitShutOutKrill } from './await-shut-out.ts';
 import { contend } from './contend.ts';
 import {
   assertPlace,
@@ -94,6 +95,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   const { signal } = supervision;
   const keeper = keepLocks(await contend(supervision), supervision.majoritySeen);
   try {
+    await awaitShutOutKrill(supervision, AbortSignal.any([signal, keeper.lost]));
     const wanted = answering(signal, keeper.lost);
     const task = await unless(wanted, prepare(supervision, wanted));
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.

@@ -129,6 +129,7 @@ export function clusterLink(
       writeMajority(`${paths.heartbeats}/majority.json`, {
         ...record,
         ...(nodes.length === 1 && { alone: true }),
+        shutOutAt: health?.nodeShutOutAt(),
       });
     } catch (error) {
       log.warn({ error: String(error) }, 'majority not written');

@@ -56,6 +56,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
   let { settings } = options;
   let decision: Decision | null = null;
   let unfitChangedAtMs = Number.NEGATIVE_INFINITY;
+  let nodeShutOutAtMs: number | undefined;
   let isManager = false;
   let leads = false;
   let hasKrill = false;
@@ -128,6 +129,9 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     if (decision.causes.length > (before?.causes.length ?? 0)) {
       for (const { what } of degradedFaults(decision)) warn(what);
     }
+    // From the proposal on, so that the supervisor knows it before any lock is free.
+    const begins = decision.proposal?.kind === 'node' && before?.shutOut?.kind !== 'node';
+    if (begins) nodeShutOutAtMs = monotonicMs();
     firewall.follow(decision.shutOut);
     handOver.tick();
     const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
@@ -150,6 +154,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     answer: exchange.answer,
     metrics: () => healthMetrics(own(), exchange.measured(), decision?.shutOut ?? null),
     unfit: (): readonly Ip[] => decision?.unfit ?? [],
+    nodeShutOutAt: () => nodeShutOutAtMs,
     shutOut: () => decision?.shutOut ?? null,
     faults: () => [...(decision === null ? [] : degradedFaults(decision)), ...firewall.faults()],
     close: async (): Promise<void> => {
