@@ -23,6 +23,11 @@ export function followManifests(data: string): () => Promise<ReadonlySet<string>
   };
 }
 
+/** A larger step is that of a reissue, which is repeated anyway. */
+const longestBurst = 10_000n;
+
 /** If one was missed between the two, its date is not known. */
-const mayRepeat = (stamp: ManifestStamp, before: ManifestStamp | undefined): boolean =>
-  stamp.number !== (before?.number ?? 0n) + 1n || stamp.thisUpdate === before?.thisUpdate;
+function mayRepeat(stamp: ManifestStamp, before: ManifestStamp | undefined): boolean {
+  const step = stamp.number - (before?.number ?? 0n);
+  return (step > 1n && step < longestBurst) || stamp.thisUpdate === before?.thisUpdate;
+}
