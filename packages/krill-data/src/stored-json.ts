@@ -47,6 +47,3 @@ function parse<T>(
   const path = result.error.issues[0]?.path.join('.');
   throw new UnknownData(file, `${path || 'its content'} is missing or unknown`);
 }
-
-/** With Krill's own indentation. */
-export const storedText = (value: unknown): string => JSON.stringify(value, null, 2);

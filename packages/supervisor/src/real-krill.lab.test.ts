@@ -293,3 +293,22 @@ test('deltas stay for four hours, and within the size of the snapshot', async ()
   expect(sizes('delta').length).toBeLessThan(22);
   expect(sizes('delta').reduce((sum, size) => sum + size)).toBeLessThanOrEqual(snapshot);
 });
+
+test('the trial of another version reissues a manifest and publishes a ROA in a copy', async () => {
+  const settings = settingsWith({});
+  const krill = await startLocalKrill(settings, join(dir, 'cluster'));
+  ends.push(krill.stop);
+  const hasRoa = (roas: readonly unknown[]) => roas.length > 0;
+  await eventually(() => krill.api.roas('benchmark-0'), hasRoa, minuteMs);
+  await krill.stop();
+  const [data, trustAnchor] = [join(dir, 'copy'), join(dir, 'ta')];
+  await copyForTrial(krill.data, data);
+  await mkdir(trustAnchor);
+  const places = { data, trustAnchor, work: dir };
+  const unknown = settingsWith({ settings: { removed_in_this_version: 1 } });
+  expect((await rehearseKrill(unknown, places, true)).refusal).toMatch(/^it exits/);
+  const found = await rehearseKrill(settings, places, true);
+  expect(found).toEqual({ refusal: null, warnings: [], withRoa: expect.any(String) });
+  const published = await readdir(join(krillsRsyncTree(data)), { recursive: true });
+  expect(published.filter((name) => name.endsWith('.roa'))).toHaveLength(2);
+});

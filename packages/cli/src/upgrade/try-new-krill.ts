@@ -87,10 +87,13 @@ export function findWorse(
   for (const { handle, configured, valid, unchecked } of before) {
     const ca = now.get(handle);
     if (ca === undefined) return `CA ${handle} is missing`;
+    // The cluster may have got a change since the copy was made.
+    if (ca.configured < configured / 2)
+      return `CA ${handle} has ${ca.configured} of its ${configured} ROAs`;
     if (unchecked !== null || valid < configured) continue;
     // Without a network, a third party's repository does not get the new ROA.
     const unpublished = handle === withRoa && krill.mode === 'third-party' ? 1 : 0;
-    if (ca.valid + unpublished < ca.configured || (handle === withRoa && ca.configured === 0))
+    if (ca.valid + unpublished < ca.configured)
       return `rpki-client takes ${ca.valid} of the ${ca.configured} ROAs of CA ${handle}`;
   }
   return null;
