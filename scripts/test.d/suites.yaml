@@ -87,11 +87,11 @@ publishers:
 real-krill:
   needs: [root, krill]
   minutes: 2
-  proves: A real Krill validates settings, and logs in to SoftHSM. It compares ROAs with a dump on loopback, and keeps deltas for four hours. It is killed if it hangs, and not if it is busy
+  proves: A real Krill validates settings, and logs in to SoftHSM. It compares ROAs with a dump on loopback, and keeps deltas for four hours. It is killed if it hangs, and not if it is busy. It passes the trial of another version
   paths:
     - packages/{krill-api,core/src/config/krill-,core/src/services/krill-settings}
     - docker/{krill,images.lock.json}
-    - packages/supervisor/src/{watch-hang,judge-silence,krill-activity}
+    - packages/supervisor/src/{watch-hang,judge-silence,krill-activity,trial}
 reissue:
   needs: [root, krill, routinator]
   minutes: 2

@@ -164,6 +164,7 @@ async function prepareKrill(): Promise<void> {
     'admin-token': 'token',
   };
   await lab.sh('h1', `mkdir -p ${krill}/guard ${krill}/data/cas/ca`);
+  await lab.sh('h1', `echo '{}' >${krill}/data/cas/ca/command-0.json`);
   for (const [name, record] of Object.entries(records)) {
     await lab.sh('h1', `cat > ${krill}/guard/${name}`, { stdin: JSON.stringify(record) });
   }

@@ -105,6 +105,7 @@ export class KrillStage {
     await this.write(this.places.state, { state: 'initialised' });
     await rm(this.places.permit);
     await mkdir(join(this.places.data, 'cas', 'ca'), { recursive: true });
+    await this.write(join(this.places.data, 'cas/ca/command-0.json'), {});
   }
 
   start(): StagedSupervisor {
