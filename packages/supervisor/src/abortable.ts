@@ -1,3 +1,5 @@
+import { setTimeout as pause } from 'node:timers/promises';
+
 /**
  * The work's result, unless the signal aborts first; then this throws its reason. Work that waits
  * for the volume cannot be ended, so it continues without a reader.
@@ -15,4 +17,12 @@ export function deadline(ms: number, because: string): AbortSignal {
   const late = new AbortController();
   setTimeout(() => late.abort(new Error(because)), ms).unref();
   return late.signal;
+}
+
+/** Repeats a look, with pauses, until the signal aborts. Never rejects. */
+export async function repeat(signal: AbortSignal, everyMs: number, look: () => Promise<void>) {
+  while (!signal.aborted) {
+    await unless(signal, look()).catch(() => undefined);
+    await pause(everyMs, undefined, { signal }).catch(() => undefined);
+  }
 }

@@ -8,7 +8,7 @@ import {
 import { orWhenMissing } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
-import { unless } from './abortable.ts';
+import { repeat, unless } from './abortable.ts';
 import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
@@ -61,11 +61,13 @@ export async function runKrill(
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
   const publishes = task.settings.krill.mode !== 'third-party';
   const [can, renewalMs] = [krillCapabilities(), manifestRenewalMs(task.settings)];
-  const reissue = reissueCas({ ...supervision, can, renewalMs }, over);
+  // A killed Krill may hang in the volume, while the next one already writes its files.
+  const mayWrite = AbortSignal.any([over, keeper.lost]);
+  const reissue = reissueCas({ ...supervision, can, renewalMs }, mayWrite);
   const reissuer = new Reissuer({ ...supervision, publishes, reissue }, over);
   const publishers = new PublisherGuard({ ...supervision, ...task }, over);
   const suspensions = new StaleSuspensions({ ...supervision, can }, over);
-  const standIn = new StandIn({ ...supervision, publishes, can, renewalMs }, over);
+  const standIn = new StandIn({ ...supervision, publishes, can, renewalMs }, mayWrite);
   const watched = watchKrill(supervision, task, over, async () => {
     const found = [reissuer.findings, suspensions.findings, publishers.findings, standIn.findings];
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
@@ -82,8 +84,8 @@ export async function runKrill(
           watchCa(supervision, task.settings.krill, over),
           reissuer.run(everyMs),
           publishers.run(everyMs / 4),
-          suspensions.run(everyMs),
-          standIn.run(everyMs / 4),
+          repeat(over, everyMs, () => suspensions.look()),
+          repeat(over, everyMs / 4, () => standIn.look()),
         ]
       : [];
   const { code, how: exit } = await krill.ended;

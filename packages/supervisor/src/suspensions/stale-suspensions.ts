@@ -1,7 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Fault, fault, type KrillCapabilities, messageOf } from '@krillmanager/core';
 import { ChildCertificates, type StaleSuspension } from '@krillmanager/krill-data';
-import { unless } from '../abortable.ts';
 import { lateLooks } from '../policy.ts';
 import { type Obstacle, type Repairer, repairChild, resumeRepair } from './repair-child.ts';
 
@@ -39,14 +37,6 @@ export class StaleSuspensions {
   constructor(krill: Krill, over: AbortSignal) {
     this.#krill = krill;
     this.#over = over;
-  }
-
-  /** Until Krill ends. Never rejects. */
-  async run(everyMs: number): Promise<void> {
-    while (!this.#over.aborted) {
-      await unless(this.#over, this.look()).catch(() => undefined);
-      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
-    }
   }
 
   /** Never rejects. */

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import {
   capabilityNotes,
   type Fault,
@@ -14,7 +13,6 @@ import {
   outdateManifests,
   runTasksNow,
 } from '@krillmanager/krill-data';
-import { unless } from '../abortable.ts';
 import type { Supervision } from '../supervision.ts';
 import { followManifests } from './same-second.ts';
 
@@ -37,19 +35,11 @@ export class StandIn {
   #repeated = new Set<string>();
   #failure: { readonly why: string; readonly times: number } | null = null;
 
-  /** @param over aborts when Krill has exited */
+  /** @param over aborts when Krill has exited, or the locks may be lost */
   constructor(krill: Krill, over: AbortSignal) {
     this.#krill = krill;
     this.#over = over;
     this.#findRepeated = followManifests(krill.places.data);
-  }
-
-  /** Until Krill ends. Never rejects. */
-  async run(everyMs: number): Promise<void> {
-    while (!this.#over.aborted) {
-      await unless(this.#over, this.look()).catch(() => undefined);
-      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
-    }
   }
 
   /** Never rejects. */
