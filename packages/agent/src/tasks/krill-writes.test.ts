@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { capabilitiesOf, dataPatches } from '@krillmanager/core';
+import type { View } from '../reconcile/view.ts';
 import { syncKrillWrites } from './krill-writes.ts';
 
 test.each([
@@ -18,6 +19,6 @@ test.each([
       clear: async () => void made.push('clear'),
     },
   });
-  await task.run({ memory: { settings: { release: applied } } });
+  await task.run({ memory: { settings: { release: applied } } } as View);
   expect(made).toEqual(changes);
 });

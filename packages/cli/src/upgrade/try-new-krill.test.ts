@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
+import type { CaAudit, ClusterSettings } from '@krillmanager/core';
 import { findWorse } from './try-new-krill.ts';
 
 const ca = (valid: number, configured: number, unchecked: string | null = null) => [
-  { handle: 'main', valid, configured, unchecked },
+  { handle: 'main', valid, configured, unchecked } as CaAudit,
 ];
 
 test.each([
@@ -14,5 +15,7 @@ test.each([
   ['was not checked before', 'own', ca(5, 5, 'no answer'), ca(0, 6), null],
   ['cannot publish without a network', 'third-party', ca(5, 5), ca(5, 6), null],
 ])('a CA that %s', (_, mode, before, after, failure) => {
-  expect(findWorse(before, after, 'main', { krill: { mode } })).toBe(failure);
+  expect(findWorse(before, after, 'main', { krill: { mode } as ClusterSettings['krill'] })).toBe(
+    failure,
+  );
 });
