@@ -9,13 +9,18 @@ import {
   ownAddress,
   paths,
 } from '@krillmanager/core';
-import { keptContext, migrateConnections, monotonicMs, notifySystemd } from '@krillmanager/host';
+import {
+  keptContext,
+  migrateConnections,
+  monotonicMs,
+  notifySystemd,
+  readServedVersion,
+} from '@krillmanager/host';
 import { askForRecord, busyMs, httpAgents } from '@krillmanager/node/agents-client';
 import { nginxHealth } from '@krillmanager/node/ask-nginx';
 import { localStore } from '@krillmanager/node/local-store';
 import type { Machine } from '@krillmanager/node/machine';
 import { keepMemorySmall } from '@krillmanager/node/memory-keeper';
-import { readServedVersion } from '@krillmanager/node/read-reports';
 import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
 import type { Logger } from 'pino';
 import { admitKnown } from './api/admit-known.ts';

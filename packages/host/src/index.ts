@@ -26,6 +26,7 @@ export {
   opensslCertificates,
 } from './certificates/openssl-certificates.ts';
 export { readCertificates, readPair, requireFit } from './certificates/read-pair.ts';
+export { certificateTimeProblem } from './certificates/time-problem.ts';
 export * from './facts/local-facts.ts';
 export { allListeningPorts, countConnections, unacknowledgedPeers } from './facts/net-tables.ts';
 export { countRetransmissions } from './facts/retransmissions.ts';
@@ -43,6 +44,7 @@ export { hashFile } from './files/hash-file.ts';
 export { copyDurably, hostFiles, writeAtomically } from './files/host-files.ts';
 export { hostNames } from './files/host-names.ts';
 export { linesOf } from './files/lines-of.ts';
+export { readReport } from './files/read-report.ts';
 export { errorCode, orWhenMissing, readText } from './files/read-text.ts';
 export { pageRenderer, templateRenderer } from './files/render-template.ts';
 export { withWorkDirectory } from './files/work-directory.ts';
@@ -59,6 +61,14 @@ export { runOpenClusterPorts } from './firewall/run-open-cluster-ports.ts';
 export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
 export * from './lock/lock-file.ts';
 export { requireRoot, runCommand } from './run.ts';
+export type { ServedFiles } from './served-files.ts';
+export {
+  readHeldUpdate,
+  readRsyncVersion,
+  readServedVersion,
+  readSnapshotPath,
+  servedBelow,
+} from './served-files.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { askHttp } from './system/http.ts';
 export { journalOf } from './system/journal.ts';

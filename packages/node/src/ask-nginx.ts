@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContext, TLSSocket } from 'node:tls';
-import { dayMs, mebibyte, nginxHealthPort } from '@krillmanager/core';
-import { askHttp, describeCertificate } from '@krillmanager/host';
+import { mebibyte, nginxHealthPort } from '@krillmanager/core';
+import { askHttp, certificateTimeProblem, describeCertificate } from '@krillmanager/host';
 
 const deadlineMs = 3000;
 
@@ -53,9 +53,6 @@ export async function askNginx(
   return { status, text: body.toString('latin1'), ...presented };
 }
 
-/** Certificates are normally renewed when 30 days are left, by the agents and by operators. */
-const lateMs = 14 * dayMs;
-
 /** TLS errors for a certificate, or one in its chain, that is outside its validity period. */
 const ofTime: readonly string[] = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID'];
 
@@ -77,15 +74,6 @@ function certificateProblem(
     certificateTimeProblem(begin, end, nowMs) ??
     (fault && `in the chain of its certificate: ${fault}`)
   );
-}
-
-/** If a certificate is valid for a few days only, the warning starts at the last third. */
-export function certificateTimeProblem(begin: Date, end: Date, nowMs: number): string | null {
-  if (nowMs < begin.getTime()) return `its certificate is not valid before ${begin.toISOString()}`;
-  const leftMs = end.getTime() - nowMs;
-  if (leftMs <= 0) return `its certificate expired at ${end.toISOString()}`;
-  const late = leftMs < Math.min(lateMs, (end.getTime() - begin.getTime()) / 3);
-  return late ? `its certificate expires at ${end.toISOString()}, and it was not renewed` : null;
 }
 
 /** NGINX's own answer, which names the files that it has loaded. @throws Error if there is none */

@@ -1,24 +1,8 @@
+import type { Metric } from '@krillmanager/core';
 // The main module would take 10 MB of each agent's memory, for parts that are not used here.
 import Counter from 'prom-client/lib/counter.js';
 import Gauge from 'prom-client/lib/gauge.js';
 import Registry from 'prom-client/lib/registry.js';
-
-type Labels = Readonly<Record<string, string>>;
-
-export interface Metric {
-  /** Without the prefix. It ends in `_total` if the value only grows. */
-  readonly name: string;
-  readonly help: string;
-  /** A sample without a value is left out. Samples with the same labels are added up. */
-  readonly samples: readonly (readonly [Labels, number | null | undefined])[];
-}
-
-/** A metric without labels. */
-export const single = (name: string, help: string, value: number | null | undefined): Metric => ({
-  name,
-  help,
-  samples: [[{}, value]],
-});
 
 export const metricsType = Registry.PROMETHEUS_CONTENT_TYPE;
 

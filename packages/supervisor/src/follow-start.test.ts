@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { readKrillStart } from '@krillmanager/node/read-reports';
+import { readKrillStart } from '../../agent/src/status/supervisor-reports.ts';
 import { waitUntil } from '../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';

@@ -20,9 +20,9 @@ import {
   type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
+import { readHeldUpdate, readReport } from '@krillmanager/host';
 import { joinRequestSchema, requestPath } from '@krillmanager/node/cluster-port/requests';
 import type { LocalStore, Memory } from '@krillmanager/node/local-store';
-import { readHeldUpdate, readReport } from '@krillmanager/node/read-reports';
 import { checkSeal, readTerms } from '@krillmanager/node/recruitment';
 import { imagesToLoad } from '@krillmanager/node/release/load-images';
 import type { NodePorts } from './node-ports.ts';

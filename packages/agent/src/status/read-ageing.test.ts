@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { readReport } from '@krillmanager/node/read-reports';
+import { readReport } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { ageingOf } from './read-ageing.ts';
 

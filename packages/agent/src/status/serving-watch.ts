@@ -1,8 +1,8 @@
 import { type ClusterSettings, krillPortOf, manifestWarningMs, paths } from '@krillmanager/core';
 import type { ContextOf } from '@krillmanager/host';
+import { readReport } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/node/limit-answers';
 import type { Machine } from '@krillmanager/node/machine';
-import { readReport } from '@krillmanager/node/read-reports';
 import { tcpAnswers } from '@krillmanager/node/tcp-answers';
 import { selfOf, type View } from '../reconcile/view.ts';
 import { ageingOf } from './read-ageing.ts';

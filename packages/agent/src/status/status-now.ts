@@ -1,19 +1,18 @@
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault, HeldUpdate, NodeStatus } from '@krillmanager/core';
+import { readHeldUpdate, readRsyncVersion } from '@krillmanager/host';
 import type { Machine } from '@krillmanager/node/machine';
-import {
-  readCaReport,
-  readHeldUpdate,
-  readKrillRefusal,
-  readKrillStart,
-  readKrillTroubles,
-  readRsyncVersion,
-} from '@krillmanager/node/read-reports';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeStatus, nodesRead } from './node-status.ts';
 import { hasServices, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
+import {
+  readCaReport,
+  readKrillRefusal,
+  readKrillStart,
+  readKrillTroubles,
+} from './supervisor-reports.ts';
 
 /** What the agent already knows. */
 interface Found

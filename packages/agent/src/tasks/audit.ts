@@ -1,3 +1,4 @@
+import { auditState } from '@krillmanager/audit/jobs/audit-state';
 import {
   auditEveryMs,
   auditRestMs,
@@ -12,7 +13,6 @@ import {
   onVolume,
   readRecord,
 } from '@krillmanager/core';
-import { auditState } from '@krillmanager/node/read-reports';
 import { isRunning, type View } from '../reconcile/view.ts';
 import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -37,7 +37,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       // While the volume is away, the last result stays, and shows its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
-      hasNews = record.state !== (await auditState(release(), served.rsync));
+      hasNews = record.state !== (await auditState(release(), served));
       shared.keysSinceMs = record.keysSinceMs;
       const { faults, note } = judgeAudit(record, clock.now());
       return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };

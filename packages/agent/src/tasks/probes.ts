@@ -13,6 +13,7 @@ import {
   readTimeSync,
   resolveName,
   runCommand,
+  servedBelow,
   syncGlusterdWrites,
   synchronousDirectories,
 } from '@krillmanager/host';
@@ -22,11 +23,11 @@ import { uploadBackups } from '@krillmanager/node/backup/off-site';
 import { logRotation } from '@krillmanager/node/logs/log-rotation';
 import { requestCounts } from '@krillmanager/node/logs/request-counts';
 import { type Machine, ourselves } from '@krillmanager/node/machine';
-import { hasFreshTroubles, servedBelow } from '@krillmanager/node/read-reports';
 import { installationOf } from '@krillmanager/node/release/installation';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
 import { tcpAnswers, tcpReaches } from '@krillmanager/node/tcp-answers';
 import { missingFiles } from '@krillmanager/node/trial/missing-files';
+import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
 export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown>) => ({

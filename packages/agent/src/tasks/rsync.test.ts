@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
-import { servedBelow } from '@krillmanager/node/read-reports';
+import { servedBelow } from '@krillmanager/host';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';

@@ -1,6 +1,5 @@
-import type { Clock } from '@krillmanager/core';
+import type { Clock, Metric } from '@krillmanager/core';
 import { durationText, fault, isFresh, messageOf, minuteMs } from '@krillmanager/core';
-import type { Metric } from '@krillmanager/node/metrics-text';
 import type { View } from '../reconcile/view.ts';
 import { leads } from '../reconcile/view.ts';
 import type { Findings, Interval, Task } from './task.ts';

@@ -16,9 +16,14 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
-import { orWhenMissing, runContainer, systemClock, withWorkDirectory } from '@krillmanager/host';
+import {
+  orWhenMissing,
+  runContainer,
+  servedBelow,
+  systemClock,
+  withWorkDirectory,
+} from '@krillmanager/host';
 import { krillsRsyncTree } from '@krillmanager/krill-data';
-import { servedBelow } from '@krillmanager/node/read-reports';
 import { installedRelease } from '@krillmanager/node/release/installed-release';
 import { awaitTree } from './await-tree.ts';
 

@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { makeDirectory } from '@krillmanager/audit';
 import { notificationName, paths, UserError } from '@krillmanager/core';
-import { withWorkDirectory } from '@krillmanager/host';
+import { servedBelow, withWorkDirectory } from '@krillmanager/host';
 import { localStore } from '@krillmanager/node/local-store';
 import type { Machine } from '@krillmanager/node/machine';
-import { servedBelow } from '@krillmanager/node/read-reports';
 import { probeSelf } from '../probe/probe-self.ts';
 import { followerContainer, rsyncContainer } from './audit-here.ts';
 

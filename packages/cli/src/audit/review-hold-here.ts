@@ -1,10 +1,9 @@
 import { join } from 'node:path';
 import { reviewHold } from '@krillmanager/audit';
 import { type HoldReview, onVolume, paths, repositoryUris, UserError } from '@krillmanager/core';
-import { withWorkDirectory } from '@krillmanager/host';
+import { readSnapshotPath, withWorkDirectory } from '@krillmanager/host';
 import { localStore } from '@krillmanager/node/local-store';
 import type { Machine } from '@krillmanager/node/machine';
-import { readSnapshotPath } from '@krillmanager/node/read-reports';
 import { rsyncContainer } from './audit-here.ts';
 
 /** Compares what this server serves with what Krill has published last. */

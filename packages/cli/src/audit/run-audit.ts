@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { auditState } from '@krillmanager/audit/jobs/audit-state';
 import {
   type AuditRecord,
   auditEveryMs,
@@ -18,7 +19,6 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/node/local-store';
-import { auditState } from '@krillmanager/node/read-reports';
 import { rarely } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
@@ -39,7 +39,10 @@ export async function runAudit(
       hint: 'run "krillmanager init" first',
     });
   }
-  const [triedAtMs, state] = [clock.now(), await auditState((await machine.release()).release)];
+  const [triedAtMs, state] = [
+    clock.now(),
+    await auditState((await machine.release()).release, machine.served),
+  ];
   const before =
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
   let validatorMs = 0;

@@ -18,8 +18,8 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
+import { readHeldUpdate } from '@krillmanager/host';
 import { localStore } from '@krillmanager/node/local-store';
-import { readHeldUpdate } from '@krillmanager/node/read-reports';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

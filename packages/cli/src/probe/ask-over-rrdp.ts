@@ -1,8 +1,13 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { mebibyte, messageOf } from '@krillmanager/core';
-import { describeCertificate, errorCode, judgeAsClient, verifyServerAt } from '@krillmanager/host';
-import { certificateTimeProblem } from '@krillmanager/node/ask-nginx';
+import {
+  certificateTimeProblem,
+  describeCertificate,
+  errorCode,
+  judgeAsClient,
+  verifyServerAt,
+} from '@krillmanager/host';
 import { type AddressResult, shown, unknownResult } from './address-result.ts';
 import { type Answer, type Client, fetchFrom } from './fetch-from-address.ts';
 

@@ -1,6 +1,6 @@
-import { messageOf, UserError, usageError } from '@krillmanager/core';
+import { type Metric, messageOf, UserError, usageError } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
-import { type Metric, metricsText, secondsOf } from '@krillmanager/node/metrics-text';
+import { metricsText, secondsOf } from '@krillmanager/node/metrics-text';
 import type { ProbeResult } from './probe.ts';
 
 type Sample = Metric['samples'][number];

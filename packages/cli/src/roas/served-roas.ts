@@ -14,8 +14,8 @@ import {
   repositoryUris,
   UserError,
 } from '@krillmanager/core';
+import { readSnapshotPath } from '@krillmanager/host';
 import { readCertifiedKeys } from '@krillmanager/krill-data';
-import { readSnapshotPath } from '@krillmanager/node/read-reports';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import type { ObservedCas } from './plan-roas.ts';

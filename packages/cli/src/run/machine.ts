@@ -28,6 +28,7 @@ import {
   requireRoot,
   resolveName,
   runCommand,
+  servedBelow,
   thisHolder,
   timeInName,
   withWorkDirectory,
@@ -80,6 +81,7 @@ function openParts(machine: Machine) {
     ...machine,
     agents: httpAgents(),
     facts: (release: string) => collectFacts(machine, release),
+    served: servedBelow(paths.publish),
     brickState: () => brickState(paths.brick),
 
     stdout: process.stdout as Stream,

@@ -1,6 +1,6 @@
+import type { Metric } from '@krillmanager/core';
 import { accessLogOf, type Clock, krillTlsName, paths } from '@krillmanager/core';
 import { sharedAnswer } from '../limit-answers.ts';
-import type { Metric } from '../metrics-text.ts';
 import { fileLog } from './log-file.ts';
 
 /** The values of each label are few, whatever clients send. */

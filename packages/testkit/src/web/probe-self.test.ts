@@ -11,7 +11,7 @@ import {
   repositoryUris,
   usualSettings,
 } from '@krillmanager/core';
-import { servedBelow } from '@krillmanager/node/read-reports';
+import { servedBelow } from '@krillmanager/host';
 import { localShell, unprivilegedShell } from '../../../audit/src/testing/programs.ts';
 import { probeSelf } from '../../../cli/src/probe/probe-self.ts';
 import { freePorts } from '../local/local-node.ts';

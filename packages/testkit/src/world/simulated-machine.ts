@@ -72,6 +72,7 @@ export function simulatedMachine(
     facts: () => node.facts(),
     storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
+    served: node.served,
     brickState: async () => (await node.facts()).brick,
 
     stdout,

@@ -38,6 +38,7 @@ import {
   type TrustOffer,
   volumeName,
 } from '@krillmanager/core';
+import type { ServedFiles } from '@krillmanager/host';
 import { localStore } from '@krillmanager/node/local-store';
 import { nodeFacts } from '@krillmanager/node/node-facts';
 import { rejoinPool } from '@krillmanager/node/recruitment';
@@ -209,6 +210,17 @@ export class SimulatedNode {
   get ownTree(): VolumeTree | null {
     const volume = this.#pools.poolOf(this.machine.ip).volumes.get(volumeName);
     return volume === undefined ? null : this.#trees.of(volume);
+  }
+
+  /** What its krillsync has written. */
+  get served(): ServedFiles {
+    return {
+      rrdp: async () => this.#published,
+      rsync: async () => this.#published,
+      lacksTree: async () => false,
+      held: async () => null,
+      health: async () => ({}),
+    };
   }
 
   get files() {

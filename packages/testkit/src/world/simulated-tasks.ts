@@ -1,4 +1,5 @@
 import type { Probes, TaskPorts } from '@krillmanager/agent/logic';
+import { auditState } from '@krillmanager/audit/jobs/audit-state';
 import type { RepositoryVersion } from '@krillmanager/core';
 import {
   auditFindings,
@@ -10,7 +11,6 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
-import { auditState } from '@krillmanager/node/read-reports';
 import { recordComparison } from '@krillmanager/node/storage/comparison-record';
 import { isFakePair } from './fake-certificates.ts';
 
@@ -110,7 +110,7 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
       return ended;
     },
     audit: async () => {
-      const state = await auditState(release(), probes.served.rsync);
+      const state = await auditState(release(), probes.served);
       const record = {
         ...noAudit,
         ...auditFindings([], '', noAudit, clock.now()),

@@ -2,10 +2,9 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandMachine } from '@krillmanager/cli';
 import { minuteMs, onVolume } from '@krillmanager/core';
-import { orWhenMissing, readText, systemClock } from '@krillmanager/host';
+import { orWhenMissing, readText, servedBelow, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
-import { servedBelow } from '@krillmanager/node/read-reports';
 import {
   settingsWith,
   startLocalKrill,

@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Metric } from '@krillmanager/core';
 import {
   agentPort,
   bracketed,
@@ -11,12 +12,10 @@ import {
   notificationName,
   paths,
 } from '@krillmanager/core';
-import { countConnections } from '@krillmanager/host';
+import { countConnections, readReport } from '@krillmanager/host';
 import { sharedAnswer } from '@krillmanager/node/limit-answers';
 import type { RequestCounts } from '@krillmanager/node/logs/request-counts';
-import type { Metric } from '@krillmanager/node/metrics-text';
 import { metricsText, metricsType } from '@krillmanager/node/metrics-text';
-import { readReport } from '@krillmanager/node/read-reports';
 import type { Answer, Routes } from '../serve.ts';
 import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 

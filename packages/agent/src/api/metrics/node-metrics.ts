@@ -1,6 +1,6 @@
-import { faultsOf, type NodeStatus } from '@krillmanager/core';
+import { faultsOf, type Metric, type NodeStatus, single } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
-import { type Metric, secondsOf, single } from '@krillmanager/node/metrics-text';
+import { secondsOf } from '@krillmanager/node/metrics-text';
 import type { SeenByHeartbeats } from '../../cluster/cluster-link.ts';
 import type { VolumeCopies } from '../../tasks/poll-storage.ts';
 import type { ServiceUsage } from './service-usage.ts';

@@ -1,5 +1,5 @@
 import type { HealthReport, Ip, ShutOut } from '@krillmanager/core';
-import { type Metric, single } from '@krillmanager/node/metrics-text';
+import { type Metric, single } from '@krillmanager/core';
 
 const strainHelp = (probe: string): string =>
   `About the seconds for which ${probe} has lately been overdue. At 8 it is degraded.`;

@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { readHeldUpdate } from './read-reports.ts';
+import { readHeldUpdate } from './served-files.ts';
 
 const held = { session: 's', serial: 7, of: 100, removed: 40, points: ['rsync://a/b/c/'] };
 let dir: string;

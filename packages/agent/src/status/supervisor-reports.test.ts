@@ -4,8 +4,8 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportTroubles } from '@krillmanager/supervisor/records';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { hasFreshTroubles, readCaReport, readKrillTroubles } from './read-reports.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { hasFreshTroubles, readCaReport, readKrillTroubles } from './supervisor-reports.ts';
 
 let directory: string;
 const file = () => join(directory, 'troubles.json');

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { readKrillRefusal } from './read-reports.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { readKrillRefusal } from './supervisor-reports.ts';
 
 const refusal = {
   because: 'the volume is away',

@@ -1,0 +1,74 @@
+import { z } from 'zod';
+import type { Fault } from '../model/fault.ts';
+import type { HeldUpdate } from '../model/held-update.ts';
+import type { KrillRefusal } from '../model/node-status.ts';
+import { field } from './record-schema.ts';
+
+/**
+ * Reads the report of a container. Unlike a stored record, it keeps no unknown field, because the
+ * agent passes it on as its own. It returns null if the report has another form.
+ */
+function reportOf<T>(make: () => z.ZodType): (value: unknown) => T | null {
+  let schema: z.ZodType | undefined;
+  return (value) => {
+    schema ??= make();
+    return (schema.safeParse(value).data ?? null) as T | null;
+  };
+}
+
+/** A part that another release writes in another form counts as absent. */
+const part = (schema: z.ZodType) => schema.optional().catch(undefined);
+const count = () => z.int().nonnegative();
+/** A code is printed, and becomes the label of a metric. */
+const code = () => field.text.regex(/^[a-z\d-]{1,60}$/);
+
+/** krillsync's `held.json`. */
+export const parseHeldUpdate = reportOf<HeldUpdate>(() =>
+  field.object({
+    session: field.text,
+    serial: count(),
+    of: count(),
+    removed: count(),
+    points: field.texts,
+    losses: part(field.list({ what: field.text, lost: count(), of: count() })),
+    since: part(field.text),
+    endsAt: part(field.text),
+  }),
+);
+
+export const parseKrillRefusal = reportOf<KrillRefusal>(() =>
+  field.object({
+    code: part(code()),
+    because: field.text,
+    todo: field.text,
+    startOver: field.flag.catch(false),
+    waits: part(z.literal(true)),
+    atMs: field.number,
+  }),
+);
+
+/** What the other reports of Krill's supervisor may have. */
+export interface SupervisorReport {
+  readonly faults?: readonly Fault[];
+  /** The same as texts. The supervisor of 1.0.0 writes only these. */
+  readonly problems?: readonly string[];
+  readonly notes?: readonly string[];
+  readonly damage?: string;
+  /** The progress of a start. */
+  readonly done?: string;
+  /** Krill's own CA, and what it lacks. */
+  readonly handle?: string;
+  readonly lacks?: string;
+}
+
+export const parseSupervisorReport = reportOf<SupervisorReport>(() =>
+  field.object({
+    faults: part(field.list({ code: code(), what: field.text, todo: field.text })),
+    problems: part(field.texts),
+    notes: part(field.texts),
+    damage: part(field.text),
+    done: part(field.text),
+    handle: part(field.text),
+    lacks: part(field.text),
+  }),
+);
