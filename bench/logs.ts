@@ -8,12 +8,12 @@ import { showLogs } from '../packages/cli/src/commands/logs.ts';
 import { allWritten } from '../packages/cli/src/render/write-text.ts';
 import { contextHere } from '../packages/cli/src/testing/this-machine.ts';
 import { parseIp, Secret } from '../packages/core/src/index.ts';
-import { opensslCertificates } from '../packages/host/src/index.ts';
-import { openClusterPort } from '../packages/node/src/cluster-port/cluster-port.ts';
-import type { Identity } from '../packages/node/src/cluster-port/identity.ts';
-import { localLog } from '../packages/node/src/logs/local-log.ts';
-import { logsRoute, remoteLog } from '../packages/node/src/logs/remote-log.ts';
-import { identityOf } from '../packages/node/src/testing/identity-of.ts';
+import { localLog } from '../packages/logs/src/read/local-log.ts';
+import { logsRoute, remoteLog } from '../packages/logs/src/read/remote-log.ts';
+import { openClusterPort } from '../packages/peers/src/cluster-port/cluster-port.ts';
+import type { Identity } from '../packages/peers/src/cluster-port/identity.ts';
+import { identityOf } from '../packages/peers/src/testing/identity-of.ts';
+import { opensslCertificates } from '../packages/tls/src/certificates/openssl-certificates.ts';
 
 /**
  * Measures `krillmanager logs nginx` with a million requests on each of three nodes: the time to

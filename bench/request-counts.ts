@@ -1,7 +1,7 @@
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { requestCounts } from '../packages/node/src/logs/request-counts.ts';
+import { requestCounts } from '../packages/logs/src/request-counts.ts';
 
 /**
  * Measures what the agent pays to count requests for its metrics: the processor time for a log of a

@@ -1,7 +1,7 @@
-import { openMachine } from '@krillmanager/node/machine';
-import { installedRelease } from '@krillmanager/node/release/installed-release';
+import { installedRelease } from '@krillmanager/host';
+import { checkBrickAtBoot } from '@krillmanager/storage/reverts/check-at-boot';
 import { pino } from 'pino';
-import { checkBrickAtBoot } from './cluster/reverts/check-at-boot.ts';
+import { openMachine } from './machine/machine.ts';
 import { runAgent } from './run-agent.ts';
 
 /** The main function of krillmanager-agent.service. Its log goes to the journal. */

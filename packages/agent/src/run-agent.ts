@@ -9,19 +9,19 @@ import {
   ownAddress,
   paths,
 } from '@krillmanager/core';
+import type { InstalledRelease } from '@krillmanager/host';
 import {
-  keptContext,
+  keepMemorySmall,
+  localStore,
   migrateConnections,
   monotonicMs,
   notifySystemd,
   readServedVersion,
 } from '@krillmanager/host';
-import { askForRecord, busyMs, httpAgents } from '@krillmanager/node/agents-client';
-import { nginxHealth } from '@krillmanager/node/ask-nginx';
-import { localStore } from '@krillmanager/node/local-store';
-import type { Machine } from '@krillmanager/node/machine';
-import { keepMemorySmall } from '@krillmanager/node/memory-keeper';
-import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
+import { askForRecord, busyMs, httpAgents } from '@krillmanager/peers/agents-client';
+import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
+import { seeLog } from '@krillmanager/tasks';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import { admitKnown } from './api/admit-known.ts';
 import { agentRoutes } from './api/agent-routes.ts';
@@ -36,12 +36,13 @@ import { serveHttp } from './api/serve.ts';
 import { statusPage } from './api/status-page/status-page.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
-import { revertWatch } from './cluster/reverts/revert-watch.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
+import type { Machine } from './machine/machine.ts';
 import { removalWatch } from './reconcile/is-removed.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillsEnd } from './reconcile/watch-krills-end.ts';
+import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
 import { greetRsyncd } from './status/served-content.ts';
 import { servingWatch } from './status/serving-watch.ts';
@@ -49,7 +50,6 @@ import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import type { Shared } from './tasks/shared.ts';
 import { newShared } from './tasks/shared.ts';
-import { seeLog } from './tasks/task.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(

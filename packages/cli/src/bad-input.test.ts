@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { runProgram } from './program.ts';
 import { asksForJson, reportError } from './render/report-error.ts';

@@ -54,13 +54,13 @@ async function krillsync(argv: readonly string[]): Promise<number> {
 }
 
 async function openClusterPorts(argv: readonly string[]): Promise<number> {
-  return (await import('@krillmanager/host')).runOpenClusterPorts(argv, output);
+  return (await import('./open-cluster-ports.ts')).runOpenClusterPorts(argv, output);
 }
 
 /** The program starts this process itself. It accesses the volume, so it may hang. */
 async function volumeChild(): Promise<number> {
   const { paths } = await import('@krillmanager/core');
-  const { runVolumeChild } = await import('@krillmanager/host');
+  const { runVolumeChild } = await import('@krillmanager/storage/volume/run-volume-child');
   const { existsSync } = await import('node:fs');
   // A mirror has its locks in a local directory.
   const isMirror = existsSync(paths.mirror);
@@ -92,17 +92,17 @@ async function tryKrillOnCopy(): Promise<number> {
 }
 
 async function changeRelease(): Promise<number> {
-  return (await import('@krillmanager/node/release/change-release')).runReleaseChange();
+  return (await import('./upgrade/change-release.ts')).runReleaseChange();
 }
 
 /** The agent starts this process itself. */
 async function uploadLogs(): Promise<number> {
-  return (await import('@krillmanager/node/logs/upload-logs')).uploadNow(output.stdout);
+  return (await import('@krillmanager/logs/upload/upload-logs')).uploadNow(output.stdout);
 }
 
 /** The agent starts this process itself, while an update is held. */
 async function reviewHold(argv: readonly string[]): Promise<number> {
-  const { reviewHoldHere } = await import('./audit/review-hold-here.ts');
+  const { reviewHoldHere } = await import('@krillmanager/audit/here/review-hold-here');
   const review = await reviewHoldHere(await openMachine(), argv.includes('--ask-parents'));
   output.stdout(JSON.stringify(review));
   return 0;
@@ -110,14 +110,14 @@ async function reviewHold(argv: readonly string[]): Promise<number> {
 
 /** The agent starts this process itself. It records its result. */
 async function regularAudit(): Promise<number> {
-  const { runAudit } = await import('./audit/run-audit.ts');
+  const { runAudit } = await import('@krillmanager/audit/jobs/audit');
   await runAudit({ machine: await openMachine(), say: (line) => output.stderr(`${line}\n`) }, true);
   return 0;
 }
 
 /** The agent starts this process itself. */
 async function probeSelf(): Promise<number> {
-  const { probeSelfHere } = await import('./audit/probe-self-here.ts');
+  const { probeSelfHere } = await import('@krillmanager/audit/here/probe-self-here');
   output.stdout(JSON.stringify(await probeSelfHere(await openMachine())));
   return 0;
 }

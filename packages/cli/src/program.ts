@@ -1,6 +1,6 @@
 import type { Role } from '@krillmanager/core';
 import { allRoles, membersOnly, serviceNames } from '@krillmanager/core';
-import { logSources } from '@krillmanager/node/logs/log-entry';
+import { logSources } from '@krillmanager/logs/log-entry';
 import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
 import { auditCommand } from './commands/audit.ts';

@@ -1,3 +1,4 @@
+export * from '@krillmanager/storage/compare/resolve-split-brain';
 export { configurationText } from './config/configuration-text.ts';
 export { isKrillSecret, krillKeyFaults, whyClusterOwns } from './config/krill-keys.ts';
 export * from './config/krill-users.ts';
@@ -50,7 +51,6 @@ export * from './model/repository-uris.ts';
 export * from './model/role.ts';
 export * from './model/secret.ts';
 export * from './model/server-faults.ts';
-export * from './model/split-brain.ts';
 export * from './model/storage-trust.ts';
 export * from './model/units.ts';
 export * from './model/user-error.ts';

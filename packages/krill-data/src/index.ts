@@ -1,14 +1,3 @@
-export { backupList } from './archive/backup-list.ts';
-export { changedFiles } from './archive/changed-files.ts';
-export { type BackupSource, backupName, makeBackup } from './archive/make-backup.ts';
-export { type OpenedBackup, openBackup } from './archive/open-backup.ts';
-export {
-  type ExportList,
-  exportAtQuietMoment,
-  exportList,
-  type StandStill,
-  writeExport,
-} from './archive/write-export.ts';
 export {
   describeObject,
   findHalfDeleted,
@@ -19,7 +8,16 @@ export {
 } from './cas.ts';
 export { checkData } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
-export { findEmptyFiles } from './empty-files.ts';
+export { findDamage, findEmptyFiles } from './empty-files.ts';
+export { changedFiles } from './export/changed-files.ts';
+export {
+  type ExportList,
+  exportAtQuietMoment,
+  exportList,
+  type StandStill,
+  writeExport,
+} from './export/write-export.ts';
+export { isState, layout } from './layout.ts';
 export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
 export { krillsRsyncTree, readNotification, snapshotBytes } from './published-files.ts';
 export {
@@ -50,4 +48,4 @@ export {
   readPendingPublishing,
   readSchedulersTime,
 } from './tasks.ts';
-export { byVersion } from './version.ts';
+export { byVersion, readKrillVersion } from './version.ts';

@@ -149,7 +149,8 @@ async function makeVolume(): Promise<void> {
 
 async function tuneGlusterd(host: LabHost): Promise<void> {
   const program = `import * as host from ${JSON.stringify(here('../../host/src/index.ts'))};
-    await host.tuneGlusterd(host.hostFiles(), host.systemdUnits());`;
+    import { tuneGlusterd } from ${JSON.stringify(here('../../storage/src/glusterd/glusterd-options.ts'))};
+    await tuneGlusterd(host.hostFiles(), host.systemdUnits());`;
   await lab.exec(host, [...node, '--input-type=module', '--eval', program]);
   await lab.sh(host, `mkdir -p /srv/krillmanager ${volume}`);
 }

@@ -7,8 +7,8 @@ import {
   knownNetworks,
   parseIp,
 } from '@krillmanager/core';
-import { sharedAnswer } from '@krillmanager/node/limit-answers';
-import { localStore } from '@krillmanager/node/local-store';
+import { localStore } from '@krillmanager/host';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Caller } from './caller.ts';
 import { addressOf } from './caller.ts';
 import type { Admits } from './serve.ts';

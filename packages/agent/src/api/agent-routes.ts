@@ -1,7 +1,7 @@
 import type { IpFamily, NodeStatus, Spare } from '@krillmanager/core';
-import { nextAnswer, sharedAnswer } from '@krillmanager/node/limit-answers';
-import { collectFacts, type Machine } from '@krillmanager/node/machine';
-import { learnNames, rejoinPool } from '@krillmanager/node/recruitment';
+import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
+import { collectFacts, type Machine } from '../machine/machine.ts';
+import { learnNames, rejoinPool } from '../machine/recruitment.ts';
 import type { WakeUp } from '../reconcile/loop.ts';
 import type { Routes } from './serve.ts';
 import { mayRecruit, takeTrust } from './take-trust.ts';

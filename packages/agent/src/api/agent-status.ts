@@ -9,9 +9,9 @@ import {
   ownAddress,
   type Spare,
 } from '@krillmanager/core';
-import { httpAgents } from '@krillmanager/node/agents-client';
-import type { Machine } from '@krillmanager/node/machine';
+import { httpAgents } from '@krillmanager/peers/agents-client';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';
 import { statusNow } from '../status/status-now.ts';

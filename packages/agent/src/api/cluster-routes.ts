@@ -1,10 +1,10 @@
+import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-export';
 import type { Release } from '@krillmanager/core';
-import { exportPath, exportRoute } from '@krillmanager/node/backup/fetch-export';
-import type { Route } from '@krillmanager/node/cluster-port/cluster-port';
-import { logsRoute } from '@krillmanager/node/logs/remote-log';
-import type { Machine } from '@krillmanager/node/machine';
-import { copyRoutes } from '@krillmanager/node/storage/copy-routes';
-import { trialPath, trialRoute } from '@krillmanager/node/trial/trial-route';
+import { logsRoute } from '@krillmanager/logs/read/remote-log';
+import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { copyRoutes } from '@krillmanager/storage/compare/copy-routes';
+import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
+import type { Machine } from '../machine/machine.ts';
 
 /** What the agent answers to other nodes on port 9654, behind mutual TLS. */
 export const clusterRoutes = (

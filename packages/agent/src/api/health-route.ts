@@ -6,7 +6,7 @@ import {
   statusOfAll,
   summarise,
 } from '@krillmanager/core';
-import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Answer, Routes } from './serve.ts';
 
 /** An uptime service asks from several places, and each answer asks all nodes. */

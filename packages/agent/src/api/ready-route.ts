@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, describeFault, type Fault, type NodeStatus } from '@krillmanager/core';
-import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { isDrained, type View } from '../reconcile/view.ts';
 import { drainedNote, isReady } from '../status/node-status.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';

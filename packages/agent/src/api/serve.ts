@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import type { Ip, IpFamily } from '@krillmanager/core';
-import { clusterHeader } from '@krillmanager/node/agents-client';
+import { clusterHeader } from '@krillmanager/peers/agents-client';
 import type { Caller } from './caller.ts';
 import { addressOf } from './caller.ts';
 

@@ -7,9 +7,9 @@ import {
   type StorageTrust,
   trustText,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
-import { readTerms } from '@krillmanager/node/recruitment';
-import type { OwnStorageTls } from '@krillmanager/node/storage/storage-tls';
+import { localStore } from '@krillmanager/host';
+import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
+import { readTerms } from '../machine/recruitment.ts';
 
 interface TrustPorts {
   readonly local: HostFiles;

@@ -2,14 +2,17 @@ import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
+import {
+  nodeCertificates,
+  opensslCertificates,
+} from '@krillmanager/tls/certificates/openssl-certificates';
 import { pino } from 'pino';
+import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import { keepLink } from '../tasks/link.ts';
-import { problemIn } from '../tasks/testing/problem-in.ts';
-import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { clusterLink, type LinkPorts } from './cluster-link.ts';
 
 /** TEST-NET-1: no machine has this address. */

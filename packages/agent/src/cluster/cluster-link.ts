@@ -8,22 +8,23 @@ import {
   ownAddress,
   paths,
 } from '@krillmanager/core';
-import { keptContext, monotonicMs } from '@krillmanager/host';
+import { monotonicMs } from '@krillmanager/host';
 import {
   type ClusterPort,
   dial,
   openClusterPort,
   type Route,
-} from '@krillmanager/node/cluster-port/cluster-port';
-import type { NodeState } from '@krillmanager/node/cluster-port/heartbeat-frame';
+} from '@krillmanager/peers/cluster-port/cluster-port';
+import type { NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import {
   type Identity,
   type IdentityPorts,
   isGood,
   keepIdentity,
   readIdentity,
-} from '@krillmanager/node/cluster-port/identity';
+} from '@krillmanager/peers/cluster-port/identity';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import { leads, type View } from '../reconcile/view.ts';
 import { healthProtocol } from './degraded/health-frames.ts';

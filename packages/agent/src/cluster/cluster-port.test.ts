@@ -1,15 +1,16 @@
 import { type RequestOptions, request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
-import { monotonicMs, opensslCertificates } from '@krillmanager/host';
+import { monotonicMs } from '@krillmanager/host';
 import {
   type ClusterPort,
   dial,
   openClusterPort,
-} from '@krillmanager/node/cluster-port/cluster-port';
-import type { Identity } from '@krillmanager/node/cluster-port/identity';
-import { identityOf } from '@krillmanager/node/testing/identity-of';
+} from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Identity } from '@krillmanager/peers/cluster-port/identity';
+import { identityOf } from '@krillmanager/peers/testing/identity-of';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { startHeartbeats } from './heartbeats.ts';

@@ -1,13 +1,13 @@
 import type { RequestOptions } from 'node:https';
 import type { Ip } from '@krillmanager/core';
-import { heartbeatProtocol } from '@krillmanager/node/cluster-port/cluster-port';
+import { heartbeatProtocol } from '@krillmanager/peers/cluster-port/cluster-port';
 import {
   type Echo,
   echoBytes,
   framesOf,
   parseEcho,
   question,
-} from '@krillmanager/node/cluster-port/heartbeat-frame';
+} from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { prolonged } from './majority-record.ts';
 import { Sight, seenWithinMs } from './peer-table.ts';

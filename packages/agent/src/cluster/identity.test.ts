@@ -1,11 +1,14 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { dayMs, onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
-import { nodeCertificates, opensslCertificates } from '@krillmanager/host';
 import {
   type IdentityPorts,
   keepIdentity,
   readIdentity,
-} from '@krillmanager/node/cluster-port/identity';
+} from '@krillmanager/peers/cluster-port/identity';
+import {
+  nodeCertificates,
+  opensslCertificates,
+} from '@krillmanager/tls/certificates/openssl-certificates';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { signCertificate } from './leadership.ts';
 

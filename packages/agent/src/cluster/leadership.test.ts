@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, onVolume, parseIp, type VolumeFiles } from '@krillmanager/core';
-import type { NodeCertificates } from '@krillmanager/host';
+import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import type { View } from '../reconcile/view.ts';
 import type { SeenNode } from './fitness.ts';
 import { leadership, requestAnswers } from './leadership.ts';

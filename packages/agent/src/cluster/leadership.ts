@@ -7,13 +7,13 @@ import {
   Secret,
   type VolumeFiles,
 } from '@krillmanager/core';
-import type { NodeCertificates } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
 import {
   type NodeRequest,
   parseRequest,
   requestPath,
-} from '@krillmanager/node/cluster-port/requests';
+} from '@krillmanager/peers/cluster-port/requests';
+import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import type { View } from '../reconcile/view.ts';
 import { type SeenNode, sharesTime } from './fitness.ts';
 import type { LabelKeeper } from './label-keeper.ts';

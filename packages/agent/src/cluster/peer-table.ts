@@ -1,5 +1,5 @@
 import type { Ip } from '@krillmanager/core';
-import type { Echo, NodeState } from '@krillmanager/node/cluster-port/heartbeat-frame';
+import type { Echo, NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 
 interface Sighting {
   /** When the answered question was sent, in monotonic milliseconds. The node was alive then. */

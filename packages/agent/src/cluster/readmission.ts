@@ -11,7 +11,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { NamedLock } from '@krillmanager/host';
-import { requestPath } from '@krillmanager/node/cluster-port/requests';
+import { requestPath } from '@krillmanager/peers/cluster-port/requests';
 
 export interface ReadmissionPorts {
   readonly swarm: Swarm;

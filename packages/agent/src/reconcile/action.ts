@@ -18,10 +18,10 @@ import {
   type StorageTrust,
   volumeName,
 } from '@krillmanager/core';
-import { type JoinRequest, requestPath } from '@krillmanager/node/cluster-port/requests';
-import type { LocalStore } from '@krillmanager/node/local-store';
-import { makeAccessLog } from '@krillmanager/node/logs/log-rotation';
-import { loadImages } from '@krillmanager/node/release/load-images';
+import { loadImages } from '@krillmanager/docker';
+import type { LocalStore } from '@krillmanager/host';
+import { makeAccessLog } from '@krillmanager/logs/log-rotation';
+import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';
 import type { FileChange } from './view.ts';

@@ -1,5 +1,5 @@
 import type { Agents, Clock, ClusterRecord, Ip, NodeStatus } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/node/local-store';
+import type { Memory } from '@krillmanager/host';
 
 /** How often a node that cannot see the volume asks whether it is still a member. */
 const askEveryMs = 10_000;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Clock } from '@krillmanager/core';
-import type { LocalStore } from '@krillmanager/node/local-store';
+import type { LocalStore } from '@krillmanager/host';
 import {
   describeTick,
   loopWatch,

@@ -1,6 +1,6 @@
 import { type Clock, messageOf } from '@krillmanager/core';
+import type { LocalStore } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
-import type { LocalStore } from '@krillmanager/node/local-store';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { type Attempts, describeFailure, newAttempts } from './attempts.ts';
 import { nextAction } from './next-action.ts';

@@ -1,5 +1,5 @@
 import type { Agents, IpFamily, VolumeFiles } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
+import type { Machine } from '../machine/machine.ts';
 import type { RemovalWatch } from './is-removed.ts';
 import type { Lag } from './lag.ts';
 

@@ -20,11 +20,11 @@ import {
   type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
+import { imagesToLoad } from '@krillmanager/docker';
+import type { LocalStore, Memory } from '@krillmanager/host';
 import { readHeldUpdate, readReport } from '@krillmanager/host';
-import { joinRequestSchema, requestPath } from '@krillmanager/node/cluster-port/requests';
-import type { LocalStore, Memory } from '@krillmanager/node/local-store';
-import { checkSeal, readTerms } from '@krillmanager/node/recruitment';
-import { imagesToLoad } from '@krillmanager/node/release/load-images';
+import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { checkSeal, readTerms } from '../machine/recruitment.ts';
 import type { NodePorts } from './node-ports.ts';
 import { servingFiles } from './serving-files.ts';
 import {

@@ -7,7 +7,7 @@ import {
   type ServingSpec,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { servingFiles } from './serving-files.ts';
 
 let [old, renewed, cutOff]: readonly (KeyPair | undefined)[] = [];

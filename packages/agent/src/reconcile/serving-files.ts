@@ -6,7 +6,7 @@ import {
   type ServingSpec,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { isPair } from '@krillmanager/host';
+import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { withHash } from './reload-nginx.ts';
 import type { FileChange, ServingFiles } from './view.ts';
 

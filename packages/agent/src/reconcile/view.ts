@@ -16,8 +16,8 @@ import type {
   WantedServing,
 } from '@krillmanager/core';
 import { ownAddress } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/node/local-store';
-import type { Seal } from '@krillmanager/node/recruitment';
+import type { Memory } from '@krillmanager/host';
+import type { Seal } from '../machine/recruitment.ts';
 import type { Lag } from './lag.ts';
 
 /** A file of the serving stack whose local copy is missing or outdated. It may contain a key. */

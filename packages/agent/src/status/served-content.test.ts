@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import { dayMs, sessionAndSerial, usualSettings } from '@krillmanager/core';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { servedContent, servedFrontDoor } from './served-content.ts';
 
 const session = '9df4b597-af9e-4dca-bdda-719cce2c4e28';

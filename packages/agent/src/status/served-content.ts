@@ -11,12 +11,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
-import {
-  askNginx,
-  type Door,
-  type NginxAnswer,
-  type ShownCertificate,
-} from '@krillmanager/node/ask-nginx';
+import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
 
 const deadlineMs = 3000;
 

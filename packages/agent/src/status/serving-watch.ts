@@ -1,9 +1,8 @@
 import { type ClusterSettings, krillPortOf, manifestWarningMs, paths } from '@krillmanager/core';
-import type { ContextOf } from '@krillmanager/host';
-import { readReport } from '@krillmanager/host';
-import { lastIfLate } from '@krillmanager/node/limit-answers';
-import type { Machine } from '@krillmanager/node/machine';
-import { tcpAnswers } from '@krillmanager/node/tcp-answers';
+import { readReport, tcpAnswers } from '@krillmanager/host';
+import { lastIfLate } from '@krillmanager/peers/limit-answers';
+import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
+import type { Machine } from '../machine/machine.ts';
 import { selfOf, type View } from '../reconcile/view.ts';
 import { ageingOf } from './read-ageing.ts';
 import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault, HeldUpdate, NodeStatus } from '@krillmanager/core';
 import { readHeldUpdate, readRsyncVersion } from '@krillmanager/host';
-import type { Machine } from '@krillmanager/node/machine';
+import type { Machine } from '../machine/machine.ts';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeStatus, nodesRead } from './node-status.ts';
 import { hasServices, type ServingWatch } from './serving-watch.ts';

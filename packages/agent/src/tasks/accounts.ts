@@ -1,5 +1,5 @@
 import { hourMs, krillsyncUid, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 const users = { [krillUid]: 'Krill', [krillsyncUid]: 'krillsync' } as Record<string, string>;

@@ -1,5 +1,5 @@
 import { addressFault, allRoles, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 
 export const checkAddress = (): Task => ({
   name: 'address',

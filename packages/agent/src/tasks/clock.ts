@@ -9,7 +9,7 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 type ClockPorts = Pick<TaskPorts, 'readTimeSync' | 'local' | 'clock' | 'monotonicMs' | 'shared'>;

@@ -9,7 +9,7 @@ import {
   ownAddress,
   usualSettings,
 } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 const everyMs = 300_000;

@@ -1,7 +1,7 @@
 import { allRoles, type Fault, fault, minuteMs, paths } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
-import type { Task } from './task.ts';
-import { failsAs } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Below 5 %, krillsync frees space itself. At 1 %, GlusterFS refuses writes. */

@@ -1,7 +1,7 @@
 import { allRoles, dockerFaults, membersOnly, minuteMs } from '@krillmanager/core';
-import { dockerSetup } from '@krillmanager/node/node-facts';
+import type { Task } from '@krillmanager/tasks';
+import { dockerSetup } from '../machine/node-facts.ts';
 import { hasSettings, isRunning } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Makes the checks of `init` again, because an operator may change Docker at any time. */

@@ -15,9 +15,9 @@ import {
   readLetIn,
   writeLetIn,
 } from '@krillmanager/host';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
-import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 const addressesOf = ({ hosts }: PoolPeer): readonly Ip[] =>

@@ -6,8 +6,8 @@ import {
   recallRecord,
   rootOnly,
 } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
 import { type History, type HistoryEvent, historySchema, record } from '../status/history.ts';
-import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 const file = `${paths.local}/history.json`;

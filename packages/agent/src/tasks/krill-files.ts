@@ -1,5 +1,5 @@
 import { fault, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** `init` has checked `krill.files`. But without this, a later loss would show only at a failover. */

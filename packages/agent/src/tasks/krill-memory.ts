@@ -1,5 +1,5 @@
 import { mebibyte, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** One large call can take the rest. */

@@ -6,8 +6,8 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */

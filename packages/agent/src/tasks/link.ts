@@ -1,6 +1,6 @@
 import { membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
-import { failsAs, seeLog } from './task.ts';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs, seeLog } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Keeps the port and the heartbeats between agents, and on the leader its duties. */

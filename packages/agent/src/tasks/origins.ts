@@ -9,10 +9,10 @@ import {
   parseIp,
   readableToAll,
 } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs, seeLog } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
 import { hasSettings, settingsOf } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
-import { failsAs, seeLog } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** NGINX reloads after each change, and some names have other addresses at each question. */

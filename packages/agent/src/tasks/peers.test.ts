@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import type { PeerReport } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
+import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import type { View } from '../reconcile/view.ts';
 import { checkPeers } from './peers.ts';
-import { problemIn } from './testing/problem-in.ts';
-import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
 const view = {

@@ -6,9 +6,9 @@ import {
   minuteMs,
   ownAddress,
 } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
 import { lagAfterMs, lagTracker } from '../reconcile/lag.ts';
-import type { Task } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Compares this node with the others: their clusters and the versions that they serve. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import { capabilitiesOf, minuteMs, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
@@ -6,28 +7,28 @@ import {
   countConnections,
   diskFacts,
   hasClusterTable,
-  isPair,
-  judgeServer,
+  installationOf,
+  installedRelease,
   planClusterPorts,
-  raftState,
   readTimeSync,
   resolveName,
   runCommand,
   servedBelow,
-  syncGlusterdWrites,
-  synchronousDirectories,
+  tcpAnswers,
+  tcpReaches,
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
-import { askPeer, httpAgents } from '@krillmanager/node/agents-client';
-import { uploadBackups } from '@krillmanager/node/backup/off-site';
-import { logRotation } from '@krillmanager/node/logs/log-rotation';
-import { requestCounts } from '@krillmanager/node/logs/request-counts';
-import { type Machine, ourselves } from '@krillmanager/node/machine';
-import { installationOf } from '@krillmanager/node/release/installation';
-import { installedRelease } from '@krillmanager/node/release/installed-release';
-import { tcpAnswers, tcpReaches } from '@krillmanager/node/tcp-answers';
-import { missingFiles } from '@krillmanager/node/trial/missing-files';
+import { logRotation } from '@krillmanager/logs/log-rotation';
+import { requestCounts } from '@krillmanager/logs/request-counts';
+import { askPeer, httpAgents } from '@krillmanager/peers/agents-client';
+import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
+import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-options';
+import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
+import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
+import { missingFiles } from '@krillmanager/trial/missing-files';
+import { type Machine, ourselves } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
+import { raftState } from './raft-state.ts';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
 export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown>) => ({

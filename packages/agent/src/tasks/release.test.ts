@@ -2,12 +2,11 @@ import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
-import { changeFile, changeUnit, changeUnitFile } from '@krillmanager/node/release/change-unit';
-import { installationOf } from '@krillmanager/node/release/installation';
+import { changeFile, changeUnit, changeUnitFile, installationOf } from '@krillmanager/host';
+import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { followRelease, readInstallation } from './release.ts';
-import { problemIn } from './testing/problem-in.ts';
-import { tryTasks } from './testing/try-tasks.ts';
 
 const self = parseIp('10.0.0.1');
 const order: ReleaseOrder = { id: 'o1', from: '1', to: '2', sha256: 'abc' };

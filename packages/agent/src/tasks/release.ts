@@ -11,15 +11,10 @@ import {
   releaseOrderSchema,
   rootOnly,
 } from '@krillmanager/core';
-import {
-  changeFile,
-  changeUnit,
-  changeUnitFile,
-  changeUnitText,
-} from '@krillmanager/node/release/change-unit';
+import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '@krillmanager/host';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
 import { selfOf } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
-import { failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 type InstallationPorts = Pick<TaskPorts, 'local' | 'release' | 'installationOf' | 'shared'>;

@@ -6,9 +6,9 @@ import type {
   StorageHealth,
 } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
+import type { VolumeCopies } from '@krillmanager/storage/tasks/poll-storage';
 import type { Lag } from '../reconcile/lag.ts';
 import type { History, Hostnames } from '../status/history.ts';
-import type { VolumeCopies } from './poll-storage.ts';
 
 /** What tasks tell each other, the loop and the routes. Each field has one writer. */
 export const newShared = () => ({

@@ -1,9 +1,9 @@
 import { fault, managersFor, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { backOff, failsAs } from '@krillmanager/tasks';
 import { seenWithinMs } from '../cluster/peer-table.ts';
 import type { View } from '../reconcile/view.ts';
 import { hasSettings, settingsOf } from '../reconcile/view.ts';
-import type { Task } from './task.ts';
-import { backOff, failsAs } from './task.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 const outdated = fault(

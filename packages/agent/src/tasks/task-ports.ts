@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
+import type { SchedulerPorts } from '@krillmanager/tasks';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
+import type { Machine } from '../machine/machine.ts';
 import type { Probes } from './probes.ts';
-import type { SchedulerPorts } from './scheduler.ts';
 import type { Shared } from './shared.ts';
 
 type MachinePorts = Pick<

@@ -1,3 +1,4 @@
+import { runAudit } from '@krillmanager/audit/jobs/audit';
 import {
   type AuditDifference,
   type CaAudit,
@@ -5,7 +6,6 @@ import {
   differencesIn,
   isSound,
 } from '@krillmanager/core';
-import { runAudit } from '../audit/run-audit.ts';
 import type { Context } from '../run/context.ts';
 
 /** Compares what Krill has configured with what relying parties can take. */

@@ -1,3 +1,8 @@
+import { archiveFile, confirmReplacing } from '@krillmanager/backup/archive/archive-file';
+import { backupName, makeBackup } from '@krillmanager/backup/archive/make-backup';
+import { uploadBackup } from '@krillmanager/backup/retention/off-site';
+import { findKrill } from '@krillmanager/backup/source/find-krill';
+import { describeSource, readKrill } from '@krillmanager/backup/source/read-krill';
 import {
   type ClusterSettings,
   hardwareSigners,
@@ -6,12 +11,7 @@ import {
   paths,
   UserError,
 } from '@krillmanager/core';
-import { backupName, makeBackup } from '@krillmanager/krill-data';
-import { uploadBackup } from '@krillmanager/node/backup/off-site';
-import { localStore } from '@krillmanager/node/local-store';
-import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
-import { findKrill } from '../backup/find-krill.ts';
-import { describeSource, readKrill } from '../backup/read-krill.ts';
+import { localStore } from '@krillmanager/host';
 import { rarely } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import type { ClusterSettings, Step } from '@krillmanager/core';
 import { count, type Difference, onVolume, UserError } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
-import { recordComparison } from '@krillmanager/node/storage/comparison-record';
-import { examineBricks, type Repair } from '@krillmanager/node/storage/examine-bricks';
+import { localStore } from '@krillmanager/host';
+import { recordComparison } from '@krillmanager/storage/compare/comparison-record';
+import { examineBricks, type Repair } from '@krillmanager/storage/compare/examine-bricks';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';

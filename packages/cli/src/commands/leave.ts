@@ -1,5 +1,5 @@
 import { type Agents, type Ip, statusOfAll, UserError } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
+import { localStore } from '@krillmanager/host';
 import {
   copyLeft,
   leaveSteps,

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import type { NodeLog } from '@krillmanager/node/logs/cluster-logs';
-import type { LogEntry } from '@krillmanager/node/logs/log-entry';
+import type { LogEntry } from '@krillmanager/logs/log-entry';
+import type { NodeLog } from '@krillmanager/logs/read/cluster-logs';
 import { contextHere } from '../testing/this-machine.ts';
 import { showLogs } from './logs.ts';
 

@@ -1,13 +1,13 @@
 import { type Ip, membersOnly, messageOf, UserError, usageError } from '@krillmanager/core';
-import { clusterLogs, type NodeLog } from '@krillmanager/node/logs/cluster-logs';
 import {
   isLogSource,
   type LogEntry,
   type LogQuery,
   logSources,
-} from '@krillmanager/node/logs/log-entry';
-import { keepLast, withinTime } from '@krillmanager/node/logs/log-streams';
-import { mergeByTime } from '@krillmanager/node/logs/merge-by-time';
+} from '@krillmanager/logs/log-entry';
+import { clusterLogs, type NodeLog } from '@krillmanager/logs/read/cluster-logs';
+import { keepLast, withinTime } from '@krillmanager/logs/read/log-streams';
+import { mergeByTime } from '@krillmanager/logs/read/merge-by-time';
 import type { Options } from '../given-options.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';

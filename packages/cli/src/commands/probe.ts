@@ -8,7 +8,9 @@ import {
   usageError,
   usualSettings,
 } from '@krillmanager/core';
-import { inspectCertificate, knownAuthorities, readSmallFile } from '@krillmanager/host';
+import { readSmallFile } from '@krillmanager/host';
+import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
+import { knownAuthorities } from '@krillmanager/tls/certificates/judge-as-client';
 import { probeText } from '../probe/print-probe.ts';
 import { probe, type RrdpReader } from '../probe/probe.ts';
 import { probeMetrics, requireTextfile, writeTextfile } from '../probe/textfile.ts';

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
+import { archiveFile, confirmReplacing } from '@krillmanager/backup/archive/archive-file';
 import { kilobytes } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
-import { archiveFile, confirmReplacing } from '../backup/archive-file.ts';
 import { knownSecrets } from '../report/known-secrets.ts';
 import { makeReport } from '../report/make-report.ts';
 import { mirrorsReportParts, reportParts } from '../report/report-parts.ts';

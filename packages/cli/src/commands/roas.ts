@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
+import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { UserError, usageError } from '@krillmanager/core';
-import { byVersion, listCas, openBackup } from '@krillmanager/krill-data';
+import { byVersion, listCas } from '@krillmanager/krill-data';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { applyRoas } from '../roas/apply-roas.ts';
 import { readRoaFile, readRoas } from '../roas/read-roas.ts';

@@ -17,7 +17,7 @@ import {
   type WantedRelease,
   whichKrillPage,
 } from '@krillmanager/core';
-import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
+import type { InstalledRelease } from '@krillmanager/host';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

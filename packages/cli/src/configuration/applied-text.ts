@@ -1,3 +1,4 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
   type Configuration,
@@ -7,7 +8,6 @@ import {
   parseConfiguration,
   servicesOf,
 } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
 
 /** The applied configuration, with the comments of its file if the volume has it. */
 export const readAppliedText = async (

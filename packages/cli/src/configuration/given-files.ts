@@ -9,7 +9,8 @@ import {
   Secret,
   type TlsSettings,
 } from '@krillmanager/core';
-import { readCertificates, readPair, readSecretFile, unfit } from '@krillmanager/host';
+import { readSecretFile, unfit } from '@krillmanager/host';
+import { readCertificates, readPair } from '@krillmanager/tls/certificates/read-pair';
 
 export interface GivenFiles {
   readonly adminToken?: Secret;

@@ -1,3 +1,4 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   addressFault,
   type ClusterSettings,
@@ -9,8 +10,7 @@ import {
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
-import type { Machine } from '@krillmanager/node/machine';
+import { localStore } from '@krillmanager/host';
 
 export type SettingsPlaces = Pick<Machine, 'mount' | 'files' | 'local'>;
 

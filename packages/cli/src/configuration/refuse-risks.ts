@@ -7,7 +7,7 @@ import {
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { appliedSecrets, settingsRisks } from '@krillmanager/node/trial/settings-risks';
+import { appliedSecrets, settingsRisks } from '@krillmanager/trial/settings-risks';
 
 interface Wanted {
   readonly settings: ServiceSettings;

@@ -1,3 +1,4 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
   type Configuration,
@@ -10,7 +11,6 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
 import { readGivenFiles } from './given-files.ts';

@@ -1,3 +1,5 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { writeTerms } from '@krillmanager/agent/machine/recruitment';
 import {
   type Agents,
   agentUnit,
@@ -18,13 +20,11 @@ import {
   type FirewallRecord,
   type FirewallScope,
   forgetFirewallRecord,
+  localStore,
   readFirewallRecord,
   readJoinSecret,
   writeFirewallRecord,
 } from '@krillmanager/host';
-import { localStore } from '@krillmanager/node/local-store';
-import type { Machine } from '@krillmanager/node/machine';
-import { writeTerms } from '@krillmanager/node/recruitment';
 import type { Options } from '../given-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

@@ -1,7 +1,7 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import { until } from '@krillmanager/core';
-import { NotReady } from '@krillmanager/node/acme/order-certificate';
-import type { Obtained } from '@krillmanager/node/acme/public-certificate';
-import type { Machine } from '@krillmanager/node/machine';
+import { NotReady } from '@krillmanager/tls/acme/order-certificate';
+import type { Obtained } from '@krillmanager/tls/acme/public-certificate';
 
 const takesMs = 300_000;
 /** NGINX loads its new configuration a moment after a change. */

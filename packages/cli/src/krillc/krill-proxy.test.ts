@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { type Ip, krillTlsName, limits, parseIp } from '@krillmanager/core';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { openKrillProxy } from './krill-proxy.ts';
 
 /** Krill runs only on the first node. */

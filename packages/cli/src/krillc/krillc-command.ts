@@ -18,8 +18,7 @@ import {
   usageError,
   writable,
 } from '@krillmanager/core';
-import { readHeldUpdate } from '@krillmanager/host';
-import { localStore } from '@krillmanager/node/local-store';
+import { localStore, readHeldUpdate } from '@krillmanager/host';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

@@ -1,3 +1,5 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { forgetTerms } from '@krillmanager/agent/machine/recruitment';
 import {
   agentUnit,
   type Brick,
@@ -8,8 +10,6 @@ import {
   paths,
   volumeName,
 } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
-import { forgetTerms } from '@krillmanager/node/recruitment';
 import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<

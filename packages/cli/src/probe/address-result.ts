@@ -1,5 +1,5 @@
 import { printable } from '@krillmanager/core';
-import type { describeCertificate } from '@krillmanager/host';
+import type { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
 import type { StepTimes } from './fetch-from-address.ts';
 
 /** What one address answers over one transport. rsync has neither serials nor certificates. */

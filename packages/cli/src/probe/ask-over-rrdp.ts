@@ -1,13 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { mebibyte, messageOf } from '@krillmanager/core';
-import {
-  certificateTimeProblem,
-  describeCertificate,
-  errorCode,
-  judgeAsClient,
-  verifyServerAt,
-} from '@krillmanager/host';
+import { errorCode } from '@krillmanager/host';
+import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
+import { judgeAsClient, verifyServerAt } from '@krillmanager/tls/certificates/judge-as-client';
+import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
 import { type AddressResult, shown, unknownResult } from './address-result.ts';
 import { type Answer, type Client, fetchFrom } from './fetch-from-address.ts';
 

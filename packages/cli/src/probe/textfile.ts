@@ -1,6 +1,6 @@
+import { metricsText, secondsOf } from '@krillmanager/agent/api/metrics/metrics-text';
 import { type Metric, messageOf, UserError, usageError } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
-import { metricsText, secondsOf } from '@krillmanager/node/metrics-text';
 import type { ProbeResult } from './probe.ts';
 
 type Sample = Metric['samples'][number];

@@ -1,3 +1,4 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type Agents,
   agentPort,
@@ -10,8 +11,7 @@ import {
   rootOnly,
   UserError,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
-import type { Machine } from '@krillmanager/node/machine';
+import { localStore } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 

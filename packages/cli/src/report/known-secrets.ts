@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Machine } from '@krillmanager/agent/machine/machine';
 import { onVolume, paths } from '@krillmanager/core';
-import type { Machine } from '@krillmanager/node/machine';
 import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */

@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ourselves } from '@krillmanager/agent/machine/machine';
 import { messageOf } from '@krillmanager/core';
 import { type Archive, runCommand, writeArchive } from '@krillmanager/host';
-import { ourselves } from '@krillmanager/node/machine';
 import { removeSecrets } from './remove-secrets.ts';
 import { type Argv, program, type ReportPart } from './report-parts.ts';
 

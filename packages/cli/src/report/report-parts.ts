@@ -1,5 +1,5 @@
 import { agentUnit, paths, volumeName } from '@krillmanager/core';
-import { logSources } from '@krillmanager/node/logs/log-entry';
+import { logSources } from '@krillmanager/logs/log-entry';
 
 export type Argv = readonly [program: string, ...rest: string[]];
 

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   onVolume,
@@ -10,8 +11,8 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
-import { type KrillConf, type OpenedBackup, readKrillConf } from '@krillmanager/krill-data';
-import { appliedSecrets } from '@krillmanager/node/trial/settings-risks';
+import { type KrillConf, readKrillConf } from '@krillmanager/krill-data';
+import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import type { CommandMachine } from '../run/machine.ts';
 

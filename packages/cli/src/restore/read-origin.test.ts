@@ -3,9 +3,9 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, test } from '@jest/globals';
+import { backupList, hashesOf } from '@krillmanager/backup/archive/backup-list';
+import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { messageOf, type VolumeFiles } from '@krillmanager/core';
-import { backupList, hashesOf } from '../../../krill-data/src/archive/backup-list.ts';
-import { openBackup } from '../../../krill-data/src/archive/open-backup.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readOrigin } from './read-origin.ts';
 

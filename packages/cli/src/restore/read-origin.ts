@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type Configuration,
   onVolume,
@@ -10,14 +11,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import {
-  isTestBed,
-  type KrillConf,
-  listCas,
-  type OpenedBackup,
-  openBackup,
-  readRepositoryUris,
-} from '@krillmanager/krill-data';
+import { isTestBed, type KrillConf, listCas, readRepositoryUris } from '@krillmanager/krill-data';
 import { appliedText } from '../configuration/applied-text.ts';
 import { isPublicName } from '../configuration/read-configuration.ts';
 import type { CommandMachine } from '../run/machine.ts';

@@ -1,5 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { type OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type Containers,
@@ -16,7 +18,8 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
-import { runContainer } from '@krillmanager/host';
+import { imagesToLoad, loadImages } from '@krillmanager/docker';
+import { type InstalledRelease, installedRelease, runContainer } from '@krillmanager/host';
 import {
   checkData,
   checkManifests,
@@ -25,16 +28,9 @@ import {
   findGone,
   findOtherParties,
   moveService,
-  type OpenedBackup,
 } from '@krillmanager/krill-data';
-import type { Machine } from '@krillmanager/node/machine';
-import {
-  type InstalledRelease,
-  installedRelease,
-} from '@krillmanager/node/release/installed-release';
-import { imagesToLoad, loadImages } from '@krillmanager/node/release/load-images';
-import { tryKrillOffline } from '@krillmanager/node/trial/try-krill-offline';
 import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
 
 type Ports = Pick<Machine, 'containers' | 'local' | 'clock'>;
 

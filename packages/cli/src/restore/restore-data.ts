@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
+import { runAudit } from '@krillmanager/audit/jobs/audit';
+import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type CaAudit,
   type ClusterSettings,
@@ -20,14 +22,7 @@ import {
   waitAWhile,
 } from '@krillmanager/core';
 import { filesBelow, orWhenMissing } from '@krillmanager/host';
-import {
-  bytesToRestore,
-  describeMove,
-  type OpenedBackup,
-  openBackup,
-  readRepositoryUris,
-} from '@krillmanager/krill-data';
-import { runAudit } from '../audit/run-audit.ts';
+import { bytesToRestore, describeMove, readRepositoryUris } from '@krillmanager/krill-data';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

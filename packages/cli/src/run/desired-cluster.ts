@@ -6,8 +6,8 @@ import {
   servingSpec,
   volumeFor,
 } from '@krillmanager/core';
+import type { InstalledRelease } from '@krillmanager/host';
 import { templateRenderer } from '@krillmanager/host';
-import type { InstalledRelease } from '@krillmanager/node/release/installed-release';
 
 type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
 

@@ -1,6 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { collectFacts, openMachine } from '@krillmanager/agent/machine/machine';
+import { auditHere } from '@krillmanager/audit/here/audit-here';
+import { fetchExport } from '@krillmanager/backup/source/fetch-export';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,
@@ -21,6 +25,7 @@ import {
   brickState,
   copyDurably,
   type FirewallScope,
+  installedRelease,
   lockFile,
   planClusterPorts,
   readSecretFile,
@@ -29,6 +34,7 @@ import {
   resolveName,
   runCommand,
   servedBelow,
+  tcpReaches,
   thisHolder,
   timeInName,
   withWorkDirectory,
@@ -40,19 +46,13 @@ import {
   findOtherParties,
   openKrillData,
 } from '@krillmanager/krill-data';
-import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/node/agents-client';
-import { fetchExport } from '@krillmanager/node/backup/fetch-export';
-import type { Machine } from '@krillmanager/node/machine';
-import { collectFacts, openMachine } from '@krillmanager/node/machine';
-import { installedRelease } from '@krillmanager/node/release/installed-release';
-import { listAgreedFiles } from '@krillmanager/node/storage/agreed-files';
-import { clusterCopies } from '@krillmanager/node/storage/copy-routes';
-import { tcpReaches } from '@krillmanager/node/tcp-answers';
-import { askForTrial } from '@krillmanager/node/trial/trial-route';
-import { tryServing } from '@krillmanager/node/trial/try-serving';
+import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/peers/agents-client';
+import { listAgreedFiles } from '@krillmanager/storage/compare/agreed-files';
+import { clusterCopies } from '@krillmanager/storage/compare/copy-routes';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
+import { askForTrial } from '@krillmanager/trial/trial-route';
+import { tryServing } from '@krillmanager/trial/try-serving';
 import { pino } from 'pino';
-import { auditHere } from '../audit/audit-here.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import { readManifests } from '../restore/count-reissued.ts';

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { minuteMs, UserError, waitAWhile } from '@krillmanager/core';
-import type { HeldLock, HeldVolumeLock, LockHolder, RefusedLock } from '@krillmanager/host';
+import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
+import type { HeldVolumeLock } from '@krillmanager/storage/volume/volume-lock';
 import type { CommandMachine } from './machine.ts';
 
 export type ClusterLock = Awaited<ReturnType<typeof takeLock>>;

@@ -7,7 +7,7 @@ import {
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/node/local-store';
+import { localStore } from '@krillmanager/host';
 import type { CommandMachine } from '../run/machine.ts';
 
 export interface ConfigurationDrift {

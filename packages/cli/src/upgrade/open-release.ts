@@ -1,11 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { messageOf, UserError, usageError } from '@krillmanager/core';
-import { hashFile, orWhenMissing } from '@krillmanager/host';
-import { runInstall, unpackRelease } from '@krillmanager/node/release/change-release';
 import {
+  hashFile,
   type InstalledRelease,
   installedRelease,
-} from '@krillmanager/node/release/installed-release';
+  orWhenMissing,
+} from '@krillmanager/host';
+import { runInstall, unpackRelease } from './change-release.ts';
 
 /** A release archive whose format, processor and hashes fit. */
 export interface ReleaseArchive {

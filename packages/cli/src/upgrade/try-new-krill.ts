@@ -1,5 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { type BackupSource, makeBackup } from '@krillmanager/backup/archive/make-backup';
+import { openBackup } from '@krillmanager/backup/archive/open-backup';
+import { readKrill } from '@krillmanager/backup/source/read-krill';
 import {
   type CaAudit,
   type ClusterSettings,
@@ -7,15 +10,7 @@ import {
   messageOf,
   printable,
 } from '@krillmanager/core';
-import {
-  type BackupSource,
-  checkManifests,
-  convertData,
-  exportAtQuietMoment,
-  makeBackup,
-  openBackup,
-} from '@krillmanager/krill-data';
-import { readKrill } from '../backup/read-krill.ts';
+import { checkManifests, convertData, exportAtQuietMoment } from '@krillmanager/krill-data';
 import { loadedRelease, runRehearsal } from '../restore/rehearse-here.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

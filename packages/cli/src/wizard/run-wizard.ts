@@ -14,7 +14,8 @@ import {
   timeText,
   usageError,
 } from '@krillmanager/core';
-import { orWhenMissing, readJoinSecret, readPair } from '@krillmanager/host';
+import { orWhenMissing, readJoinSecret } from '@krillmanager/host';
+import { readPair } from '@krillmanager/tls/certificates/read-pair';
 import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';

@@ -1,6 +1,6 @@
 import { chmod, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runTar } from '../system/tar.ts';
+import { runTar } from '../programs/tar.ts';
 import { hashFile } from './hash-file.ts';
 import { withWorkDirectory } from './work-directory.ts';
 

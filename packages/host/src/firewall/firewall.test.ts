@@ -1,8 +1,8 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { parseIp, usualSettings } from '@krillmanager/core';
+import { runOpenClusterPorts } from '../../../cli/src/open-cluster-ports.ts';
 import { nftRuleset } from './nft-ruleset.ts';
 import { closingChains, firewalldCommands, ufwCommands, ufwEnabled } from './open-cluster-ports.ts';
-import { runOpenClusterPorts } from './run-open-cluster-ports.ts';
 
 const peers = ['10.0.0.2', 'fd55::3'].map(parseIp);
 const gone = [parseIp('10.0.0.8')];

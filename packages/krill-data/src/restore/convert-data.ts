@@ -1,5 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type ContainerSpec,
@@ -13,7 +14,6 @@ import {
   writable,
 } from '@krillmanager/core';
 import { orWhenMissing, runContainer } from '@krillmanager/host';
-import type { OpenedBackup } from '../archive/open-backup.ts';
 import { layout } from '../layout.ts';
 import { byVersion } from '../version.ts';
 

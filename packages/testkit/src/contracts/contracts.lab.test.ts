@@ -10,8 +10,9 @@ import {
   parseIp,
 } from '@krillmanager/core';
 import { dockerContainers, dockerSwarm } from '@krillmanager/docker';
-import { glusterPool, type RunGluster } from '@krillmanager/gluster';
-import { takePlace } from '@krillmanager/host';
+import { takePlace } from '@krillmanager/storage/glusterd/glusterd-options';
+import { type RunGluster } from '@krillmanager/storage/pool/ask-gluster';
+import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
 import { Lab, type LabHost, type LabHostStatus } from '../lab.ts';
 import { idle } from './container-specs.ts';
 import { containersContract } from './containers-contract.ts';

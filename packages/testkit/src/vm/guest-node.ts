@@ -8,9 +8,9 @@ import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { supervise } from '@krillmanager/supervisor/supervise';
+import { scheduler } from '@krillmanager/tasks';
 import type { View } from '../../../agent/src/reconcile/view.ts';
 import { checkClock, doubtClock } from '../../../agent/src/tasks/clock.ts';
-import { scheduler } from '../../../agent/src/tasks/scheduler.ts';
 import { newShared } from '../../../agent/src/tasks/shared.ts';
 
 const lookEveryMs = 10_000;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { jest } from '@jest/globals';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import Provider from 'oidc-provider';
 
 /** A real provider of OpenID Connect. It takes any password, and the name up to "@" is the role. */

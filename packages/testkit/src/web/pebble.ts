@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { eventually } from '../proof/until.ts';
 import { fetched } from './fetched.ts';
 

@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
+import { probeSelf } from '@krillmanager/audit/follow/probe-self';
 import {
   type ClusterSettings,
   minuteMs,
@@ -13,7 +14,6 @@ import {
 } from '@krillmanager/core';
 import { servedBelow } from '@krillmanager/host';
 import { localShell, unprivilegedShell } from '../../../audit/src/testing/programs.ts';
-import { probeSelf } from '../../../cli/src/probe/probe-self.ts';
 import { freePorts } from '../local/local-node.ts';
 import { eventually } from '../proof/until.ts';
 import { RrdpRepository } from '../rrdp-repository.ts';

@@ -11,9 +11,10 @@ import {
   usualSettings,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { isSignedBy, opensslCertificates } from '@krillmanager/host';
-import { type AcmePorts, readAcmeState } from '@krillmanager/node/acme/acme-state';
-import { obtainCertificate } from '@krillmanager/node/acme/public-certificate';
+import { type AcmePorts, readAcmeState } from '@krillmanager/tls/acme/acme-state';
+import { obtainCertificate } from '@krillmanager/tls/acme/public-certificate';
+import { isSignedBy } from '@krillmanager/tls/certificates/certificate-names';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';

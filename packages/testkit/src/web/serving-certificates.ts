@@ -1,5 +1,5 @@
 import { krillTlsName } from '@krillmanager/core';
-import { opensslCertificates } from '@krillmanager/host';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 
 /** The certificates of NGINX and of Krill's own port, all in PEM. */
 export interface ServingCertificates {

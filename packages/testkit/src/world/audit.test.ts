@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { runAudit } from '@krillmanager/audit/jobs/audit';
 import { type CaAudit, type Ip, minuteMs } from '@krillmanager/core';
-import { runAudit } from '../../../cli/src/audit/run-audit.ts';
 import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import { krillmanager } from './run-command.ts';

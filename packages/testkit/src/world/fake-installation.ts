@@ -1,6 +1,6 @@
 import type { HostFiles, ReleaseChange } from '@krillmanager/core';
 import { type Installation, onVolume, type Release, rootOnly } from '@krillmanager/core';
-import { changeFile } from '@krillmanager/node/release/change-unit';
+import { changeFile } from '@krillmanager/host';
 import type { VolumeTree } from './volume-tree.ts';
 
 export interface FakeRelease extends Release {

@@ -9,7 +9,7 @@ import {
   Secret,
   type Swarm,
 } from '@krillmanager/core';
-import { requestPath } from '@krillmanager/node/cluster-port/requests';
+import { requestPath } from '@krillmanager/peers/cluster-port/requests';
 import { FakeCluster } from '../fakes/fake-cluster.ts';
 import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
 

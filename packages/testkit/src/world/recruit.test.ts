@@ -1,8 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { writeTerms } from '@krillmanager/agent/machine/recruitment';
 import { type Ip, Secret } from '@krillmanager/core';
-import { writeTerms } from '@krillmanager/node/recruitment';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';

@@ -17,6 +17,10 @@ import {
   tick,
   wentWrong,
 } from '@krillmanager/agent/logic';
+import { nodeFacts } from '@krillmanager/agent/machine/node-facts';
+import { rejoinPool } from '@krillmanager/agent/machine/recruitment';
+import type { Store } from '@krillmanager/agent/machine/store';
+import { mirrorMount } from '@krillmanager/agent/machine/store';
 import type { Role } from '@krillmanager/core';
 import {
   type Agents,
@@ -39,12 +43,8 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import type { ServedFiles } from '@krillmanager/host';
-import { localStore } from '@krillmanager/node/local-store';
-import { nodeFacts } from '@krillmanager/node/node-facts';
-import { rejoinPool } from '@krillmanager/node/recruitment';
-import { storageTls } from '@krillmanager/node/storage/storage-tls';
-import type { Store } from '@krillmanager/node/store';
-import { mirrorMount } from '@krillmanager/node/store';
+import { localStore } from '@krillmanager/host';
+import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import type { FakeCluster, FakeMachine } from '../fakes/fake-cluster.ts';
 import { type PoolWorld, uuidOf } from '../fakes/pool-world.ts';
 import { FakeHostFiles } from './fake-host-files.ts';

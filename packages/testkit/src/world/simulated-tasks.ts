@@ -11,7 +11,7 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
-import { recordComparison } from '@krillmanager/node/storage/comparison-record';
+import { recordComparison } from '@krillmanager/storage/compare/comparison-record';
 import { isFakePair } from './fake-certificates.ts';
 
 /** The part of a simulated server that its tasks see. */

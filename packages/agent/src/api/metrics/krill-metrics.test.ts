@@ -2,7 +2,8 @@ import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type HostFiles, krillTlsName } from '@krillmanager/core';
-import { keptContext, opensslCertificates } from '@krillmanager/host';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
+import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { serveHttp } from '../serve.ts';
 import { krillMetrics } from './krill-metrics.ts';
 

@@ -13,10 +13,10 @@ import {
   paths,
 } from '@krillmanager/core';
 import { countConnections, readReport } from '@krillmanager/host';
-import { sharedAnswer } from '@krillmanager/node/limit-answers';
-import type { RequestCounts } from '@krillmanager/node/logs/request-counts';
-import { metricsText, metricsType } from '@krillmanager/node/metrics-text';
+import type { RequestCounts } from '@krillmanager/logs/request-counts';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Answer, Routes } from '../serve.ts';
+import { metricsText, metricsType } from './metrics-text.ts';
 import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 
 /** Several servers may collect the metrics. */

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
 import { auditFindings, describeFault, fault, type NodeStatus, noAudit } from '@krillmanager/core';
-import { requestCounts } from '@krillmanager/node/logs/request-counts';
-import { metricsText } from '@krillmanager/node/metrics-text';
+import { requestCounts } from '@krillmanager/logs/request-counts';
 import { auditedCa, lackingCa } from '../../../../core/src/testing/ca-audit.ts';
+import { metricsText } from './metrics-text.ts';
 import { nodeMetrics } from './node-metrics.ts';
 
 const status = {

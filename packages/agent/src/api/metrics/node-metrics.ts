@@ -1,8 +1,8 @@
 import { faultsOf, type Metric, type NodeStatus, single } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
-import { secondsOf } from '@krillmanager/node/metrics-text';
+import type { VolumeCopies } from '@krillmanager/storage/tasks/poll-storage';
 import type { SeenByHeartbeats } from '../../cluster/cluster-link.ts';
-import type { VolumeCopies } from '../../tasks/poll-storage.ts';
+import { secondsOf } from './metrics-text.ts';
 import type { ServiceUsage } from './service-usage.ts';
 
 /** What the agent knows of its node. */

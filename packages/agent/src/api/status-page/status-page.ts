@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock, Ip, NodeStatus } from '@krillmanager/core';
 import { pageRenderer } from '@krillmanager/host';
-import { sharedAnswer } from '@krillmanager/node/limit-answers';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { History } from '../../status/history.ts';
 import type { Routes } from '../serve.ts';
 import { latestAnswers } from './latest-answers.ts';

@@ -22,7 +22,7 @@ import {
   shutOutRules,
   unacknowledgedPeers,
 } from '@krillmanager/host';
-import type { Machine } from '@krillmanager/node/machine';
+import type { Machine } from '../../machine/machine.ts';
 import type { View } from '../../reconcile/view.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { exchangeReports } from './exchange-reports.ts';

@@ -1,14 +1,10 @@
 import { stat } from 'node:fs/promises';
 import { type BrickHealth, type DiskHealth, type Ip, paths } from '@krillmanager/core';
-import {
-  brickPinger,
-  orWhenMissing,
-  readBrickIds,
-  recordsOf,
-  removeSyncedWrites,
-  timeSyncedWrite,
-} from '@krillmanager/host';
-import type { Machine } from '@krillmanager/node/machine';
+import { orWhenMissing, removeSyncedWrites, timeSyncedWrite } from '@krillmanager/host';
+import { recordsOf } from '@krillmanager/storage/brick/brick-layout';
+import { readBrickIds } from '@krillmanager/storage/brick/own-brick';
+import { brickPinger } from '@krillmanager/storage/brick/ping-brick';
+import type { Machine } from '../../machine/machine.ts';
 import { strainGauge } from './strain.ts';
 
 /** Their median follows a lasting change after half of them, and ignores a burst. */

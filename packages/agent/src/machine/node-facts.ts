@@ -1,0 +1,140 @@
+import type { Containers, DockerSetup, Glusterd, HostFiles, Ports } from '@krillmanager/core';
+import {
+  clusterPort,
+  krillPortOf,
+  type NodeFacts,
+  nginxHealthPort,
+  paths,
+  type RecruitFacts,
+  recruitText,
+  servedPorts,
+  swarmPorts,
+  usualSettings,
+} from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
+import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
+import { type RecruitTerms, readTerms } from './recruitment.ts';
+
+/** Facts that only the operating system knows. */
+type MachineFacts = Omit<
+  NodeFacts,
+  'release' | 'docker' | 'gluster' | 'swarm' | 'cluster' | 'takenPorts' | 'recruit'
+>;
+
+interface FactPorts extends Pick<Ports, 'swarm' | 'pool' | 'seal'> {
+  readonly storageTls: OwnStorageTls;
+  readonly containers: Containers;
+  readonly glusterd: Glusterd;
+  readonly local: HostFiles;
+}
+
+export interface FactSources {
+  readonly ports: FactPorts;
+  readonly release: string;
+  /** TCP ports on which any program listens. */
+  readonly listening: () => Promise<readonly number[]>;
+  readonly machine: () => Promise<MachineFacts>;
+}
+
+/** This node's facts, from the machine, dockerd and glusterd. Null if a daemon does not answer. */
+export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
+  const { ports, release } = sources;
+  const { containers, swarm, local } = ports;
+  // Read first. Otherwise a service that starts a moment later would look like another program.
+  const listening = await sources.listening();
+  const [memory, running, docker, gluster, membership] = await Promise.all([
+    localStore(local).recall(),
+    runningParts(containers).catch(() => null),
+    dockerSetup(ports),
+    glusterFacts(ports).catch(() => null),
+    swarm.membership().catch(() => null),
+  ]);
+  const state = membership?.state ?? 'unknown';
+  const isMember = memory.serving !== null || state !== 'inactive';
+  const terms = isMember ? null : await readTerms(local);
+  const ours = [
+    ...portsOf(running ?? [], memory.settings ?? usualSettings),
+    ...(state === 'inactive' ? [] : swarmPorts),
+    ...(memory.cluster === null ? [] : [clusterPort]),
+  ];
+  const silent = gluster === null ? await silentGluster(ports, memory.settings !== null) : {};
+  const storageTls = await ports.storageTls.facts();
+  // Read last, because the caller compares this clock with its own.
+  const machine = { ...(await sources.machine()), ...(storageTls && { storageTls }) };
+  return {
+    ...machine,
+    release,
+    ...docker,
+    gluster,
+    ...silent,
+    ...(storageTls === null && { hasOwnGlusterTls: true }),
+    swarm: { clusterId: membership?.clusterId ?? null, state },
+    cluster: memory.cluster,
+    ...(memory.left !== null && { leaving: true }),
+    ...(terms !== null && { recruit: recruitFacts(terms, machine, ports) }),
+    // While Docker does not answer, the listening programs may be the product's own.
+    takenPorts: running === null ? [] : listening.filter((port) => !ours.includes(port)),
+  };
+}
+
+const recruitFacts = (
+  { master, secret }: RecruitTerms,
+  machine: MachineFacts,
+  { seal }: Pick<FactPorts, 'seal'>,
+): RecruitFacts => ({ master, proof: secret && seal(secret, recruitText(machine)) });
+
+async function runningParts(containers: Containers): Promise<readonly string[]> {
+  const found = (await Promise.all([containers.list(), containers.singletons()])).flat();
+  return found.filter(({ running }) => running).map(({ name }) => name);
+}
+
+/** The ports on which these services listen in the host's network. */
+function portsOf(parts: readonly string[], settings: typeof usualSettings): readonly number[] {
+  const { rsync, ...nginx } = servedPorts(settings);
+  const used: Readonly<Record<string, readonly number[]>> = {
+    nginx: [...Object.values(nginx), nginxHealthPort],
+    rsyncd: [rsync],
+    krill: [krillPortOf(settings)],
+  };
+  return parts.flatMap((part) => used[part] ?? []);
+}
+
+async function glusterFacts({ pool, glusterd }: FactPorts): Promise<NodeFacts['gluster']> {
+  const [peers, version, family, uuid, opVersion] = await Promise.all([
+    pool.peers(),
+    pool.version(),
+    glusterd.family(),
+    glusterd.uuid(),
+    glusterd.opVersion(),
+  ]);
+  const usable = peers.filter(({ state, connected }) => state === 'member' && connected);
+  return {
+    version,
+    ...(uuid !== null && { uuid }),
+    ...(opVersion !== null && { opVersion }),
+    peers: peers.flatMap(({ hosts }) => hosts),
+    connected: usable.flatMap(({ hosts }) => hosts),
+    family,
+  };
+}
+
+async function silentGluster({ glusterd }: FactPorts, isMember: boolean) {
+  const uuid = await glusterd.uuid().catch(() => null);
+  const starts = isMember && (await glusterd.hasFailed().catch(() => false));
+  return {
+    ...(uuid !== null && { glusterUuid: uuid }),
+    ...(starts && { glusterStarts: true as const }),
+  };
+}
+
+export async function dockerSetup({
+  containers,
+  local,
+}: Pick<FactPorts, 'containers' | 'local'>): Promise<DockerSetup> {
+  const file = await local.read(paths.dockerConfiguration).catch(() => null);
+  const docker = await containers.info().catch(() => null);
+  return {
+    docker,
+    ...(/"live-restore"\s*:\s*true/.test(file ?? '') && { configuresLiveRestore: true }),
+  };
+}

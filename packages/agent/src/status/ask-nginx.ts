@@ -1,0 +1,87 @@
+import type { X509Certificate } from 'node:crypto';
+import type { SecureContext, TLSSocket } from 'node:tls';
+import { mebibyte, nginxHealthPort } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
+import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
+import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
+
+const deadlineMs = 3000;
+
+/** A domain name that NGINX serves on this machine. */
+export interface Door {
+  readonly name: string;
+  readonly trust: SecureContext;
+  readonly port: number;
+}
+
+export interface NginxAnswer {
+  readonly status: number;
+  readonly text: string;
+  /** The fault in the certificate's validity period; null if there is none. */
+  readonly certificateProblem: string | null;
+  readonly certificate: ShownCertificate | null;
+}
+
+export type ShownCertificate = ReturnType<typeof describeCertificate>;
+
+/** Requests as a client does. A certificate fault is an error, unless it is the validity period. */
+export async function askNginx(
+  { name, trust, port }: Door,
+  { method, path }: { readonly method: 'GET' | 'HEAD'; readonly path: string },
+): Promise<NginxAnswer> {
+  let presented: Omit<NginxAnswer, 'status' | 'text'> = {
+    certificate: null,
+    certificateProblem: null,
+  };
+  const { status, body } = await askHttp(`https://127.0.0.1:${port}${path}`, {
+    method,
+    servername: name,
+    secureContext: trust,
+    headers: { host: name, 'user-agent': 'krillmanager-agent' },
+    withinMs: deadlineMs,
+    largestBytes: 16 * mebibyte,
+    // The certificate is checked below.
+    rejectUnauthorized: false,
+    inspect: (answer) => {
+      const socket = answer.socket as TLSSocket;
+      // Node gives it only once.
+      const shown = socket.getPeerX509Certificate();
+      presented = {
+        certificateProblem: certificateProblem(socket, shown, Date.now()),
+        certificate: shown === undefined ? null : describeCertificate(shown),
+      };
+    },
+  });
+  return { status, text: body.toString('latin1'), ...presented };
+}
+
+/** TLS errors for a certificate, or one in its chain, that is outside its validity period. */
+const ofTime: readonly string[] = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID'];
+
+/**
+ * The fault in the validity period of a server's certificate; null if there is none. This does not
+ * count as a failure of the server, because clients that refuse it may still use rsync.
+ * @throws Error if the certificate has any other fault
+ */
+function certificateProblem(
+  socket: TLSSocket,
+  certificate: X509Certificate | undefined,
+  nowMs: number,
+): string | null {
+  const fault = socket.authorized ? null : String(socket.authorizationError);
+  if (fault !== null && !ofTime.includes(fault)) throw new Error(`another certificate: ${fault}`);
+  if (certificate === undefined) return null;
+  const [begin, end] = [certificate.validFromDate, certificate.validToDate];
+  return (
+    certificateTimeProblem(begin, end, nowMs) ??
+    (fault && `in the chain of its certificate: ${fault}`)
+  );
+}
+
+/** NGINX's own answer, which names the files that it has loaded. @throws Error if there is none */
+export async function nginxHealth(): Promise<string> {
+  const url = `http://127.0.0.1:${nginxHealthPort}/healthz`;
+  const { status, body } = await askHttp(url, { withinMs: deadlineMs });
+  if (status !== 200) throw new Error(`status ${status}`);
+  return body.toString();
+}

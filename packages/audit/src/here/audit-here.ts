@@ -1,0 +1,122 @@
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type ClusterSettings,
+  type Containers,
+  hardwareSigners,
+  krillNumber,
+  limits,
+  manifestWarningMs,
+  mebibyte,
+  notificationName,
+  onVolume,
+  paths,
+  repositoryUris,
+  UserError,
+  writable,
+} from '@krillmanager/core';
+import {
+  installedRelease,
+  orWhenMissing,
+  runContainer,
+  servedBelow,
+  systemClock,
+  withWorkDirectory,
+} from '@krillmanager/host';
+import { krillsRsyncTree } from '@krillmanager/krill-data';
+import { type Audited, auditCas } from '../audit-cas.ts';
+import { type Shell } from '../shell.ts';
+import { awaitTree } from './await-tree.ts';
+
+interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
+  /** This server's copy of the volume is good. It is much faster than the volume. */
+  readonly fromOwnCopy: boolean;
+  /** What other repositories have answered since this time is not fetched again. */
+  readonly cachedSinceMs: number;
+  /** Another data directory. It is audited against the rsync tree that Krill has written there. */
+  readonly copy?: string;
+}
+
+/** Audits Krill's data against what this server serves, and what other repositories publish. */
+export const auditHere =
+  (containers: Pick<Containers, 'runOnce'>) =>
+  (settings: ClusterSettings, { fromOwnCopy, cachedSinceMs, copy, ...asked }: Asked) =>
+    withWorkDirectory(paths.state, async (work) => {
+      const data = copy ?? join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
+      if ((await orWhenMissing(null, realpath(data))) === null) {
+        throw new UserError("Krill's data cannot be read here", {
+          hint: 'see "krillmanager status"',
+        });
+      }
+      const own = await ownRepository(settings);
+      return auditCas({
+        ...asked,
+        data,
+        own: own && copy ? { ...own, tree: krillsRsyncTree(copy), outdated: null } : own,
+        shell: rsyncContainer(containers, join(work, 'fetched')),
+        validator: validatorContainer(containers, join(work, 'judged')),
+        cache: { file: join(paths.local, 'audit-cache'), sinceMs: cachedSinceMs },
+        hasHsm: hardwareSigners(settings).length > 0,
+        lateMs: manifestWarningMs(settings),
+        now: Date.now,
+      });
+    });
+
+async function ownRepository(settings: ClusterSettings): Promise<Audited['own']> {
+  const { krill, domains, uris } = settings;
+  if (krill.mode === 'third-party') return null;
+  const served = servedBelow(paths.publish);
+  const outdated = await awaitTree(
+    await served.rrdp(notificationName(settings)),
+    served.rsync,
+    systemClock,
+  );
+  // The tree of one serial stays for some minutes, whatever is published meanwhile.
+  const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+  const anchor = {
+    uri: `rsync://${domains.rsync}/ta/ta.cer`,
+    file: join(paths.serving, 'ta/ta.cer'),
+  };
+  return {
+    uri: repositoryUris(settings).rsync,
+    // The tree begins at rsyncd's module, and the repository may lie below that.
+    tree: current && join(current, ...uris.rsyncModule.split('/').slice(1)),
+    outdated,
+    serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
+    ...(krill.mode === 'testbed' && { anchor }),
+  };
+}
+
+const nobody = 65_534;
+
+/** These programs read what others have made. So they run without privileges, in one directory. */
+const shellIn =
+  (image: 'rsyncd' | 'krillsync', network: 'online' | 'offline') =>
+  (containers: Pick<Containers, 'runOnce'>, directory: string): Shell => ({
+    directory,
+    uid: nobody,
+    run: async (script, input) => {
+      const spec = {
+        name: `audit-${process.pid}`,
+        image: (await installedRelease()).images[image],
+        ...(network === 'offline' && { isOffline: true as const }),
+        argv: ['sh', '-c', `exec 2>&1; ${script}`],
+        directory: '/mnt',
+        env: { LC_ALL: 'C' },
+        user: `${nobody}:${nobody}`,
+        capabilities: [],
+        mounts: [writable(directory, '/mnt')],
+        memoryBytes: 256 * mebibyte,
+        pids: limits.pids,
+        nofile: 1024,
+        stopSignal: 'SIGTERM',
+        stopGraceSeconds: 2,
+        health: null,
+      };
+      return (await runContainer(containers, spec, input)).stdout.toString('latin1');
+    },
+  });
+
+export const rsyncContainer = shellIn('rsyncd', 'online');
+export const followerContainer = shellIn('krillsync', 'online');
+const validatorContainer = shellIn('krillsync', 'offline');

@@ -1,0 +1,112 @@
+import { expect, test } from '@jest/globals';
+import {
+  type AuditRecord,
+  auditFindings,
+  type CaAudit,
+  dayMs,
+  minuteMs,
+  noAudit,
+} from '@krillmanager/core';
+import type { View } from '../../../agent/src/reconcile/view.ts';
+import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { auditTasks } from './audit.ts';
+
+const view = { volume: {}, memory: { serving: {}, settings: {} } } as View;
+
+function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = []) {
+  const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
+  const krill = { isAway: false, asked: [] as string[] };
+  let record: string | null = null;
+  const keeper = tryTasks(auditTasks, {
+    files: { read: async () => record } as never,
+    clock: { now: () => scene.nowMs },
+    release: () => 'r',
+    served: { rsync: async () => ({ session: 's', serial: scene.serial }) },
+    link: { polls: () => scene.isChosen },
+    refreshParents: async (ca: string) => {
+      if (krill.isAway) throw new Error('no answer');
+      krill.asked.push(ca);
+    },
+    audit: async () => {
+      const [{ nowMs }, state] = [scene, `r s ${scene.serial}`];
+      scene.seconds.push((nowMs - dayMs) / 1000);
+      const found = auditFindings(cas, '', noAudit, nowMs);
+      record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
+    },
+  });
+  const pass = async (minutes: number, isChosen = true) => {
+    for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 5000) {
+      scene.isChosen = isChosen;
+      await keeper.look(view);
+    }
+  };
+  return { keeper, scene, pass, krill };
+}
+
+test('the chosen agent audits every ten minutes, and soon after a new serial', async () => {
+  const { scene, pass } = keeperOf();
+  await pass(12);
+  scene.serial = 2;
+  await pass(2);
+  scene.serial = 3;
+  await pass(20, false);
+  expect(scene.seconds).toEqual([20, 620, 725]);
+});
+
+test('audits take a hundredth of a core at most', async () => {
+  const { scene, pass } = keeperOf({ cpuMs: 9000, state: 'always another' });
+  await pass(31);
+  expect(scene.seconds).toEqual([20, 920, 1820]);
+});
+
+test('a leftover does not make the audits of a large repository much more frequent', async () => {
+  const leftover = lackingCa('a', 'leftover', 'x');
+  const { scene, pass } = keeperOf({ cpuMs: 9000, state: 'always another' }, [leftover]);
+  await pass(20);
+  expect(scene.seconds).toEqual([20, 800]);
+});
+
+test('an audit that fails is a note at first, and a problem after half an hour', async () => {
+  const { keeper, pass } = keeperOf({ failure: { sinceMs: dayMs, why: 'no data' } });
+  await pass(29);
+  expect([keeper.notes[0], keeper.faults]).toEqual([
+    expect.stringContaining('not checked since'),
+    [],
+  ]);
+  await pass(2);
+  expect(keeper.faults).toMatchObject([{ code: 'audit-fails' }]);
+});
+
+const shrunk = [
+  auditedCa('shrunk', { resourcesChanged: true }),
+  lackingCa('rolled', 'revoked', 'x'),
+];
+
+test('a CA with other resources asks its parents at once, and then every ten minutes', async () => {
+  const { pass, krill } = keeperOf({}, shrunk);
+  await pass(1);
+  expect(krill.asked).toEqual(['shrunk']);
+  await pass(14);
+  await pass(20, false);
+  expect(krill.asked).toEqual(['shrunk', 'shrunk']);
+});
+
+test.each([{ failure: { sinceMs: dayMs, why: '' } }, { triedAtMs: 0 }])(
+  'no CA asks because of an outdated audit: %j',
+  async (change) => {
+    const { pass, krill } = keeperOf(change, shrunk);
+    await pass(5);
+    expect(krill.asked).toEqual([]);
+  },
+);
+
+test('a Krill that is away is told when it is back', async () => {
+  const { keeper, pass, krill } = keeperOf({}, shrunk.slice(0, 1));
+  krill.isAway = true;
+  await pass(5);
+  expect([keeper.faults, keeper.notes.length]).toEqual([[], 1]);
+  krill.isAway = false;
+  await pass(2);
+  expect([krill.asked, keeper.notes]).toEqual([['shrunk'], []]);
+});

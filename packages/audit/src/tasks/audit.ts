@@ -1,0 +1,98 @@
+import { isRunning, type View } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import {
+  auditEveryMs,
+  auditRestMs,
+  auditSchema,
+  hourMs,
+  isFresh,
+  judgeAudit,
+  membersOnly,
+  messageOf,
+  minuteMs,
+  noAudit,
+  onVolume,
+  readRecord,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { auditState } from '../jobs/audit-state.ts';
+
+type AuditPorts = Pick<
+  TaskPorts,
+  'files' | 'clock' | 'audit' | 'served' | 'release' | 'link' | 'shared' | 'refreshParents' | 'say'
+>;
+
+/** Every agent reads the last audit from the volume. One of them starts the next. */
+export function auditTasks(ports: AuditPorts): readonly Task[] {
+  const { files, clock, audit, served, release, link, shared } = ports;
+  let record = noAudit;
+  let hasNews = false;
+
+  const report: Task = {
+    name: 'audit-result',
+    roles: membersOnly,
+    everyMs: 1000,
+    deadlineMs: 5 * minuteMs,
+    run: async ({ volume }) => {
+      // While the volume is away, the last result stays, and shows its age.
+      if (volume !== null)
+        record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
+      hasNews = record.state !== (await auditState(release(), served));
+      shared.keysSinceMs = record.keysSinceMs;
+      const { faults, note } = judgeAudit(record, clock.now());
+      return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };
+    },
+  };
+
+  const everyMs = (): number => {
+    const isOpen = record.failure !== null || record.summary?.pending !== 0;
+    const usualMs = isOpen || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
+    return Math.max(auditRestMs(record), hasNews ? 0 : usualMs);
+  };
+
+  const isChosen = (view: View) => view.volume !== null && isRunning(view) && link.polls(view);
+
+  const start: Task = {
+    name: 'audit',
+    roles: membersOnly,
+    everyMs,
+    deadlineMs: 2 * hourMs,
+    isNeeded: isChosen,
+    // Krill and krillsync get some time after a start.
+    firstAfterMs: 20_000,
+    doneAtMs: () => record.triedAtMs,
+    retryMs: () => auditRestMs(record),
+    // The command records its result.
+    run: async () => void (await audit()),
+  };
+
+  /** An older result may be of other data, with other keys. */
+  const unaware = (): readonly string[] =>
+    record.failure === null && isFresh(clock.now() - record.triedAtMs, auditEveryMs)
+      ? (record.summary?.resourcesChanged ?? [])
+      : [];
+  const askedAtMs = new Map<string, number>();
+
+  const refresh: Task = {
+    name: 'refresh-parents',
+    roles: membersOnly,
+    everyMs: 0,
+    retryMs: minuteMs,
+    deadlineMs: hourMs,
+    isNeeded: (view) => unaware().length > 0 && isChosen(view),
+    run: async () => {
+      for (const ca of unaware()) {
+        if (isFresh(clock.now() - (askedAtMs.get(ca) ?? 0), auditEveryMs)) continue;
+        await ports.refreshParents(ca);
+        askedAtMs.set(ca, clock.now());
+        ports.say(`CA ${ca} asks its parents, because one of them publishes other resources`);
+      }
+      return {};
+    },
+    // Other faults tell of a Krill that is away, and of the ROAs.
+    explain: ({ error }) => ({
+      notes: [`Krill cannot be told that a parent has changed its resources: ${messageOf(error)}`],
+    }),
+  };
+  return [report, start, refresh];
+}

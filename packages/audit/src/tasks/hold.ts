@@ -1,0 +1,167 @@
+import { join } from 'node:path';
+import { selfOf } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { backupsIn } from '@krillmanager/backup/retention/list-backups';
+import {
+  type Answers,
+  type ClusterSettings,
+  field,
+  type HeldUpdate,
+  type HoldReview,
+  holdDelayMinutes,
+  type Ip,
+  isFresh,
+  krillNumber,
+  membersOnly,
+  messageOf,
+  minuteMs,
+  type NodeStatus,
+  onVolume,
+  type RepositoryVersion,
+  readableToAll,
+  readRecord,
+  recordOf,
+  statusOfAll,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+
+type HoldPorts = Pick<
+  TaskPorts,
+  'files' | 'local' | 'clock' | 'agents' | 'served' | 'reviewHold' | 'shared' | 'say'
+>;
+
+/** On the volume, so that another agent goes on with the same deadline. It names the reviewed version. */
+interface HoldRecord extends RepositoryVersion {
+  readonly review: HoldReview;
+  readonly atMs: number;
+  /** Since when a new or repaired payload may have waited. */
+  readonly waitingSinceMs: number | null;
+}
+
+const holdSchema = recordOf<HoldRecord>(() => ({
+  session: field.text,
+  serial: field.number,
+  review: field.object({ losses: field.list(), points: field.texts }),
+  atMs: field.number,
+  waitingSinceMs: field.numberOrNull,
+}));
+
+/** A new certificate may come without a new serial. */
+const reviewEveryMs = minuteMs;
+const askParentsEveryMs = 2 * minuteMs;
+/** The agent's next look and krillsync's update have to fit before the announced end. */
+const leadMs = 30_000;
+/** From a change in Krill until krillsync holds it. */
+const noticeMs = 10_000;
+
+const serves = (node: Pick<NodeStatus, 'session' | 'serial'> | null, version: RepositoryVersion) =>
+  node?.session === version.session && (node.serial ?? 0) >= version.serial;
+
+/** Ends a hold that does more harm than the update would (ADR 34), and explains any other. */
+export function reviewHold(ports: HoldPorts): Task {
+  const { files, clock, served, shared, say } = ports;
+  let notes: readonly string[] = [];
+  let record: HoldRecord | null = null;
+  let limitMs = 0;
+  let tried = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
+  let accepted = { serial: 0, atMs: -Infinity };
+
+  const deadlineMs = (): number => (record?.waitingSinceMs ?? Infinity) + (limitMs || Infinity);
+
+  const accept = async (held: HeldUpdate, because: string): Promise<void> => {
+    // A stopped krillsync leaves its note. Other acceptances must get their turn in the file.
+    if (accepted.serial === held.serial && isFresh(clock.now() - accepted.atMs, minuteMs)) return;
+    await files.write(onVolume.accepted, JSON.stringify(held), readableToAll);
+    accepted = { serial: held.serial, atMs: clock.now() };
+    say(`the held serial ${held.serial} is published, because ${because}`);
+  };
+
+  const reviewIfDue = async (held: HeldUpdate): Promise<void> => {
+    const { session, serial } = held;
+    const atMs = clock.now();
+    const isKnown = record?.serial === serial && isFresh(atMs - record.atMs, reviewEveryMs);
+    if (isKnown || isFresh(atMs - tried.atMs, tried.restMs)) return;
+    const asks = !isFresh(atMs - tried.askedAtMs, askParentsEveryMs);
+    const review = await ports.reviewHold(asks).finally(() => {
+      const restMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
+      tried = { atMs, restMs, askedAtMs: asks ? atMs : tried.askedAtMs };
+    });
+    notes = [];
+    if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
+    // The payload came after the last review. But time without reviews gave the operator no warning.
+    const lastMs = record?.atMs ?? (held.since ? Date.parse(held.since) : atMs);
+    const cameMs = review.waiting > 0 ? Math.max(lastMs, atMs - 2 * reviewEveryMs) : null;
+    record = { session, serial, review, atMs, waitingSinceMs: record?.waitingSinceMs ?? cameMs };
+    await files.write(onVolume.hold, JSON.stringify(record), readableToAll);
+  };
+
+  const decide = async (held: HeldUpdate, settings: ClusterSettings, self: Ip): Promise<void> => {
+    const stored = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
+    const isOpen = stored?.session === held.session && !serves(await served.rrdp(), stored);
+    record = isOpen ? stored : null;
+    const answers = await statusOfAll(settings.nodes, ports.agents);
+    if (isLeftBehind(held, self, answers)) return accept(held, 'the other nodes serve it');
+    if (decider(settings.nodes, self, answers) !== self) return;
+    if (clock.now() < deadlineMs() - leadMs) return reviewIfDue(held);
+    await accept(held, 'new or repaired payloads have waited for hold.maxDelayMinutes');
+  };
+
+  return {
+    name: 'hold',
+    roles: membersOnly,
+    everyMs: 2000,
+    deadlineMs: 10 * minuteMs,
+    run: async (view) => {
+      const { settings } = view.memory;
+      const self = selfOf(view);
+      const held = await served.held();
+      if (held === null || settings === null || self === null || settings.stopped) {
+        [record, notes, shared.hold] = [null, [], {}];
+        return {};
+      }
+      limitMs = holdDelayMinutes(settings) * minuteMs;
+      const backup = await backupBefore(held, settings, ports).catch(() => null);
+      const share = (): void => {
+        const isSooner = deadlineMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
+        shared.hold = {
+          ...(record && { review: record.review }),
+          ...(isSooner && { endsAt: new Date(deadlineMs()).toISOString() }),
+          ...(backup !== null && { backup }),
+        };
+      };
+      // Also before the review, which may take minutes.
+      share();
+      await decide(held, settings, self).catch((error: unknown) => {
+        notes = [
+          `the held update cannot be reviewed, so it may delay valid ROAs: ${messageOf(error)}`,
+        ];
+      });
+      share();
+      return { notes };
+    },
+  };
+}
+
+/** A node that was down sees many small removals as one. A new node alone proves nothing. */
+function isLeftBehind(held: HeldUpdate, self: Ip, answers: Answers): boolean {
+  const others = [...answers].filter(([ip]) => ip !== self);
+  return 2 * others.filter(([, node]) => serves(node, held)).length > others.length;
+}
+
+/** The first holding node that serves the newest serial, has the volume, and runs this code. */
+function decider(nodes: readonly Ip[], self: Ip, answers: Answers): Ip | undefined {
+  const canDecide = (ip: Ip): boolean => {
+    const { held, copies, release } = answers.get(ip) ?? {};
+    return held !== undefined && copies !== undefined && release === answers.get(self)?.release;
+  };
+  const serialOf = (ip: Ip): number => answers.get(ip)?.serial ?? 0;
+  return nodes.filter(canDecide).toSorted((a, b) => serialOf(b) - serialOf(a))[0];
+}
+
+async function backupBefore({ since }: HeldUpdate, settings: ClusterSettings, ports: HoldPorts) {
+  const { directory } = settings.backup;
+  const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
+  const beforeMs = Date.parse(since ?? '') - noticeMs - serialMs;
+  const last = (await backupsIn(ports, directory)).findLast(({ at }) => Date.parse(at) < beforeMs);
+  return last === undefined ? null : join(directory, last.name);
+}

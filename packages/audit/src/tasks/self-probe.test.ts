@@ -1,0 +1,73 @@
+import { expect, test } from '@jest/globals';
+import { fault, minuteMs } from '@krillmanager/core';
+import { settled } from '../../../agent/src/reconcile/testing/settled-node.ts';
+import type { Probes } from '../../../agent/src/tasks/probes.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { checkServing } from './self-probe.ts';
+
+const running = (...names: string[]) => ({
+  containers: names.map((name) => ({ name, running: true })),
+});
+
+function failingNode() {
+  const probe: Probes['probeSelf'] = async () => ({ problem: 'NGINX: 404' });
+  const scene = { probe, serves: true };
+  const tried = tryTasks(checkServing, {
+    probeSelf: () => scene.probe(),
+    served: { rrdp: async () => (scene.serves ? { session: 's', serial: 1 } : null) },
+  });
+  const codesAfter = async (minutes: number, view: object = {}) => {
+    for (let at = 0; at < minutes; at += 1)
+      await tried.after(minuteMs, { ...running('nginx', 'rsyncd'), ...view });
+    return tried.faults.map(({ code }) => code);
+  };
+  return { scene, tried, codesAfter };
+}
+
+test('the third failure in a row is a fault, and one success ends it', async () => {
+  const { scene, codesAfter } = failingNode();
+  expect(await codesAfter(3)).toEqual([]);
+  expect(await codesAfter(1)).toEqual(['not-served']);
+  scene.probe = async () => ({ problem: null });
+  expect(await codesAfter(1)).toEqual([]);
+});
+
+test('deltas that fail at two updates in a row are a note, until deltas fit again', async () => {
+  const { scene, tried, codesAfter } = failingNode();
+  const notesAfter = async (deltaProblem?: string | null) => {
+    scene.probe = async () => ({
+      problem: null,
+      ...(deltaProblem !== undefined && { deltaProblem }),
+    });
+    expect(await codesAfter(5)).toEqual([]);
+    return tried.notes.join();
+  };
+  expect([await notesAfter('404'), await notesAfter()]).toEqual(['', '']);
+  expect(await notesAfter('403')).toContain('whole snapshot: 403');
+  expect(await notesAfter()).toContain('403');
+  expect(await notesAfter(null)).toBe('');
+});
+
+test('a probe that cannot run is not healthy, and does not blame the services', async () => {
+  const { scene, codesAfter } = failingNode();
+  scene.probe = () => Promise.reject(new Error('no container'));
+  expect(await codesAfter(4)).toEqual(['task-fails']);
+});
+
+test.each([
+  ['is stopped', { memory: { ...settled.memory, settings: { stopped: true } } }],
+  ['publishes at a third party', running('nginx')],
+  ['has no Docker', { containers: null }],
+])('a node that %s is not probed', async (_what, view) => {
+  expect(await failingNode().codesAfter(9, view)).toEqual([]);
+});
+
+test('neither a first start nor another fault of a service leaves this one behind', async () => {
+  const { scene, tried, codesAfter } = failingNode();
+  scene.serves = false;
+  expect(await codesAfter(9)).toEqual([]);
+  [scene.serves, tried.shared.faults] = [true, [fault('rsyncd-full', '', '')]];
+  expect(await codesAfter(9)).toEqual([]);
+  tried.shared.faults = [];
+  expect(await codesAfter(2)).toEqual([]);
+});

@@ -1,0 +1,62 @@
+import { isRunning } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { allRoles, fault, minuteMs, notificationName } from '@krillmanager/core';
+import { failsAfter, type Task } from '@krillmanager/tasks';
+
+/** The probe would only repeat these, and its fault would outlast them. */
+const causes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
+
+/** Longer than a restart of a service, or than rsync needs to follow RRDP. */
+const patienceMs = 2 * minuteMs;
+
+class NotServed extends Error {}
+
+/** Fetches from this node as a client does. `/ready` ignores it, because all nodes would fail at once. */
+export function checkServing({
+  probeSelf,
+  served,
+  shared,
+}: Pick<TaskPorts, 'probeSelf' | 'served' | 'shared'>): Task {
+  /** The last two updates whose deltas have failed in a row. A reboot can explain a single one. */
+  let deltaProblems: readonly string[] = [];
+  return {
+    name: 'self-probe',
+    roles: allRoles,
+    firstAfterMs: minuteMs,
+    everyMs: 5 * minuteMs,
+    retryMs: minuteMs,
+    deadlineMs: 25 * minuteMs,
+    isNeeded: async ({ memory, containers }) =>
+      isRunning({ memory }) &&
+      // With a third party's repository, there is no rsyncd.
+      ['nginx', 'rsyncd'].every((name) =>
+        containers?.some((each) => each.name === name && each.running),
+      ) &&
+      !shared.faults.some(({ code }) => causes.includes(code)) &&
+      (await served.rrdp(notificationName(memory.settings))) !== null,
+    run: async () => {
+      const { problem, deltaProblem } = await probeSelf();
+      if (deltaProblem !== undefined)
+        deltaProblems = deltaProblem === null ? [] : [...deltaProblems.slice(-1), deltaProblem];
+      if (problem !== null) throw new NotServed(problem);
+      const [, why] = deltaProblems;
+      return why ? { notes: [`deltas fail, so validators fetch the whole snapshot: ${why}`] } : {};
+    },
+    explain: (failure) => {
+      const { error, forMs, times } = failure;
+      if (times < 3 || forMs < patienceMs) return {};
+      if (!(error instanceof NotServed)) return failsAfter(patienceMs, 'self-probe')(failure);
+      const what = `clients do not get what is published: ${error.message}`;
+      return { faults: [fault('not-served', what, remedyFor(error.message))] };
+    },
+  };
+}
+
+function remedyFor(problem: string): string {
+  const lines = 'check your lines in nginx.http, nginx.server and rsync.extra';
+  if (problem.startsWith('rpki-client stays'))
+    return `${lines}. If the serial has gone back, run "krillmanager reissue"`;
+  return problem.startsWith('rpki-client refuses')
+    ? `if it refuses an object, have its publisher withdraw that. Otherwise ${lines}`
+    : `${lines}, and see "krillmanager logs"`;
+}

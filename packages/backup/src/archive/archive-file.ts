@@ -1,0 +1,34 @@
+import { stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import type { Context } from '@krillmanager/cli/run/context';
+import { paths, usageError } from '@krillmanager/core';
+import { orWhenMissing } from '@krillmanager/host';
+
+/** Only the usual directory may be missing. @throws UserError (usage) if the place is unsuitable */
+export async function archiveFile(given: string | undefined, name: string): Promise<string> {
+  if (given === undefined) return join(paths.backups, name);
+  const path = resolve(given);
+  const found = await orWhenMissing(null, stat(path));
+  const isDirectory = found?.isDirectory() === true;
+  // The archive is renamed to this path, so it would replace /dev/null.
+  if (found !== null && !isDirectory && !found.isFile()) {
+    throw usageError(`${path} is not a regular file`, 'name a file or a directory');
+  }
+  const file = isDirectory ? join(path, name) : path;
+  if (`${file}/`.startsWith(`${paths.volume}/`)) {
+    throw usageError(
+      `${file} is on the volume that the archive has to outlast`,
+      'name a file elsewhere',
+    );
+  }
+  if ((await orWhenMissing(null, stat(dirname(file)))) === null) {
+    throw usageError(`there is no directory ${dirname(file)}`, 'create it, or name another file');
+  }
+  return file;
+}
+
+/** @throws UserError (exit 3) if the file exists, and the operator wants to keep it */
+export async function confirmReplacing(file: string, { confirm }: Context): Promise<void> {
+  if ((await orWhenMissing(null, stat(file))) === null) return;
+  await confirm({ what: 'Replacing a file', lost: [file], word: 'replace' });
+}

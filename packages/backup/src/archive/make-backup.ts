@@ -1,0 +1,130 @@
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { kilobytes, messageOf, onVolume, UserError } from '@krillmanager/core';
+import {
+  type Archive,
+  filesBelow,
+  orWhenMissing,
+  readText,
+  runTar,
+  timeInName,
+  writeArchive,
+} from '@krillmanager/host';
+import { type ExportList, exportList, findDamage, readRepository } from '@krillmanager/krill-data';
+import {
+  type BackupList,
+  backupList,
+  configurationPart,
+  hashesOf,
+  volumePart,
+} from './backup-list.ts';
+
+export interface Backup extends Archive {
+  /** Objects in Krill's own repository. */
+  readonly objects: number;
+}
+
+export interface BackupSource {
+  /** See writeExport. */
+  readonly krill: Readable;
+  /** The mount point of the volume. */
+  readonly volume: string;
+  /** The text of krillmanager.yaml; null if this server has none. */
+  readonly configuration: string | null;
+  readonly release: string;
+  readonly cluster: string;
+  readonly now: Date;
+  readonly progress: (line: string) => void;
+  /** Reads the copy of Krill's data again. If it throws, no backup is made. */
+  readonly check?: (data: string) => Promise<unknown>;
+}
+
+/** What a backup contains of the volume beside Krill's data: settings, certificates and accounts. */
+const small = [onVolume.cluster, 'config', 'tls', onVolume.krillGuard, onVolume.trustAnchor];
+
+export const makeBackup = (file: string, source: BackupSource): Promise<Backup> =>
+  writeArchive(file, async (work) => {
+    const content = join(work, 'content');
+    const data = join(content, volumePart, onVolume.krillData);
+    await mkdir(data, { recursive: true });
+    await unpackExport(Readable.from(withProgress(source)), data);
+    await copySmall(source, work);
+    await refuseLostData(join(content, volumePart));
+    await source.check?.(data).catch((cause: unknown) => {
+      throw new UserError(`no backup was made: ${messageOf(cause)}`, {
+        hint: 'the earlier backups stay; see "krillmanager audit"',
+        cause,
+      });
+    });
+    const objects = (await readRepository(data))?.objects.size ?? 0;
+    source.progress(`packing ${objects} objects`);
+    await writeList(content, { ...source, objects });
+    const others = (await readdir(content)).filter((name) => name !== backupList);
+    return { directory: content, names: [backupList, ...others], about: { objects } };
+  });
+
+async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {
+  let bytes = 0;
+  for await (const chunk of krill as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    progress(`${kilobytes(bytes)} are copied`);
+    yield chunk;
+  }
+}
+
+/** Later files of an export replace earlier ones, and its list names those that are left. */
+async function unpackExport(copy: Readable, data: string): Promise<void> {
+  await runTar(['--extract', '--ignore-zeros', `--directory=${data}`], { input: copy });
+  const { files } = JSON.parse(await readText(join(data, exportList))) as ExportList;
+  const listed = new Set(files);
+  for (const found of await filesBelow(data)) {
+    if (!listed.delete(found)) await rm(join(data, found));
+  }
+  const [missing] = listed;
+  if (missing !== undefined) throw new Error(`the copy of Krill's data lacks ${missing}`);
+}
+
+/** Scheduled backups of lost or damaged data would replace the good ones, one each day. */
+async function refuseLostData(volume: string): Promise<void> {
+  const state = await orWhenMissing('', readText(join(volume, onVolume.krillState)));
+  if (!state.includes('"initialised"')) return;
+  const hint = 'run "krillmanager restore FILE" with an earlier backup';
+  const data = join(volume, onVolume.krillData);
+  if (!(await readdir(data, { withFileTypes: true })).some((entry) => entry.isDirectory())) {
+    const lost = 'Krill was initialised, but its data directory is empty: no backup was made';
+    throw new UserError(lost, { hint });
+  }
+  const damage = await findDamage(data);
+  if (damage === null) return;
+  throw new UserError(`Krill's data is damaged, so no backup was made: ${damage}`, { hint });
+}
+
+/** In another process, because the volume may hang. */
+async function copySmall({ volume, configuration }: BackupSource, work: string): Promise<void> {
+  const archive = join(work, 'small');
+  // A full disk may leave a temporary file that cannot be read, because only one copy has it.
+  const left = ['lock.?', '.*', '*.new'].map((pattern) => `--exclude=${pattern}`);
+  const source = [`--directory=${volume}`, ...left, ...small];
+  // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
+  await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], deadlineMs: 30_000 });
+  await runTar([
+    '--extract',
+    `--file=${archive}`,
+    `--directory=${join(work, 'content', volumePart)}`,
+  ]);
+  if (configuration === null) return;
+  await writeFile(join(work, 'content', configurationPart), configuration, { mode: 0o600 });
+}
+
+async function writeList(
+  content: string,
+  { release, cluster, now, objects }: BackupSource & Pick<BackupList, 'objects'>,
+): Promise<void> {
+  const about = { format: 1, release, madeAt: now.toISOString(), cluster, objects } as const;
+  const list: BackupList = { ...about, files: await hashesOf(content) };
+  await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
+}
+
+/** e.g. backup-20261121-153012.tgz, in UTC. */
+export const backupName = (now: Date): string => `backup-${timeInName(now)}.tgz`;

@@ -1,0 +1,116 @@
+import { execFileSync } from 'node:child_process';
+import { mkdir, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { put, root } from '../../../krill-data/src/testing/test-directory.ts';
+import { backupList, hashesOf } from './backup-list.ts';
+import { openBackup } from './open-backup.ts';
+
+const open = (file: string) => openBackup(join(root, file), join(root, 'work'));
+const pack = (directory: string, option = '-czf') =>
+  execFileSync('tar', [option, join(root, 'b.tgz'), '-C', join(root, directory), '.']);
+
+test.each(['krill/data', 'var/lib/krill'])(
+  'plain data in %s is found, also in an archive',
+  async (at) => {
+    await put(`plain/${at}`);
+    expect(await open(`plain/${at}`)).toMatchObject({ krillVersion: '0.16.1' });
+    await rm(join(root, 'work'), { recursive: true });
+    await mkdir(join(root, 'work'));
+    pack('plain', '-cf');
+    const opened = await open('b.tgz');
+    expect(await readFile(join(opened.data, 'ca_objects/ca.json'), 'utf8')).toContain(
+      '"number": 7',
+    );
+  },
+);
+
+async function ownArchive(change: (list: Record<string, unknown>) => void): Promise<void> {
+  await put('own/volume/krill/data');
+  const files = await hashesOf(join(root, 'own'));
+  const list = { format: 1, release: '9', madeAt: '2026-12-01T10:00:00.000Z', files };
+  change(list);
+  await writeFile(join(root, 'own', backupList), JSON.stringify(list));
+  pack('own');
+}
+
+test('an own archive opens if all its files are as they were', async () => {
+  await ownArchive(() => undefined);
+  const { madeAtMs, data: found } = await open('b.tgz');
+  expect(new Date(madeAtMs).toISOString()).toBe('2026-12-01T10:00:00.000Z');
+  expect(found).toBe(join(root, 'work/content/volume/krill/data'));
+});
+
+const path = 'volume/krill/data/ca_objects/ca.json';
+test.each([
+  ['has a damaged', { files: { [path]: '00' } }],
+  ['lacks other', { files: { other: '00' } }],
+  ['was made by a later release, 9', { format: 2 }],
+])('an archive that %s is refused', async (words, changed) => {
+  await ownArchive((list) => Object.assign(list, changed));
+  await expect(open('b.tgz')).rejects.toThrow(words);
+});
+
+test('foreign files are refused with a reason', async () => {
+  await writeFile(join(root, 'text'), 'no archive');
+  await expect(open('nowhere')).rejects.toThrow('there is no file');
+  await expect(open('text')).rejects.toThrow('damaged, or no tar archive');
+  await rm(join(root, 'work/content'), { recursive: true });
+  await put('foreign', { 'a/b.json': {} });
+  await expect(open('foreign')).rejects.toThrow('contains no data of a Krill');
+});
+
+test.each(['plain', 'b.tgz'])('%s is refused if its keys are behind a link', async (file) => {
+  await put('plain');
+  await put('safe', { key: {} });
+  await symlink(join(root, 'safe'), join(root, 'plain/keys'));
+  pack('plain');
+  await expect(open(file)).rejects.toThrow(/^keys in .+ is a symbolic link/);
+});
+
+test('the data directory itself may be a link, and so may its published files', async () => {
+  await put('plain');
+  await symlink(join(root, 'nowhere'), join(root, 'plain/repo'));
+  await symlink(join(root, 'plain'), join(root, 'link'));
+  expect(await open('link')).toMatchObject({ krillVersion: '0.16.1' });
+});
+
+test('a data directory is as old as its last change', async () => {
+  await put('plain/data');
+  for (const name of ['cas', 'ca_objects', 'pubd_objects/0']) {
+    await utimes(join(root, 'plain/data', name), 5, 5);
+  }
+  expect((await open('plain')).madeAtMs).toBe(5000);
+});
+
+test('data with an empty file is refused, with its name', async () => {
+  await put('plain');
+  await writeFile(join(root, 'plain/cas/ca/command-1.json'), '');
+  await expect(open('plain')).rejects.toThrow('is damaged: cas/ca/command-1.json is empty');
+});
+
+test('a Docker volume is found by its full path, with its krill.conf and without its log', async () => {
+  const data = 'plain/var/lib/docker/volumes/krill/_data';
+  await put(data);
+  for (const name of ['krill.conf', 'krill.log', 'krill.log.1'])
+    await writeFile(join(root, data, name), 'x');
+  pack('plain');
+  for (const file of ['b.tgz', 'plain']) {
+    const opened = await open(file);
+    expect(opened.krillConf).toBe(join(opened.data, 'krill.conf'));
+    expect((await readdir(opened.data)).filter((name) => name.includes('.log'))).toEqual([]);
+    await rm(join(root, 'work/content'), { recursive: true });
+  }
+});
+
+test('two data directories are refused, with both names', async () => {
+  for (const name of ['backup', 'data']) await put(`plain/${name}`);
+  pack('plain');
+  await expect(open('b.tgz')).rejects.toThrow('several data directories: backup, data');
+});
+
+test('the version V0_9_0 is 0.9.0', async () => {
+  await mkdir(join(root, 'plain/cas'), { recursive: true });
+  await writeFile(join(root, 'plain/cas/version'), '"V0_9_0"');
+  expect(await open('plain')).toMatchObject({ krillVersion: '0.9.0' });
+});

@@ -1,0 +1,143 @@
+import { cp, lstat, mkdir, readdir, realpath, stat } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { hourMs, onVolume, parseRecord, type UnpackedData, UserError } from '@krillmanager/core';
+import { hashFile, orWhenMissing, readText, runCommand, runTar } from '@krillmanager/host';
+import { findDamage, isState, layout, readKrillVersion } from '@krillmanager/krill-data';
+import { type BackupList, backupList, backupListSchema, volumePart } from './backup-list.ts';
+import { findData } from './find-data.ts';
+
+export interface OpenedBackup extends UnpackedData {
+  /** The version of the Krill that wrote the data; null if it is not recorded. */
+  readonly krillVersion: string | null;
+  /** The id of the cluster that made it; null for a plain Krill. */
+  readonly cluster: string | null;
+  /** The path of a plain Krill's krill.conf; null if there is none. */
+  readonly krillConf: string | null;
+  readonly secrets: string;
+}
+
+/**
+ * Unpacks an archive of `krillmanager backup`, or the data directory of a plain Krill, or an archive
+ * of it.
+ * @param work an empty directory
+ * @throws UserError if it is damaged, or something else
+ */
+export async function openBackup(file: string, work: string): Promise<OpenedBackup> {
+  const found = await orWhenMissing(null, stat(file));
+  if (found === null) throw new UserError(`there is no file ${file}`);
+  const content = join(work, 'content');
+  await mkdir(content);
+  const copy = join(content, 'data');
+  if (found.isDirectory()) await copyFiles(await realpath(file), copy);
+  else await unpack(file, content);
+  const list = parseRecord(
+    await orWhenMissing(null, readText(join(content, backupList))),
+    backupListSchema,
+    `${backupList} in ${file}`,
+    'take another backup',
+  );
+  if (list !== null) await verify(file, content, list);
+  const { data, configuration } =
+    list === null
+      ? await findData(content, file)
+      : { data: join(content, volumePart, onVolume.krillData), configuration: null };
+  await refuseLinks(file, data);
+  const damage = await findDamage(data);
+  if (damage !== null) {
+    throw new UserError(`Krill's data in ${file} is damaged: ${damage}`, {
+      hint: 'nothing was changed; take an earlier backup',
+    });
+  }
+  // Copied directories have the time of the copy.
+  const original = found.isDirectory() ? join(file, relative(copy, data)) : data;
+  return {
+    data,
+    trustAnchor: list === null ? join(work, 'ta') : join(data, '..', 'ta'),
+    secrets: list === null ? join(work, 'secrets') : join(content, volumePart),
+    cluster: list?.cluster ?? null,
+    krillConf: configuration,
+    madeAtMs: list === null ? await lastChange(original) : Date.parse(list.madeAt),
+    krillVersion: await readKrillVersion(data),
+  };
+}
+
+/** Krill's log may be far larger than its data. */
+const logs = { patterns: ['*.log', '*.log[.-]*'], name: /\.log(?:[.-][^/]*)?$/ };
+
+/** Sockets are no part of Krill's state. */
+async function copyFiles(from: string, to: string): Promise<void> {
+  await cp(from, to, {
+    recursive: true,
+    preserveTimestamps: true,
+    filter: async (path) => {
+      const entry = await lstat(path);
+      return (
+        (entry.isFile() && !logs.name.test(path)) || entry.isDirectory() || entry.isSymbolicLink()
+      );
+    },
+  });
+  // A copy keeps its owner, and a Krill in a container has no right to the files of others.
+  await runCommand(['chown', '-hR', String(process.getuid?.()), to], { deadlineMs: hourMs });
+}
+
+/**
+ * Files behind a link would not reach the volume, and the restore would change the originals. Other
+ * directories may be links, e.g. `repo` to a web server's files.
+ */
+async function refuseLinks(file: string, data: string, below = ''): Promise<void> {
+  for (const entry of await readdir(join(data, below), { withFileTypes: true })) {
+    const path = join(below, entry.name);
+    if (!isState(path)) continue;
+    if (entry.isDirectory()) await refuseLinks(file, data, path);
+    if (!entry.isSymbolicLink()) continue;
+    throw new UserError(`${path} in ${file} is a symbolic link, so its content would be missing`, {
+      hint: 'nothing was changed; pack the data with "tar --dereference", and restore that archive',
+    });
+  }
+}
+
+async function unpack(file: string, content: string): Promise<void> {
+  const options = [
+    '--no-same-owner',
+    '--no-same-permissions',
+    '--delay-directory-restore',
+    '--no-wildcards-match-slash',
+    ...logs.patterns.map((pattern) => `--exclude=${pattern}`),
+  ];
+  await runTar(['--extract', `--file=${file}`, `--directory=${content}`, ...options]).catch(
+    (cause: unknown) => {
+      throw new UserError(`${file} is damaged, or no tar archive`, {
+        hint: 'nothing was changed; take another backup',
+        cause,
+      });
+    },
+  );
+}
+
+async function verify(file: string, content: string, list: BackupList): Promise<void> {
+  if (list.format !== 1) {
+    throw new UserError(`${file} was made by a later release, ${list.release}`, {
+      hint: 'install that release on all servers first',
+    });
+  }
+  for (const [path, hash] of Object.entries(list.files)) {
+    const found = await orWhenMissing(null, hashFile(join(content, path)));
+    if (found === hash) continue;
+    const fault = found === null ? 'lacks' : 'has a damaged';
+    throw new UserError(`${file} ${fault} ${path}`, {
+      hint: 'nothing was changed; take another backup',
+    });
+  }
+}
+
+/** Krill writes a task or a state of a CA at every change. */
+async function lastChange(data: string): Promise<number> {
+  const names = [layout.caObjects, layout.pendingTasks, layout.repository, layout.cas];
+  const times = names.map((name) =>
+    orWhenMissing(
+      0,
+      stat(join(data, name)).then(({ mtimeMs }) => mtimeMs),
+    ),
+  );
+  return Math.max(...(await Promise.all(times)));
+}

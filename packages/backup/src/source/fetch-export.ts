@@ -1,0 +1,73 @@
+import { type IncomingMessage, request } from 'node:http';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { type Ip, mebibyte, paths, supervisorReports, UserError } from '@krillmanager/core';
+import { errorCode, keepMemorySmall } from '@krillmanager/host';
+import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
+
+export const exportPath = '/krill-copy';
+const socket = `${paths.supervisor}/${supervisorReports.exports}`;
+const collectEveryMs = 100;
+const worthBytes = 16 * mebibyte;
+
+/** GET /krill-copy on the cluster port: an export of Krill's data; 404 if Krill does not run here. */
+export const exportRoute =
+  (socketPath: string = socket): Route =>
+  async (_query, to, gone) => {
+    const answer = await askSupervisor(socketPath);
+    to.writeHead(answer?.statusCode ?? 404).flushHeaders();
+    if (answer === null) return void to.end();
+    const endKeeping = keepMemorySmall(collectEveryMs, worthBytes);
+    await pipeline(answer, to, { signal: gone }).finally(endKeeping);
+  };
+
+/** Null if no supervisor listens, because Krill does not run on this node. */
+const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
+  new Promise((resolve, reject) => {
+    request({ socketPath, path: exportPath, agent: false })
+      .once('response', resolve)
+      .once('error', (error) =>
+        ['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '') ? resolve(null) : reject(error),
+      )
+      .end();
+  });
+
+/**
+ * An export of Krill's data, as tar archives (see writeExport).
+ * @param krill the node on which Krill runs; null if it runs on none
+ */
+export async function fetchExport(machine: AskingMachine, krill: Ip | null): Promise<Readable> {
+  if (krill === null) return exportAtRest();
+  const answer = machine.addresses().includes(krill)
+    ? await askSupervisor(socket)
+    : await askNode(machine, krill, exportPath);
+  if (answer?.statusCode === 200) return completely(answer);
+  answer?.resume();
+  if (answer?.statusCode === 409) {
+    throw new UserError("another copy of Krill's data is being made", {
+      hint: 'wait until that backup is done, then run the command again',
+      exitCode: 4,
+    });
+  }
+  throw new UserError(`Krill on ${krill} gives no copy of its data`, {
+    hint: 'it may run with an earlier release: install this one on all servers, then run "krillmanager init"',
+  });
+}
+
+/** A connection that ends early must not look like the end of the export. */
+async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
+  const lost = (cause?: unknown) =>
+    new UserError("the copy of Krill's data broke off", {
+      hint: 'Krill may have failed over, or the volume is slow: see "krillmanager logs krill", then run the command again',
+      cause,
+    });
+  try {
+    yield* answer as AsyncIterable<Buffer>;
+  } catch (cause) {
+    throw lost(cause);
+  }
+  if (!answer.complete) throw lost();
+}
+export const completely = (answer: IncomingMessage): Readable => Readable.from(completed(answer));

@@ -1,0 +1,67 @@
+import { Readable } from 'node:stream';
+import type { Context } from '@krillmanager/cli/run/context';
+import {
+  type ClusterSettings,
+  type CopyState,
+  copyState,
+  messageOf,
+  statusOfAll,
+  UserError,
+} from '@krillmanager/core';
+import type { BackupSource } from '../archive/make-backup.ts';
+import { findKrill } from './find-krill.ts';
+
+type Source = Pick<BackupSource, 'krill' | 'volume'>;
+
+/**
+ * Gives Krill's data to `use`, from the best place. This server's own copy is quick, and needs no
+ * quorum. If it is not good, the data comes from Krill's supervisor, or from the volume.
+ */
+export async function readKrill<T>(
+  context: Context,
+  settings: ClusterSettings,
+  use: (source: Source) => Promise<T>,
+): Promise<T> {
+  const { machine, say } = context;
+  const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
+  const hasData = self !== undefined && self !== settings.storage.arbiter;
+  const look = () => statusOfAll(settings.nodes, machine.agents);
+  const stateNow = async (): Promise<CopyState | null> =>
+    hasData ? copyState(self, await look()) : null;
+  const state = await stateNow();
+  if (state === 'good') {
+    say("Copying Krill's data (from this server's brick) …");
+    const { krill, volume } = await machine.localBackupSource();
+    const checked = async function* () {
+      yield* krill;
+      if ((await stateNow()) !== 'good')
+        throw new Error('this brick has missed a change meanwhile');
+    };
+    try {
+      return await use({ krill: Readable.from(checked()), volume });
+    } catch (error) {
+      // The other way would have the same data, and the same disk for the archive.
+      if (error instanceof UserError && error.hint !== undefined) throw error;
+      say(`! ${messageOf(error)}`);
+    }
+  }
+  if ((await machine.mount.state()).answering) {
+    const krill = await findKrill(settings, machine, say);
+    say(`Copying Krill's data (${describeSource(krill)}) …`);
+    return use(await machine.backupSource(krill));
+  }
+  if (state === 'unknown' && (await machine.brick.report())?.complete) {
+    say(
+      "! The volume cannot be read. This server's brick was complete, but it may lack the last changes.",
+    );
+    return use(await machine.localBackupSource());
+  }
+  const answers = await look();
+  const good = settings.nodes.filter((ip) => ip !== self && copyState(ip, answers) === 'good');
+  throw new UserError('the volume cannot be read here, and this server has no good brick', {
+    hint: good.length > 0 ? `run the command on ${good.join(' or ')}` : 'see "krillmanager status"',
+  });
+}
+
+export const describeSource = (krill: string | null): string =>
+  krill === null ? 'Krill does not run' : `from Krill on ${krill}`;

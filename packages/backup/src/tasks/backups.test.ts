@@ -1,0 +1,258 @@
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, expect, test } from '@jest/globals';
+import { hourMs, parseIp } from '@krillmanager/core';
+import { hostFiles } from '@krillmanager/host';
+import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { backupTasks } from './backups.ts';
+
+const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
+let directory: string;
+beforeEach(() => {
+  directory = temporaryDirectory();
+});
+
+function keeper(own = nodes[1], change: object = {}) {
+  const state = {
+    now: Date.parse('2026-12-23T00:00:00Z'),
+    fails: false,
+    isAway: false,
+    busyUntil: 0,
+    keysSinceMs: 0,
+    complete: true,
+    cas: ['a', 'b'],
+    objects: ['a.json', 'b.json'],
+    needed: null as string | null,
+  };
+  const others: Record<string, { seenMs: number } | null> = {};
+  const records = new Map<string, string>();
+  const copies: string[] = [];
+  const clock = {
+    now: () => state.now,
+    sleep: async (ms: number) => {
+      state.now += ms;
+    },
+  };
+  const backUp = async () => {
+    if (state.fails) throw new Error('exit 1:   4 kB are copied\n✗ the disk is full');
+    if (state.now < state.busyUntil) return 'busy' as const;
+    const stamp = new Date(state.now).toISOString().replaceAll(/[-:]/g, '').replace('T', '-');
+    await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
+    return 'made' as const;
+  };
+  const uploadBackups = async (to: { remote: string }, _from: string, names: readonly string[]) => {
+    if (state.isAway) throw new Error('rclone: no route to host');
+    copies.push(names.at(-1) ?? '');
+    return { isEncrypted: to.remote !== 'clear:' };
+  };
+  const kept = tryTasks(backupTasks, {
+    local: {
+      ...hostFiles(),
+      read: async (path) => records.get(path) ?? null,
+      write: async (path, text) => void records.set(path, String(text)),
+    },
+    files: { list: async (path) => (path.endsWith('/cas') ? state.cas : state.objects) },
+    clock,
+    backUp,
+    uploadBackups,
+    brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
+    link: { seen: () => ({ majority: true, nodes: others as never }) },
+  });
+  const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
+  const view = { addresses: own ? [own] : [], memory: { settings: { backup, nodes } } };
+  const after = async (hours: number) => {
+    state.now += hours * hourMs;
+    Object.assign(kept.shared, { keysSinceMs: state.keysSinceMs, hold: { backup: state.needed } });
+    for (const _ of ['list', 'make', 'copy']) await kept.look(view);
+    return {
+      made: (await readdir(directory)).length,
+      last: kept.status.lastBackup,
+      problem: problemIn(kept),
+    };
+  };
+  return { state, after, kept, copies, others };
+}
+
+test('a backup is made every day, after an hour at first, and the newest stay', async () => {
+  const { after } = keeper();
+  expect(await after(0.5)).toEqual({ made: 0, last: null, problem: null });
+  const first = { made: 1, last: '2026-12-23T01:00:00Z', problem: null };
+  expect(await after(0.5)).toEqual(first);
+  expect(await after(23)).toEqual(first);
+  expect(await after(1)).toMatchObject({ made: 2 });
+  expect(await after(24)).toMatchObject({ made: 2, last: '2026-12-25T01:00:00Z' });
+});
+
+test('the last backup from before a hold stays until the hold ends', async () => {
+  const { after, state, kept } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  await after(1);
+  state.needed = kept.status.lastBackupFile ?? null;
+  await after(1);
+  await after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20261223-030000.tgz',
+  ]);
+  state.needed = null;
+  expect(await after(1)).toMatchObject({ made: 1 });
+});
+
+test('the last backup with a CA stays while its directory is missing, and backups go on', async () => {
+  const { after, state, kept } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  await after(1);
+  state.cas = ['a'];
+  await after(1);
+  await after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20261223-030000.tgz',
+  ]);
+  expect(kept.notes).toEqual(['the last backup with CA b is backup-20261223-010000.tgz']);
+  state.objects = ['a.json'];
+  expect(await after(1)).toMatchObject({ made: 1 });
+});
+
+test('a clock that is 100 days ahead does not push out the last good backup', async () => {
+  const { after, kept } = keeper(nodes[1], { keep: 1 });
+  await after(1);
+  kept.shared.clock = { state: 'unsynchronised', offsetMs: 0 };
+  await after(2400);
+  await after(24);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20270403-010000.tgz',
+  ]);
+});
+
+test('a backup that a short fault has ended is repeated within minutes', async () => {
+  const { after, state } = keeper();
+  state.fails = true;
+  expect((await after(1)).problem).toContain('there is no backup: the disk is full');
+  await after(1 / 60);
+  state.fails = false;
+  expect(await after(1 / 60)).toMatchObject({ made: 0 });
+  expect(await after(1 / 60)).toMatchObject({ made: 1, problem: null });
+});
+
+test('a failure is repeated each hour, and becomes a problem after two days', async () => {
+  const { state, after } = keeper();
+  await after(1);
+  state.fails = true;
+  expect(await after(24)).toMatchObject({ problem: null });
+  const problem = `the last backup was made at 2026-12-23T01:00:00Z: the disk is full; run "krillmanager backup ${directory}" on this node [backup-fails]`;
+  expect(await after(24)).toMatchObject({ made: 1, problem });
+  state.fails = false;
+  expect(await after(1)).toMatchObject({ made: 2, problem: null });
+});
+
+test.each([
+  ['the third node', nodes[2], {}],
+  ['no schedule', nodes[0], { everyHours: 0 }],
+])('%s makes none', async (_what, own, change) => {
+  expect(await keeper(own, change).after(100)).toEqual({ made: 0, last: undefined, problem: null });
+});
+
+test('the third node makes backups while another one is away for more than an hour', async () => {
+  const { after, others } = keeper(nodes[2]);
+  const [first = '', second = ''] = nodes;
+  Object.assign(others, { [first]: { seenMs: 0 }, [second]: { seenMs: hourMs - 1 } });
+  expect(await after(2)).toMatchObject({ made: 0, last: undefined });
+  others[second] = { seenMs: hourMs };
+  expect(await after(1)).toMatchObject({ made: 1, last: '2026-12-23T03:00:00Z' });
+  others[second] = { seenMs: 0 };
+  expect(await after(24)).toMatchObject({ made: 1, last: undefined });
+});
+
+test('a node that has not answered since the agent began gets an hour, too', async () => {
+  const { after, others } = keeper(nodes[2]);
+  for (const ip of nodes.slice(0, 2)) others[ip] = null;
+  expect(await after(0.9)).toMatchObject({ last: undefined });
+  expect(await after(0.1)).toMatchObject({ made: 1 });
+});
+
+test('each backup is copied to the remote, and after a failure again every hour', async () => {
+  const { state, after, kept, copies } = keeper(nodes[0], { remote: 's3:b' });
+  await after(1);
+  await after(1);
+  expect(copies).toEqual(['backup-20261223-010000.tgz']);
+  expect(kept).toMatchObject({ status: { lastCopiedBackup: '2026-12-23T01:00:00Z' }, notes: [] });
+  state.isAway = true;
+  const missing =
+    'backups are not copied to s3:b since 2026-12-23T01:00:00Z: rclone: no route to host';
+  expect(await after(23)).toMatchObject({ problem: null, last: '2026-12-24T01:00:00Z' });
+  expect(kept.notes.join()).toBe(missing);
+  expect(await after(24)).toMatchObject({ problem: expect.stringContaining(missing) });
+  state.isAway = false;
+  await after(0.5);
+  expect(copies).toHaveLength(1);
+  expect(await after(0.5)).toMatchObject({ problem: null });
+  expect(kept).toMatchObject({ status: { lastCopiedBackup: '2026-12-25T01:00:00Z' }, notes: [] });
+});
+
+test('backups that leave in clear are a note', async () => {
+  const { after, kept } = keeper(nodes[0], { remote: 'clear:' });
+  expect(await after(1)).toMatchObject({ problem: null });
+  expect(kept.notes.join()).toContain('backups go to clear: without encryption');
+});
+
+test('a remote that never worked is a problem at once', async () => {
+  const { state, after } = keeper(nodes[0], { remote: 's3:b' });
+  state.isAway = true;
+  const problem =
+    'backups are not copied to s3:b: rclone: no route to host; check the remote with "rclone lsd" on this node [backup-not-copied]';
+  expect(await after(1)).toMatchObject({ problem });
+});
+
+test('a backup waits for that of another node, but not for ever', async () => {
+  const { state, after } = keeper();
+  state.busyUntil = Date.parse('2026-12-23T01:03:00Z');
+  expect(await after(1)).toEqual({ made: 1, last: '2026-12-23T01:03:00Z', problem: null });
+  state.busyUntil = Number.POSITIVE_INFINITY;
+  expect((await after(48)).problem).toContain('for another backup to end');
+});
+
+test('a backup from a clock that was ahead does not prevent the next ones', async () => {
+  await writeFile(join(directory, 'backup-20300101-000000.tgz'), '');
+  expect(await keeper().after(1)).toEqual({ made: 2, last: '2026-12-23T01:00:00Z', problem: null });
+});
+
+test('a new key causes a backup within minutes, but not more than three a day', async () => {
+  const { after, state } = keeper(nodes[0], { keep: 9 });
+  await after(1);
+  const counts = [];
+  for (const _ of [1, 2, 3, 4]) {
+    state.keysSinceMs = state.now + 1000;
+    await after(0.1);
+    counts.push((await after(0.1)).made);
+  }
+  expect(counts).toEqual([2, 3, 4, 4]);
+});
+
+test('a new server makes no extra backup until its copy of the volume is filled', async () => {
+  const { after, state } = keeper();
+  Object.assign(state, { keysSinceMs: 1, complete: false });
+  expect(await after(0.2)).toMatchObject({ made: 0, problem: null });
+  state.complete = true;
+  expect(await after(0.1)).toMatchObject({ made: 1 });
+});
+
+test('a refused backup is a note at once, until the next one is made', async () => {
+  const { state, after, kept } = keeper();
+  await after(1);
+  state.fails = true;
+  await after(24);
+  expect(kept.notes.join()).toBe('the last backup has failed: the disk is full');
+  state.fails = false;
+  await after(1);
+  expect(kept.notes).toEqual([]);
+});
+
+test('a backup by hand ends the fault, as its advice says', async () => {
+  const { state, after } = keeper();
+  state.fails = true;
+  expect((await after(1)).problem).toContain('there is no backup');
+  await writeFile(join(directory, 'backup-20261223-010030.tgz'), '');
+  expect(await after(0.02)).toMatchObject({ made: 1, problem: null });
+});

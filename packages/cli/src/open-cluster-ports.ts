@@ -1,0 +1,179 @@
+import { parseArgs } from 'node:util';
+import {
+  type HostFiles,
+  type Ip,
+  isIp,
+  isNodeAddress,
+  knownNetworks,
+  messageOf,
+  openSettings,
+  type PortRange,
+  parseIp,
+  paths,
+  recallRecord,
+  servedPorts,
+  serverPorts,
+  settingsSchema,
+  typedWord,
+  UserError,
+  usageError,
+  usualSettings,
+  wordsOfList,
+} from '@krillmanager/core';
+import {
+  type Argv,
+  applyClusterPorts,
+  type FirewallPlan,
+  type FirewallRecord,
+  hostFiles,
+  planClusterPorts,
+  rangeText,
+  requireRoot,
+  type Scope,
+  worldPorts,
+  writeFirewallRecord,
+} from '@krillmanager/host';
+
+export interface CommandOutput {
+  readonly stdout: (text: string) => void;
+  readonly stderr: (text: string) => void;
+}
+
+const usage = `Usage: open-cluster-ports [--peers IP,IP… | --world] [--dry-run]
+
+Opens the ports of a cluster on this machine. With --peers, the ports between the servers are open
+to these addresses only. Otherwise all ports are open to the world. When this server becomes a member
+of a cluster, its agent closes the ports between the servers to all but the nodes.
+
+  --peers IP,IP…  the other servers of the cluster; may be repeated
+  --world         the agent does not close any port: use this if a firewall in front does
+  --dry-run       print what would be done, and do nothing
+  --help          print this
+
+You can run it again at any time: the last call counts. At a boot the rules are loaded before the network.
+Other tables of nftables do not change.
+
+Examples:
+  open-cluster-ports
+  open-cluster-ports --peers 10.0.0.2,10.0.0.3
+  open-cluster-ports --world --dry-run
+`;
+
+/**
+ * The command `open-cluster-ports`.
+ * @returns exit code: 0 done, 1 failed or still closed, 2 wrong usage
+ */
+export async function runOpenClusterPorts(
+  argv: readonly string[],
+  output: CommandOutput,
+): Promise<number> {
+  try {
+    const { help, dryRun, scope, keepOpen } = parse(argv);
+    if (help) output.stdout(usage);
+    else return await open({ scope, keepOpen }, dryRun, output);
+    return 0;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    output.stderr(`✗ ${error.message}\n${error.hint === undefined ? '' : `  ${error.hint}\n`}`);
+    return error.exitCode;
+  }
+}
+
+async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutput) {
+  requireRoot('open-cluster-ports');
+  const { scope, keepOpen } = record;
+  const files = hostFiles();
+  const { ports: services, networks } = await servicesHere(files);
+  const plan = await planClusterPorts(scope, { ports: services, networks, gone: [] });
+  const [world, between] = [worldPorts(services), serverPorts(services)];
+  if (dryRun) output.stdout(shown(plan));
+  else {
+    await applyClusterPorts(plan);
+    await writeFirewallRecord(files, record);
+    if (scope !== 'world') output.stderr(openedTo(scope, world, between));
+    else output.stderr(`${openedToWorld(between)}${keepOpen ? '' : narrowedLater}`);
+  }
+  if (plan.closed.length === 0) return 0;
+  output.stderr(stillClosed(plan.closed, [...world, ...between]));
+  return 1;
+}
+
+/** The settings of the cluster if this server is a member, otherwise the defaults. */
+async function servicesHere(files: HostFiles) {
+  const stored = await recallRecord(files, `${paths.local}/settings.json`, settingsSchema);
+  const settings = stored === null ? usualSettings : openSettings(stored);
+  return { ports: servedPorts(settings), networks: knownNetworks(settings.access) };
+}
+
+const shown = ({ ruleset, commands }: FirewallPlan): string =>
+  `nft -f - <<'END'\n${ruleset}END\n${commands.map((argv) => `${quoted(argv)}\n`).join('')}`;
+
+/** The command as typed in a shell. */
+const quoted = (argv: Argv): string =>
+  argv.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word}'`)).join(' ');
+
+const ports = (of: readonly PortRange[]): string =>
+  of.map((port) => `${rangeText(port)}/${port.protocol}`).join(' ');
+
+const openedToWorld = (
+  between: readonly PortRange[],
+): string => `! The cluster's ports are open to the WORLD: ${ports(between)}
+  Anyone can reach Docker Swarm, GlusterFS and Krill on this machine. Restrict them to the
+  servers of the cluster: open-cluster-ports --peers IP,IP… (or in a firewall in front of it).
+`;
+
+const narrowedLater = '  The agent restricts them when this server is a member of a cluster.\n';
+
+const openedTo = (
+  peers: readonly Ip[],
+  world: readonly PortRange[],
+  between: readonly PortRange[],
+): string =>
+  `✓ open to ${peers.join(', ')} only: ${ports(between)}\n✓ open to the world: ${ports(world)}\n`;
+
+const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): string =>
+  `✗ another firewall on this machine drops all packets that its rules do not allow: ${chains.join('; ')}
+  allow these ports in it, then run this again: ${ports(needed)}
+`;
+
+function parse(argv: readonly string[]) {
+  const { help = false, 'dry-run': dryRun = false, world: keepOpen = false, peers } = options(argv);
+  if (keepOpen && peers !== undefined) throw wrongUsage('--world and --peers exclude each other');
+  const scope: Scope = peers === undefined ? 'world' : peers.flatMap(addresses);
+  return { help, dryRun, keepOpen, scope };
+}
+
+function options(argv: readonly string[]) {
+  try {
+    const { values, positionals } = parseArgs({
+      args: argv.map(typedWord),
+      allowPositionals: true,
+      options: {
+        peers: { type: 'string', multiple: true },
+        world: { type: 'boolean' },
+        'dry-run': { type: 'boolean' },
+        help: { type: 'boolean', short: 'h' },
+      },
+    });
+    if (positionals.length === 0) return values;
+    throw wrongUsage(
+      `"${positionals[0]}" belongs to no option`,
+      'list addresses in one word: --peers 10.0.0.2,10.0.0.3',
+    );
+  } catch (cause) {
+    if (cause instanceof UserError) throw cause;
+    throw wrongUsage(messageOf(cause));
+  }
+}
+
+function addresses(list: string): readonly Ip[] {
+  const texts = wordsOfList(list);
+  const wrong = texts.find((text) => !isIp(text));
+  if (wrong !== undefined) throw wrongUsage(`--peers: "${wrong}" is not an IP address`);
+  const nobody = texts.find((text) => !isNodeAddress(text));
+  if (nobody !== undefined) throw wrongUsage(`--peers: "${nobody}" is not the address of a server`);
+  return texts.map(parseIp);
+}
+
+const wrongUsage = (message: string, hint = 'see open-cluster-ports --help'): UserError =>
+  usageError(message, hint);

@@ -1,0 +1,180 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Transform } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { type Machine, openMachine } from '@krillmanager/agent/machine/machine';
+import {
+  type Agents,
+  type Clock,
+  isUnderWay,
+  isWell,
+  messageOf,
+  onVolume,
+  parseIp,
+  paths,
+  type ReleaseChange,
+  type ReleaseOrder,
+  recallRecord,
+  releaseChangeSchema,
+  rootOnly,
+  UserError,
+  until,
+} from '@krillmanager/core';
+import { imagesToLoad, loadImages } from '@krillmanager/docker';
+import {
+  changeFile,
+  changeUnit,
+  changeUnitFile,
+  hostFiles,
+  installedRelease,
+  runCommand,
+  runTar,
+} from '@krillmanager/host';
+import { httpAgents } from '@krillmanager/peers/agents-client';
+
+/** The main function of krillmanager-release.service, in the release that is to be replaced. */
+export async function runReleaseChange(): Promise<number> {
+  const local = hostFiles();
+  const change = await recallRecord(local, changeFile, releaseChangeSchema);
+  if (change !== null && isUnderWay(change)) {
+    const machine = openMachine();
+    await changeRelease(change, {
+      install: (order) => installOrdered(order, machine),
+      reinstall: installKept,
+      agents: httpAgents(),
+      clock: machine.clock,
+      record: (now) => local.write(changeFile, JSON.stringify(now), rootOnly),
+    });
+  }
+  await runCommand(['systemctl', 'disable', changeUnit]);
+  await local.remove(changeUnitFile);
+  await runCommand(['systemctl', 'daemon-reload']);
+  return 0;
+}
+
+interface ChangePorts {
+  /** Installs the wanted release. The agent goes on with it. */
+  readonly install: (order: ReleaseOrder) => Promise<void>;
+  /** Installs a release that this server still has. */
+  readonly reinstall: (release: string) => Promise<void>;
+  readonly agents: Pick<Agents, 'status'>;
+  readonly clock: Clock;
+  readonly record: (change: ReleaseChange) => Promise<void>;
+}
+
+/** Installs a release. If the node is not well with it, the release before comes back. */
+export async function changeRelease(change: ReleaseChange, ports: ChangePorts): Promise<void> {
+  let { problem } = change;
+  if (change.state === 'trying') {
+    problem = await tryRelease(change, ports).then(() => undefined, messageOf);
+    if (problem === undefined) return ports.record({ ...change, state: 'done' });
+  }
+  const failed = { ...change, ...(problem !== undefined && { problem }) };
+  // Recorded first. If this server loses its power now, the new release is not tried again.
+  await ports.record({ ...failed, state: 'returning' });
+  await ports.reinstall(change.from);
+  await ports.record({ ...failed, state: 'returned' });
+}
+
+async function tryRelease(order: ReleaseOrder, ports: ChangePorts): Promise<void> {
+  await ports.install(order);
+  await staysWell(order, ports);
+}
+
+const wellWithinMs = 180_000;
+/** An agent that ends again and again answers for a moment each time. */
+const wellForMs = 10_000;
+
+/**
+ * An earlier release only has to answer. It may come back because the services do not work, and they
+ * follow later.
+ */
+async function staysWell({ to, sha256 }: ReleaseOrder, { agents, clock }: ChangePorts) {
+  let wellSinceMs: number | null = null;
+  let last = 'its agent does not answer';
+  const isSteady = async (): Promise<boolean> => {
+    const status = await agents.status(parseIp('127.0.0.1'));
+    const well = status?.release === to && (sha256 === null || isWell(status));
+    if (status !== null) last = status.problems.join('; ') || status.doing;
+    wellSinceMs = well ? (wellSinceMs ?? clock.now()) : null;
+    return wellSinceMs !== null && clock.now() - wellSinceMs >= wellForMs;
+  };
+  const what = 'the node to be healthy with the new release';
+  await until(isSteady, { clock, withinMs: wellWithinMs, everyMs: 1000, what }).catch(
+    (cause: unknown) => {
+      throw new UserError(`${messageOf(cause)}: ${last}`, { cause });
+    },
+  );
+}
+
+const installMs = 300_000;
+
+/** The directory of a release that is installed here, or was. */
+const keptIn = (release: string): string => join(paths.releases, release);
+
+const installKept = (release: string): Promise<void> => runInstall(keptIn(release));
+
+/** Runs the `install` of an unpacked release. @throws UserError with its reason, in one line */
+export async function runInstall(directory: string, ...options: readonly string[]): Promise<void> {
+  const argv = [join(directory, 'install'), ...options] as const;
+  await runCommand(argv, { deadlineMs: installMs }).catch((cause: unknown) => {
+    const said = messageOf(cause);
+    const reason = /^✗ (.+)$/m.exec(said)?.[1] ?? said.replaceAll(/\s*\n\s*/g, '; ');
+    throw new UserError(reason, { cause });
+  });
+}
+
+/** On the disk of this server, because the release must be checked before it is used. */
+const work = join(paths.state, 'release');
+
+async function installOrdered(order: ReleaseOrder, machine: Machine): Promise<void> {
+  try {
+    const isKept = existsSync(join(keptIn(order.to), 'install'));
+    const directory = isKept ? keptIn(order.to) : await unpackOrdered(order);
+    // Before the agent is replaced. Otherwise it would load them before it answers.
+    const release = await installedRelease(directory);
+    const missing = await imagesToLoad(Object.values(release.images), machine);
+    if (missing.length > 0) await loadImages(await release.imageArchive(), missing, machine);
+    await runInstall(directory);
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+/** @returns the directory of the release */
+async function unpackOrdered({ to, sha256 }: ReleaseOrder): Promise<string> {
+  if (sha256 === null) throw new UserError(`release ${to} is not on this server any more`);
+  await rm(work, { recursive: true, force: true });
+  await mkdir(work, { recursive: true, mode: 0o700 });
+  const archive = join(work, 'release.tar.gz');
+  await copyChecked(join(paths.volume, onVolume.releases, `${sha256}.tar.gz`), archive, sha256);
+  return unpackRelease(archive, work);
+}
+
+/** @throws UserError if the copy is not the ordered archive */
+export async function copyChecked(from: string, to: string, sha256: string): Promise<void> {
+  const hash = createHash('sha256');
+  const hashing = new Transform({
+    transform: (chunk, _encoding, done) => {
+      hash.update(chunk);
+      done(null, chunk);
+    },
+  });
+  await pipeline(createReadStream(from), hashing, createWriteStream(to, { mode: 0o600 }));
+  if (hash.digest('hex') === sha256) return;
+  throw new UserError(`${from} is not the archive that was ordered`);
+}
+
+/** Unpacks a release archive below a directory. @returns the directory of the release */
+export async function unpackRelease(archive: string, below: string): Promise<string> {
+  const content = join(below, 'content');
+  await mkdir(content);
+  const options = ['--extract', '--gzip', '--no-same-owner', `--directory=${content}`];
+  await runTar([...options, `--file=${archive}`], { deadlineMs: installMs });
+  const [top, ...others] = await readdir(content);
+  const directory = join(content, top ?? '');
+  if (others.length === 0 && existsSync(join(directory, 'release.json'))) return directory;
+  throw new UserError(`${archive} has no release of Krill Manager`);
+}

@@ -1,2 +1,0 @@
-export type { RunGluster } from './ask-gluster.ts';
-export { glusterPool } from './gluster-pool.ts';

@@ -1,0 +1,72 @@
+import { readFile, realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { paths, type Release, UserError } from '@krillmanager/core';
+import { hashFile } from '../files/hash-file.ts';
+
+interface ImageList {
+  readonly archive: string;
+  readonly sha256: string;
+  readonly images: Release['images'];
+  readonly versions: { readonly krill: string };
+  readonly packages?: Readonly<Record<string, string>>;
+  /** Absent in releases whose Krill has none. */
+  readonly patches?: { readonly krill: readonly string[] };
+  readonly builds?: { readonly krill: string };
+}
+
+export interface InstalledRelease extends Release {
+  /** The names of our patches in Krill. */
+  readonly krillPatches: readonly string[];
+  /** Such as 0.16.1, 0.16.1+3f2a9c1b or 0.17.0+given.5d41402a. Releases before 1.2.0 do not say it. */
+  readonly krillBuild?: string | undefined;
+  /** The Debian packages in its images, with their versions. */
+  readonly packages: Readonly<Record<string, string>>;
+  /** The date of these packages. Earlier releases do not say it. */
+  readonly refreshed?: string | undefined;
+  readonly directory: string;
+  readonly templates: string;
+  /** The archive with all images, after a check of its digest. */
+  readonly imageArchive: () => Promise<string>;
+}
+
+/**
+ * The release that is installed on this machine.
+ * @throws UserError if there is none, or if it is incomplete.
+ */
+export async function installedRelease(root: string = paths.release): Promise<InstalledRelease> {
+  try {
+    const directory = await realpath(root);
+    const { version, release, refreshed } = await json<
+      Pick<InstalledRelease, 'version' | 'release' | 'refreshed'>
+    >(directory, 'release.json');
+    const list = await json<ImageList>(directory, 'images.json');
+    return {
+      version,
+      release,
+      images: list.images,
+      krillVersion: list.versions.krill,
+      krillPatches: list.patches?.krill ?? [],
+      krillBuild: list.builds?.krill,
+      packages: list.packages ?? {},
+      refreshed,
+      directory,
+      templates: join(directory, 'templates'),
+      imageArchive: () => checkedArchive(join(directory, list.archive), list.sha256),
+    };
+  } catch (cause) {
+    throw new UserError(`no complete release is installed below ${root}`, {
+      hint: 'install the package krillmanager, or unpack krillmanager-VERSION.tar.gz and run its "install"',
+      cause,
+    });
+  }
+}
+
+const json = async <T>(directory: string, name: string): Promise<T> =>
+  JSON.parse(await readFile(join(directory, name), 'utf8')) as T;
+
+async function checkedArchive(path: string, sha256: string): Promise<string> {
+  if ((await hashFile(path)) === sha256) return path;
+  throw new UserError(`${path} is not the archive that this release was made with`, {
+    hint: 'install the release again',
+  });
+}

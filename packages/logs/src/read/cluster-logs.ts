@@ -1,0 +1,62 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { clusterPort, type Ip, messageOf, ownAddress } from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
+import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
+import type { LogQuery, LogStream } from '../log-entry.ts';
+import { type LogPorts, localLog } from './local-log.ts';
+import { remoteLog } from './remote-log.ts';
+
+export interface NodeLog {
+  /** Null: this server, which is in no cluster. */
+  readonly ip: Ip | null;
+  /** Null if the service has not run there. */
+  readonly entries: LogStream | null;
+  readonly problem: string | null;
+}
+
+/**
+ * The logs of a service on all nodes of the cluster. This node's log is read directly, even without
+ * an agent. The others come over the cluster port, with the certificate of this node's agent.
+ */
+export async function clusterLogs(
+  machine: LogPorts & Pick<Machine, 'local' | 'addresses'>,
+  query: LogQuery,
+  gone: AbortSignal,
+): Promise<readonly NodeLog[]> {
+  const { settings } = await localStore(machine.local).recall();
+  const nodes = settings?.nodes ?? [];
+  const self = ownAddress(nodes, machine.addresses());
+  const own = await ownLog(machine, self, query, gone);
+  if (self === null) return [own];
+  const identity = await readIdentity(machine.local);
+  const others = nodes.filter((ip) => ip !== self);
+  const asked = others.map(async (peer): Promise<NodeLog> => {
+    const missing = { ip: peer, entries: null };
+    if (identity === null) {
+      return { ...missing, problem: 'the agent of this server has no certificate yet' };
+    }
+    try {
+      const entries = await remoteLog({ self, peer, port: clusterPort, identity }, query);
+      return { ip: peer, entries, problem: null };
+    } catch (error) {
+      return { ...missing, problem: messageOf(error) };
+    }
+  });
+  return [own, ...(await Promise.all(asked))];
+}
+
+/** If a daemon is down here, the logs of the other nodes are still shown. */
+async function ownLog(
+  machine: LogPorts,
+  ip: Ip | null,
+  query: LogQuery,
+  gone: AbortSignal,
+): Promise<NodeLog> {
+  try {
+    // A service that has never run here can start here later only in a cluster.
+    const mayCome = ip !== null || (await localLog(machine, { ...query, follow: false }, gone));
+    return { ip, entries: mayCome ? await localLog(machine, query, gone) : null, problem: null };
+  } catch (error) {
+    return { ip, entries: null, problem: messageOf(error) };
+  }
+}

@@ -1,0 +1,87 @@
+import { accessLogOf, agentUnit, paths } from '@krillmanager/core';
+import type { LogQuery, LogStream } from '../log-entry.ts';
+import { fileLog, namesOf } from '../log-file.ts';
+import { journalOf } from './journal.ts';
+import { lastOf, withinTime } from './log-streams.ts';
+import { mergeByTime } from './merge-by-time.ts';
+import { type ServiceLogPorts, serviceLog } from './service-log.ts';
+
+export interface LogPorts extends ServiceLogPorts {
+  /** The directory of the access logs, if it is not the usual one. */
+  readonly logDirectory?: string;
+}
+
+interface Log {
+  readonly past: (query: LogQuery) => LogStream;
+  readonly follow: () => LogStream;
+}
+
+/** While following, how long a line waits for an older one of another log. */
+const patienceMs = 200;
+
+/**
+ * The log on this node; null if the service has not run here and the log is not followed.
+ * @param gone aborted when the reader has disconnected
+ */
+export async function localLog(
+  ports: LogPorts,
+  query: LogQuery,
+  gone: AbortSignal,
+): Promise<LogStream | null> {
+  const { source, follow, tail } = query;
+  if (source === 'agent') return withinTime(agentLog(query, gone), query);
+  const accessLog = await accessLogHere(ports, query);
+  const containers = await ports.containers.history(source).catch((error: unknown) => {
+    // The access log can be read without Docker.
+    if (accessLog === null) throw error;
+    return [];
+  });
+  if (containers.length === 0 && accessLog === null && !follow) return null;
+  const containerLog = (): Log => {
+    const log = serviceLog(ports, gone);
+    return { past: (wanted) => log.past(containers, wanted), follow: () => log.follow(source) };
+  };
+  const open = (): readonly Log[] => [
+    ...(accessLog === null ? [] : [fileLog({ ...accessLog, clock: ports.clock, gone })]),
+    containerLog(),
+  ];
+  let logs = open();
+  const past = (): LogStream => {
+    logs = open();
+    const streams = logs.map((log) => log.past(query));
+    return withinTime(merged(streams, Number.POSITIVE_INFINITY), query);
+  };
+  const wanted = tail === null ? past() : lastOf(past, tail);
+  const news = (): readonly LogStream[] => logs.map((log) => log.follow());
+  return follow ? both(wanted, () => merged(news(), patienceMs)) : wanted;
+}
+
+/** The access log of the service; null if it has none on this node. */
+async function accessLogHere(
+  { logDirectory: directory = paths.accessLogs }: LogPorts,
+  { source, follow }: LogQuery,
+): Promise<{ readonly directory: string; readonly name: string } | null> {
+  const name = accessLogOf(source);
+  if (name === null) return null;
+  return follow || (await namesOf(directory, name)).length > 0 ? { directory, name } : null;
+}
+
+/** @throws the error of one source, once the others have ended */
+async function* merged(sources: readonly LogStream[], patienceMs: number): LogStream {
+  const failures: unknown[] = [];
+  const failed = (_source: LogStream, error: unknown) => failures.push(error);
+  if (sources.length === 1 && sources[0] !== undefined) return yield* sources[0];
+  yield* mergeByTime({ sources, patienceMs, failed });
+  if (failures.length > 0) throw failures[0];
+}
+
+async function* both(first: LogStream, then: () => LogStream): LogStream {
+  yield* first;
+  yield* then();
+}
+
+async function* agentLog(query: LogQuery, gone: AbortSignal): LogStream {
+  for await (const entries of journalOf(agentUnit, { ...query, gone })) {
+    yield entries.map(({ at, line }) => ({ at, error: false, line }));
+  }
+}

@@ -1,0 +1,85 @@
+import type { LogQuery, LogStream } from '../log-entry.ts';
+
+/** The last `count` lines. It stores none, but reads the log twice. */
+export async function* lastOf<T>(
+  read: () => AsyncIterable<readonly T[]>,
+  count: number,
+): AsyncGenerator<readonly T[]> {
+  let leftOut = -count;
+  for await (const lines of read()) leftOut += lines.length;
+  for await (const lines of read()) {
+    if (leftOut < lines.length) yield lines.slice(Math.max(0, leftOut));
+    leftOut -= lines.length;
+  }
+}
+
+/** The last `count` lines of a log that can be read only once. It stores these lines. */
+export async function* keepLast<T>(
+  log: AsyncIterable<readonly T[]>,
+  count: number,
+): AsyncGenerator<readonly T[]> {
+  const kept: (readonly T[])[] = [];
+  let length = 0;
+  for await (const lines of log) {
+    kept.push(lines);
+    length += lines.length;
+    while (length - (kept[0]?.length ?? 0) >= count && kept.length > 0) {
+      length -= kept.shift()?.length ?? 0;
+    }
+  }
+  for (const lines of kept) {
+    yield lines.slice(Math.max(0, length - count));
+    length -= lines.length;
+  }
+}
+
+/** Leaves out the lines before or after the requested time. */
+export function withinTime(
+  log: LogStream,
+  { since, until }: Pick<LogQuery, 'since' | 'until'>,
+): LogStream {
+  return since === null && until === null ? log : filtered(log, since ?? '', until ?? 'Z');
+}
+
+async function* filtered(log: LogStream, since: string, until: string): LogStream {
+  for await (const entries of log) {
+    const wanted = entries.filter(({ at }) => at >= since && at < until);
+    if (wanted.length > 0) yield wanted;
+  }
+}
+
+/** Combines several writers for one reader. Each writer waits until its item was read. */
+export async function* gather<T>(
+  write: (give: (item: T) => Promise<void>) => Promise<void>,
+): AsyncGenerator<T> {
+  const waiting: { readonly item: T; readonly taken: () => void }[] = [];
+  let wake = Promise.withResolvers<void>();
+  let state: 'open' | 'written' | 'left' = 'open';
+  const give = (item: T): Promise<void> =>
+    new Promise((taken) => {
+      if (state === 'left') return taken();
+      waiting.push({ item, taken });
+      wake.resolve();
+    });
+  const written = write(give).finally(() => {
+    if (state === 'open') state = 'written';
+    wake.resolve();
+  });
+  written.catch(() => undefined);
+  try {
+    while (state === 'open' || waiting.length > 0) {
+      const given = waiting.shift();
+      if (given === undefined) {
+        await wake.promise;
+        wake = Promise.withResolvers();
+      } else {
+        yield given.item;
+        given.taken();
+      }
+    }
+    await written;
+  } finally {
+    state = 'left';
+    for (const { taken } of waiting) taken();
+  }
+}

@@ -1,0 +1,60 @@
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { mebibyte } from '@krillmanager/core';
+import { keepMemorySmall, linesOf } from '@krillmanager/host';
+import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { Dial, Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { type LogQuery, type LogStream, parseEntry, parseQuery, queryText } from '../log-entry.ts';
+import { type LogPorts, localLog } from './local-log.ts';
+
+/**
+ * The log on another node; null if the service has not run there.
+ * @throws Error if its agent does not answer, or stops answering.
+ */
+export async function remoteLog(
+  way: Dial,
+  query: LogQuery,
+  answerMs?: number,
+): Promise<LogStream | null> {
+  const answer = await askAgent(way, `/logs?${queryText(query)}`, answerMs);
+  if (answer.statusCode === 404) {
+    answer.resume();
+    return null;
+  }
+  if (answer.statusCode !== 200) throw new Error(`HTTP status ${answer.statusCode}`);
+  return entriesOf(answer);
+}
+
+async function* entriesOf(answer: IncomingMessage): LogStream {
+  for await (const lines of linesOf(answer)) yield lines.map(parseEntry);
+  if (!answer.complete) throw new Error('the connection was lost');
+}
+
+const collectEveryMs = 100;
+const worthBytes = 16 * mebibyte;
+
+/** GET /logs on the cluster port: one JSON object a line; 404 if the service has not run here. */
+export const logsRoute =
+  (ports: LogPorts): Route =>
+  async (query, to, gone) => {
+    const log = await localLog(ports, parseQuery(query), gone);
+    if (log === null) return void to.writeHead(404).end();
+    to.writeHead(200, { 'content-type': 'application/jsonl' }).flushHeaders();
+    // Otherwise V8 lets the agent grow by 200 MB before it frees the sent data.
+    const endKeeping = keepMemorySmall(collectEveryMs, worthBytes);
+    try {
+      await send(log, to, gone);
+    } finally {
+      endKeeping();
+    }
+  };
+
+async function send(log: LogStream, to: ServerResponse, gone: AbortSignal): Promise<void> {
+  for await (const entries of log) {
+    const taken = to.write(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+    // A command that sorts by time may let one node wait until it has read the others.
+    if (!taken) await once(to, 'drain', { signal: gone }).catch(() => undefined);
+    if (gone.aborted) return;
+  }
+  to.end();
+}

@@ -1,0 +1,136 @@
+import type { Metric } from '@krillmanager/core';
+import { accessLogOf, type Clock, krillTlsName, paths } from '@krillmanager/core';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
+import { fileLog } from './log-file.ts';
+
+/** The values of each label are few, whatever clients send. */
+interface RequestKind {
+  readonly transport: 'https' | 'rsync';
+  readonly file: string;
+  readonly status: string;
+  readonly client: string;
+}
+
+interface Request extends RequestKind {
+  readonly bytes: number;
+}
+
+export type RequestCounts = ReturnType<typeof requestCounts>;
+
+/** Counts the requests in the access logs from now on. `look` reads what is new. */
+export function requestCounts(clock: Clock, directory: string = paths.accessLogs) {
+  const counts = new Map<string, { readonly kind: RequestKind; requests: number; bytes: number }>();
+  const note = ({ transport, file, status, client, bytes }: Request): void => {
+    const key = `${transport} ${file} ${status} ${client}`;
+    const count = counts.get(key);
+    if (count === undefined) {
+      counts.set(key, { kind: { transport, file, status, client }, requests: 1, bytes });
+    } else {
+      count.requests += 1;
+      count.bytes += bytes;
+    }
+  };
+  const readers = [
+    newLines(directory, 'nginx', clock, (lines) => lines.flatMap(httpsRequest)),
+    newLines(directory, 'rsyncd', clock, rsyncRequests()),
+  ];
+  const read = async (): Promise<void> => {
+    for (const reader of readers) for await (const requests of reader()) requests.forEach(note);
+  };
+  return {
+    // If a log cannot be read, its rotation reports that.
+    look: sharedAnswer(() => read().catch(() => undefined), clock, 0),
+    metrics: (): readonly Metric[] => {
+      const all = [...counts.values()];
+      const [requests, bytes] = ['Requests of clients.', 'Bytes that clients got.'];
+      return [
+        sum('requests_total', requests, all, (count) => count.requests),
+        sum('sent_bytes_total', bytes, all, (count) => count.bytes),
+      ];
+    },
+  };
+}
+
+const sum = <Count extends { readonly kind: RequestKind }>(
+  name: string,
+  help: string,
+  counts: readonly Count[],
+  measure: (count: Count) => number,
+): Metric => ({
+  name,
+  help,
+  samples: counts.map((count) => [{ ...count.kind }, measure(count)]),
+});
+
+function newLines(
+  directory: string,
+  service: string,
+  clock: Clock,
+  parse: (lines: readonly string[]) => readonly Request[],
+): () => AsyncGenerator<readonly Request[]> {
+  const name = accessLogOf(service) ?? '';
+  const log = fileLog({ directory, name, clock, gone: new AbortController().signal });
+  let isKnown = false;
+  return async function* read() {
+    // Older requests may have been counted by an earlier agent.
+    if (!isKnown) for await (const _ of log.past({ tail: 0, since: null, until: null }));
+    isKnown = true;
+    for await (const lines of log.newLines()) yield parse(lines);
+  };
+}
+
+const rrdpFile = /^\w+ \/rrdp\/(?:[\w-]+\/\d+\/\w+\/)?(notification|snapshot|delta)\.xml /;
+const protocol = /^POST \/(rfc8181|rfc6492)\//;
+const protocols: Readonly<Record<string, string>> = {
+  rfc8181: 'publication',
+  rfc6492: 'provisioning',
+};
+
+/** One line of NGINX's access log (templates/nginx.conf), which escapes quotes in its values. */
+function httpsRequest(line: string): readonly Request[] {
+  const [begin = '', request = '', result = '', agent = ''] = line.split('"');
+  const [, status = '', bytes = ''] = result.split(' ');
+  // A full disk cuts a line off, and the next one continues it.
+  if (status.length !== 3 || !Number.isInteger(Number(bytes))) return [];
+  const file = rrdpFile.exec(request)?.[1] ?? protocols[protocol.exec(request)?.[1] ?? ''];
+  const client = begin.endsWith(` ${krillTlsName} `) ? 'node' : clientOf(agent);
+  return [{ transport: 'https', file: file ?? 'other', status, client, bytes: Number(bytes) }];
+}
+
+/** How the programs begin their User-Agent. */
+const clients = new Map([
+  ['openbsd rpki-client', 'rpki-client'],
+  ['routinator', 'Routinator'],
+  ['fort', 'FORT'],
+  ['cloudflare-rrdp', 'OctoRPKI'],
+  ['rpki-prover', 'rpki-prover'],
+  ['krillsync', 'krillsync'],
+  ['krill-sync', 'krillsync'],
+  ['krill', 'Krill'],
+]);
+const known = new RegExp(`^(${[...clients.keys()].join('|')})\\b`, 'i');
+
+const clientOf = (agent: string): string =>
+  clients.get(known.exec(agent)?.[1]?.toLowerCase() ?? '') ?? 'other';
+
+const refused = /^(max connections|unknown module|rsync denied)/;
+
+/** rsync does not name its program. It logs the bytes of a transfer first, and then a failure. */
+function rsyncRequests() {
+  return (lines: readonly string[]): readonly Request[] => {
+    const ended = new Map<string, Request>();
+    const others: Request[] = [];
+    const common = { transport: 'rsync', file: 'tree', client: 'other' } as const;
+    for (const line of lines) {
+      const [, process = '', text = ''] = /^\S+ \S+ \[(\d+)\] (.*)/.exec(line) ?? [];
+      const sent = /^sent (\d+) bytes/.exec(text)?.[1];
+      const bytes = ended.get(process)?.bytes ?? 0;
+      if (sent !== undefined) ended.set(process, { ...common, status: 'ok', bytes: Number(sent) });
+      else if (refused.test(text)) others.push({ ...common, status: 'refused', bytes });
+      else if (text.startsWith('rsync error:')) {
+        ended.set(process, { ...common, status: 'failed', bytes });
+      }
+    }
+    return [...ended.values(), ...others];
+  };
+}

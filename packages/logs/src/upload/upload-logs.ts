@@ -1,0 +1,121 @@
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import {
+  field,
+  hourMs,
+  type LogSettings,
+  mebibyte,
+  messageOf,
+  type ProxySettings,
+  paths,
+  recallRecord,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
+import { below, hostFiles, localStore, orWhenMissing, rclone } from '@krillmanager/host';
+import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
+
+/** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
+const batchBytes = 64 * mebibyte;
+
+interface State extends PackState {
+  /** When Krill's messages were last copied, milliseconds since the epoch. */
+  readonly messagesAtMs?: number;
+}
+
+const stateSchema = recordOf<State>(() => ({
+  next: field.number,
+  packed: field.map(field.number),
+}));
+
+const usual = {
+  accessLogs: paths.accessLogs as string,
+  messages: paths.messages as string,
+  upload: paths.upload as string,
+  host: hostname(),
+  now: Date.now,
+};
+
+type Settings = Pick<LogSettings, 'format' | 'keepDays'> & {
+  readonly remote: string;
+  readonly proxy?: ProxySettings;
+};
+
+/** Uploads what is new in the access logs, and Krill's messages once an hour. */
+export async function uploadLogs(settings: Settings, setup = usual): Promise<void> {
+  const { accessLogs: from, upload, host, now } = setup;
+  const [ready, record] = [join(upload, 'ready'), join(upload, 'state.json')];
+  const files = hostFiles();
+  const recalled = await recallRecord(files, record, stateSchema);
+  let state = recalled ?? { next: now(), packed: {} };
+  const save = async (change: Partial<State>): Promise<void> => {
+    state = { ...state, ...change };
+    await files.write(record, JSON.stringify(state), rootOnly);
+  };
+  const move = async (): Promise<void> => {
+    if ((await orWhenMissing([], readdir(ready))).length === 0) return;
+    // It lists the remote first. So if the remote is away, it does not try each file.
+    await rclone(['move', ready, settings.remote], settings);
+    // Only empty directories are left.
+    await rm(ready, { recursive: true });
+  };
+
+  await mkdir(upload, { recursive: true, mode: 0o700 });
+  try {
+    // The next run has to know the number of the first file, too.
+    if (state !== recalled) await save({});
+    await removeUnrecorded(ready, state);
+    // What an earlier run could not upload.
+    await move();
+    for (let bytes = batchBytes; bytes >= batchBytes; ) {
+      const { format } = settings;
+      bytes = await packLogs({ from, to: ready, host, format, now, state, save }, batchBytes);
+      await move();
+    }
+    const startedAtMs = now();
+    const sinceMs = startedAtMs - (state.messagesAtMs ?? 0);
+    if (sinceMs < hourMs) return;
+    await copyMessages(setup.messages, settings, sinceMs);
+    await save({ messagesAtMs: startedAtMs });
+  } catch (error) {
+    // The first failure is the one to report.
+    await deleteMessages(setup.messages, settings.keepDays).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Krill may still write to files of the last minute. They are copied the next time. */
+const unfinishedSeconds = 60;
+/** How long copied messages stay. */
+const copiedDays = 2;
+
+/** Copies the messages of this time. Then it deletes those of more than two days ago. */
+async function copyMessages(
+  messages: string,
+  { remote, proxy }: Settings,
+  sinceMs: number,
+): Promise<void> {
+  if ((await orWhenMissing([], readdir(messages))).length === 0) return;
+  const oldest = Math.ceil(sinceMs / 1000) + 2 * unfinishedSeconds;
+  const ages = [`--min-age=${unfinishedSeconds}s`, `--max-age=${oldest}s`];
+  await rclone(['copy', '--no-traverse', ...ages, messages, below(remote, 'rfc_trail')], { proxy });
+  await deleteMessages(messages, copiedDays);
+}
+
+const deleteMessages = (messages: string, days: number): Promise<unknown> =>
+  rclone(['delete', `--min-age=${days}d`, messages]);
+
+/** The process that the agent starts. It prints why it failed. Returns its exit code. */
+export async function uploadNow(print: (text: string) => void): Promise<number> {
+  const { settings } = await localStore(hostFiles()).recall();
+  const remote = settings?.log.remote;
+  if (settings === null || remote === undefined) return 0;
+  try {
+    await uploadLogs({ ...settings.log, remote, proxy: settings.proxy });
+    return 0;
+  } catch (error) {
+    print(messageOf(error));
+    return 1;
+  }
+}

@@ -1,0 +1,54 @@
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import { clusterPort, type Ip, ownAddress, UserError } from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
+import { type Dial, dial } from './cluster-port.ts';
+import { readIdentity } from './identity.ts';
+
+const beginsWithinMs = 5000;
+/** If a node loses its power during an answer, the connection is given up after about 10 s. */
+const silentMs = 5000;
+
+/** The answer of another node's agent on the cluster port. @throws Error if there is none in time */
+export function askAgent(
+  way: Dial,
+  path: string,
+  answerMs: number = beginsWithinMs,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const asked = request({ ...dial(way), path });
+    const giveUp = () => asked.destroy(new Error(`no answer in ${answerMs} ms`));
+    const late = setTimeout(giveUp, answerMs);
+    asked.once('response', (answer) => {
+      // From now on there is no time limit, as long as the other machine is up.
+      clearTimeout(late);
+      answer.socket.setKeepAlive(true, silentMs);
+      asked.on('error', () => undefined);
+      resolve(answer);
+    });
+    asked
+      .once('error', reject)
+      .once('close', () => clearTimeout(late))
+      .end();
+  });
+}
+
+export type AskingMachine = Pick<Machine, 'local' | 'addresses'>;
+
+/** The same for a command, which asks with the certificate of this node's agent. */
+export async function askNode(
+  { local, addresses }: AskingMachine,
+  peer: Ip,
+  path: string,
+  answerMs?: number,
+) {
+  const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
+  const self = ownAddress(settings?.nodes ?? [], addresses());
+  if (identity === null || self === null) {
+    throw new UserError('the agent of this server has no certificate yet', {
+      hint: `run the command on ${peer}, or see "krillmanager status"`,
+    });
+  }
+  return askAgent({ self, peer, port: clusterPort, identity }, path, answerMs);
+}

@@ -1,0 +1,163 @@
+import { X509Certificate } from 'node:crypto';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type RequestOptions } from 'node:https';
+import { type AddressInfo, isIP } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import { type Ip, messageOf, parseIp } from '@krillmanager/core';
+import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
+import { type ContextOf } from '@krillmanager/tls/certificates/kept-context';
+import { echo, framesOf, type NodeState, questionBytes } from './heartbeat-frame.ts';
+import type { Identity } from './identity.ts';
+
+interface ClusterPortOptions {
+  readonly self: Ip;
+  readonly port: number;
+  readonly identity: Identity;
+  /** Connections from other addresses are refused, even with an old certificate of a node. */
+  readonly isNode: (ip: Ip) => boolean;
+  readonly state: () => NodeState;
+  readonly routes: Readonly<Record<string, Route>>;
+  /** Further lasting connections, by their protocol. Each gives the reader for one connection. */
+  readonly protocols?: Readonly<Record<string, (socket: Duplex) => Reader | undefined>>;
+}
+
+type Reader = (chunk: Buffer) => void;
+
+/** Writes an answer. The signal aborts if the caller has disconnected. */
+export type Route = (
+  query: URLSearchParams,
+  to: ServerResponse,
+  gone: AbortSignal,
+) => Promise<void>;
+
+export const heartbeatProtocol = 'krillmanager-heartbeat';
+/** Two lasting ones for each of up to 64 nodes, and those of commands. */
+const atMostConnections = 192;
+const abandonedMs = 30_000;
+
+/** TLS with certificates on both sides. The cluster's own authority signs each node's address. */
+const secured = ({ key, certificate, authority }: Identity) => ({
+  key: key.reveal(),
+  cert: certificate,
+  ca: authority,
+  minVersion: 'TLSv1.3' as const,
+});
+
+export type ClusterPort = Awaited<ReturnType<typeof openClusterPort>>;
+
+/** The port between agents: for heartbeats, and for requests of commands on other nodes. */
+export async function openClusterPort(options: ClusterPortOptions) {
+  const server = createServer(
+    { ...secured(options.identity), requestCert: true, handshakeTimeout: 5000 },
+    (request, response) => void answer(options, request, response),
+  );
+  server.maxConnections = atMostConnections;
+  /** Includes sockets that were upgraded to heartbeats, which the server no longer tracks. */
+  const sockets = new Set<TLSSocket>();
+  server.on('secureConnection', (socket: TLSSocket) => {
+    if (!isWelcome(socket, options)) return void socket.destroy();
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  server.on('upgrade', (request: IncomingMessage, socket: Duplex) =>
+    upgrade(options, request, socket),
+  );
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  server.once('error', reject);
+  server.listen({ port: options.port, host: options.self }, resolve);
+  await promise;
+  return {
+    port: (server.address() as AddressInfo).port,
+    /** Applies to new connections. */
+    setIdentity: (identity: Identity) => server.setSecureContext(secured(identity)),
+    close: () => {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}
+
+function isWelcome(socket: TLSSocket, { isNode }: ClusterPortOptions): boolean {
+  const certificate = socket.getPeerX509Certificate();
+  const from = remoteIp(socket.remoteAddress);
+  return certificate !== undefined && from !== null && isNode(from) && isAgentOf(certificate, from);
+}
+
+function upgrade(options: ClusterPortOptions, request: IncomingMessage, socket: Duplex): void {
+  const { state, protocols = {} } = options;
+  const protocol = request.headers.upgrade ?? '';
+  socket.on('error', () => socket.destroy());
+  const read =
+    protocol === heartbeatProtocol
+      ? framesOf(questionBytes, (asked) => socket.write(echo(asked, Date.now(), state())))
+      : Object.hasOwn(protocols, protocol) && protocols[protocol]?.(socket);
+  if (!read) return void socket.destroy();
+  // The caller replaces a silent connection. Over a failing link, its end would never be noticed.
+  (socket as TLSSocket).setNoDelay(true).setTimeout(abandonedMs, () => socket.destroy());
+  socket.write(
+    `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`,
+  );
+  socket.on('data', read);
+  socket.once('end', () => socket.destroy());
+}
+
+async function answer(
+  { routes }: ClusterPortOptions,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  request.resume();
+  const gone = new AbortController();
+  response.once('close', () => gone.abort());
+  try {
+    const { pathname, searchParams } = new URL(request.url ?? '/', 'https://agent');
+    const route = request.method === 'GET' ? routes[pathname] : undefined;
+    if (route === undefined) return void response.writeHead(404).end();
+    await route(searchParams, response, gone.signal);
+  } catch (error) {
+    if (!response.headersSent) response.writeHead(500);
+    response.end(messageOf(error));
+  }
+}
+
+export interface Dial {
+  readonly self: Ip;
+  readonly peer: Ip;
+  readonly port: number;
+  readonly identity: Identity;
+}
+
+/** Node's own types lack this option. */
+type SecuredRequest = RequestOptions & { readonly secureContext: SecureContext };
+
+/** Options for a request to the agent at this address. No other certificate is accepted. */
+export const dial = (
+  { self, peer, port, identity }: Dial,
+  contextOf: ContextOf = createSecureContext,
+): SecuredRequest => ({
+  secureContext: contextOf(secured(identity)),
+  host: peer,
+  port,
+  // The other nodes accept only this address, even if another route leads to them.
+  localAddress: self,
+  agent: false,
+  checkServerIdentity: (_host, { raw }) =>
+    isAgentOf(new X509Certificate(raw), peer)
+      ? undefined
+      : new Error(`what answers at ${peer} is not the agent of that node`),
+});
+
+/** id-kp-clientAuth (RFC 5280, 4.2.1.12). The authority's public server certificates lack it. */
+const clientAuth = '1.3.6.1.5.5.7.3.2';
+
+/** Whether a certificate of the checked authority belongs to the agent at this address. */
+const isAgentOf = (certificate: X509Certificate, ip: Ip): boolean =>
+  certificate.keyUsage?.includes(clientAuth) === true &&
+  inspectCertificate(certificate.toString()).names.includes(ip);
+
+/** The address of the peer; null if the connection has ended. */
+function remoteIp(address: string | undefined): Ip | null {
+  const plain = address?.replace(/^::ffff:(?=\d+\.)/i, '') ?? '';
+  return isIP(plain) === 0 ? null : parseIp(plain);
+}

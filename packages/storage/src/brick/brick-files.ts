@@ -1,0 +1,111 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFile, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { join, normalize } from 'node:path';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { type Listing, paths } from '@krillmanager/core';
+import { orWhenMissing, runCommand, timeInName } from '@krillmanager/host';
+import { linkOf, recordsOf } from './brick-layout.ts';
+
+/** A file may be replaced meanwhile, or its disk may fail. It then lacks a line. */
+const listFiles = `find . -path ./.glusterfs -prune -o -type f -print0 |
+  xargs -0r sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
+
+/** The id and the hash of each file of this server's copy, as text for `parseListing`. */
+export function listBrick(brick: string = paths.brick): Readable {
+  return Readable.from(
+    (async function* () {
+      const lister = spawn('nice', ['sh', '-c', listFiles], {
+        cwd: brick,
+        stdio: ['ignore', 'pipe', 'ignore'],
+      });
+      await once(lister, 'spawn');
+      yield* lister.stdout;
+    })(),
+  );
+}
+
+/** @throws Error if the text ends early, because all other files would seem to be missing */
+export async function parseListing(text: Readable): Promise<Listing> {
+  const listing = new Map<string, string>();
+  let [path, last] = ['', ''];
+  for await (last of createInterface({ input: text })) {
+    path = /^# file: (.+)$/.exec(last)?.[1] ?? path;
+    const gfid = /^trusted\.gfid=0x(\w{32})$/.exec(last)?.[1];
+    if (gfid !== undefined) listing.set(path, gfid);
+    const [, hash, hashed = ''] = /^(\w{64}) {2}\.\/(.+)$/.exec(last) ?? [];
+    // Without a GFID, it is no file of the volume.
+    if (hash !== undefined && listing.has(hashed))
+      listing.set(hashed, `${listing.get(hashed)} ${hash}`);
+  }
+  if (last !== 'end') throw new Error('the list of its files is not complete');
+  return listing;
+}
+
+/**
+ * Takes one file out of this server's copy, so that GlusterFS brings it back from the others. The wrong
+ * one stays in `.glusterfs/krillmanager-damaged`.
+ * @param right what the others have, from their listing
+ */
+export async function replaceFromOthers(
+  path: string,
+  right: string,
+  { brick, volume }: { readonly brick: string; readonly volume: string } = paths,
+): Promise<void> {
+  const rightId = /^[\da-f]{32}(?= )/.exec(right)?.[0];
+  if (
+    rightId === undefined ||
+    normalize(`/${path}`) !== `/${path}` ||
+    path.startsWith('.glusterfs')
+  ) {
+    throw new Error(`"${path}" is no file of the volume`);
+  }
+  const found = await orWhenMissing(null, lstat(join(brick, path)));
+  const otherNames = found?.isFile() ? await findOtherNames(brick, path) : [];
+  if (found?.isFile()) {
+    // GlusterFS would bring the wrong content back from there.
+    for (const other of otherNames) await rm(join(brick, other));
+    await setAside(brick, path, rightId);
+  }
+  const names = [path, ...otherNames].map((name) => join(volume, name));
+  // A look at its name lets the volume's client find that it is missing. It remembers names for 1 s.
+  await runCommand(['sh', '-c', 'for _ in 1 2; do sleep 1.1; stat -- "$@"; done', 'sh', ...names], {
+    accept: [1],
+  });
+}
+
+async function setAside(brick: string, path: string, rightId: string): Promise<void> {
+  const file = join(brick, path);
+  const damaged = join(recordsOf(brick), 'krillmanager-damaged');
+  await mkdir(damaged, { recursive: true, mode: 0o700 });
+  // With the time, so that a second repair of this file does not replace the first one.
+  const kept = join(damaged, `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`);
+  const { stdout } = await runCommand(['getfattr', '-n', 'trusted.gfid', '-e', 'hex', file], {
+    accept: [1],
+  });
+  const ownId = /(?<==0x)\w{32}/.exec(stdout)?.[0] ?? rightId;
+  const { ino, nlink } = await lstat(file);
+  // After a failed rename, it is a sound file under its former name. That needs its GFID link to heal.
+  if (ownId !== rightId && nlink > 2) {
+    await copyFile(file, kept);
+    return rm(file);
+  }
+  for (const id of [rightId, ownId]) {
+    const link = linkOf(brick, id.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'));
+    if ((await orWhenMissing(null, lstat(link)))?.ino === ino) await rm(link);
+  }
+  await rename(file, kept);
+}
+
+/** After a restore, Krill's data shares files with its former data. */
+async function findOtherNames(brick: string, path: string): Promise<readonly string[]> {
+  const [, below] = /^krill\/data[^/]*\/(.+)$/.exec(path) ?? [];
+  if (below === undefined) return [];
+  const inodeOf = async (name: string) =>
+    (await lstat(join(brick, name), { bigint: true }).catch(() => null))?.ino;
+  const own = await inodeOf(path);
+  const names = (await readdir(join(brick, 'krill'))).map((data) => join('krill', data, below));
+  const inodes = await Promise.all(names.map(inodeOf));
+  return names.filter((name, at) => name !== path && inodes[at] === own);
+}

@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs';
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type BrickReport,
+  type Ip,
+  ipOfHost,
+  paths,
+  rootOnly,
+  volumeName,
+} from '@krillmanager/core';
+import { brickState, hostFiles, orWhenMissing, readText, runCommand } from '@krillmanager/host';
+import { indexOf, linkOf, recordsOf } from './brick-layout.ts';
+import { listDirtyDirectories, refusedFiles, removeWithoutGfid } from './failed-writes.ts';
+
+const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
+
+/** A file may be marked for one more copy without a change of the index. */
+const knownForMs = 30_000;
+const many = 1000;
+
+/** This server's copy of the volume. It needs neither glusterd nor the mount. */
+export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
+  const completeFile = join(recordsOf(brick), 'krillmanager-complete');
+  const index = indexOf(brick, 'xattrop');
+  let known = { changedMs: Number.NaN, atMs: 0, isLong: false, aheadOf: [] as readonly Ip[] };
+  let reading: Promise<readonly Ip[]> | null = null;
+
+  const readMarks = async (): Promise<readonly Ip[]> => {
+    const { mtimeMs: changedMs } = await stat(index);
+    // The heal of a new brick changes the index all the time, and has a mark for each file.
+    if (
+      (changedMs !== known.changedMs && !known.isLong) ||
+      Math.abs(Date.now() - known.atMs) > knownForMs
+    ) {
+      const marked = (await readdir(index)).filter((name) => !name.startsWith('xattrop'));
+      const ids = await markedBricks(marked.map((gfid) => linkOf(brick, gfid)));
+      const aheadOf = await nodesOf(ids, definitions);
+      known = {
+        changedMs,
+        atMs: Date.now(),
+        isLong: marked.length > many && aheadOf.length > 0,
+        aheadOf,
+      };
+    }
+    return known.aheadOf;
+  };
+  const aheadOf = (): Promise<readonly Ip[]> => {
+    reading ??= readMarks().finally(() => {
+      reading = null;
+    });
+    return reading;
+  };
+
+  return {
+    /** Null if this server has no copy. */
+    report: async (): Promise<BrickReport | null> => {
+      if ((await brickState(brick)) !== 'used') return null;
+      return {
+        complete: (await stat(completeFile).catch(() => null)) !== null,
+        aheadOf: await orWhenMissing([], aheadOf()).catch(() => null),
+      };
+    },
+    /**
+     * One copy alone may have a file: it was being made at a power cut, or a heal has left its former
+     * name. GlusterFS counts it as unhealed, but gives it to the others only after a lookup.
+     */
+    lookUpUnhealed: async (): Promise<void> => {
+      const files = (await lastUnhealedFiles(brick)).map((file) => join(paths.volume, file));
+      // In another process, because the volume may hang. 1: a file is gone meanwhile.
+      if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
+    },
+    removeWithoutGfid: (): Promise<readonly string[]> => removeWithoutGfid(brick),
+    findSplitBrains: async (): Promise<readonly string[]> =>
+      refusedFiles(await listDirtyDirectories(brick)),
+    markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),
+  };
+}
+
+/** While more files wait, GlusterFS is still at work. */
+const few = 200;
+
+/** The files that this copy's indexes list, by their paths below the brick. None if they are many. */
+export async function lastUnhealedFiles(brick: string): Promise<readonly string[]> {
+  const indexes = [indexOf(brick, 'dirty'), indexOf(brick, 'xattrop')];
+  const marked = (await Promise.all(indexes.map((dir) => orWhenMissing([], readdir(dir))))).flat();
+  if (marked.length > few) return [];
+  const links = marked.map((gfid) => linkOf(brick, gfid)).filter((link) => existsSync(link));
+  if (links.length === 0) return [];
+  const same = links.flatMap((link) => ['-o', '-samefile', link]);
+  const search = ['-path', recordsOf(brick), '-prune', '-o', '(', '-false', ...same, ')'];
+  const { stdout } = await runCommand(['find', brick, ...search, '-printf', '%P\\0'], {
+    accept: [1],
+  });
+  return stdout.split('\0').filter((path) => path !== '');
+}
+
+/** Each attribute counts the changes of one file that one other copy lacks. */
+async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
+  if (files.length === 0) return new Set();
+  const read = [
+    'getfattr',
+    '--absolute-names',
+    '--dump',
+    '--encoding=hex',
+    '--match=^trusted\\.afr\\.',
+  ];
+  // 123: a file was healed and removed meanwhile.
+  const { stdout } = await runCommand(['xargs', ...read], {
+    input: files.join('\n'),
+    accept: [123],
+  });
+  return new Set(stdout.match(/(?<=^trusted\.afr\.)\S+-client-\d+(?==0x0*[1-9a-f])/gm));
+}
+
+/** A mark may be that of a copy that was removed. */
+async function nodesOf(ids: ReadonlySet<string>, definitions: string): Promise<readonly Ip[]> {
+  const all = ids.size === 0 ? [] : [...(await readBrickIds(definitions))];
+  return all.flatMap(([ip, id]) => (ids.has(id) ? [ip] : [])).toSorted();
+}
+
+/** The nodes that have a brick, with its name in GlusterFS's marks. */
+export async function readBrickIds(
+  definitions = brickDefinitions,
+): Promise<ReadonlyMap<Ip, string>> {
+  const ids = new Map<Ip, string>();
+  for (const name of await readdir(definitions)) {
+    const text = await readText(join(definitions, name));
+    const field = (key: string): string => new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1] ?? '';
+    const ip = ipOfHost(field('hostname'));
+    if (ip !== null) ids.set(ip, field('brick-id'));
+  }
+  return ids;
+}

@@ -1,0 +1,33 @@
+import { stat } from 'node:fs/promises';
+import { hourMs } from '@krillmanager/core';
+import { orWhenMissing, runCommand } from '@krillmanager/host';
+
+/**
+ * With the attribute S on a directory, ext4 syncs each change of a name in it. XFS needs the mount
+ * option dirsync for that. New files and directories inherit it, and each write to such a file is synced.
+ */
+export function synchronousDirectories(top: string) {
+  // Exit code 1: a directory was removed meanwhile. The top one shows whether the file system can do it.
+  const changeAll = (change: '+S' | '-S', order: readonly string[]) =>
+    runCommand(['find', top, ...order, '-type', 'd', '-exec', 'chattr', '-f', change, '{}', '+'], {
+      accept: [1],
+      deadlineMs: hourMs,
+    });
+  return {
+    /** Changes if the directory is replaced; null if there is none. */
+    identity: async (): Promise<string | null> => {
+      const found = await orWhenMissing(null, stat(top));
+      return found && `${found.ino} ${found.birthtimeMs}`;
+    },
+    /** Parents come first, so a directory that is made meanwhile inherits it. */
+    set: async (): Promise<void> => {
+      await runCommand(['chattr', '+S', top]);
+      await changeAll('+S', []);
+    },
+    /** The top one comes last, so an interrupted run is repeated. */
+    clear: async (): Promise<void> => {
+      const { stdout } = await runCommand(['lsattr', '-d', top], { accept: [1] });
+      if (stdout.split(' ')[0]?.includes('S')) await changeAll('-S', ['-depth']);
+    },
+  };
+}

@@ -1,0 +1,54 @@
+import type { Ip } from '@krillmanager/core';
+import { findDifferences, type Listing } from '@krillmanager/core';
+
+type Listings = ReadonlyMap<Ip, Listing>;
+
+const gfidOf = (entry: string): string => entry.replace(/ .*/, '');
+
+const onlyGfids = (listings: Listings): Listings =>
+  new Map(
+    [...listings].map(([ip, files]) => [
+      ip,
+      new Map([...files].map(([path, entry]) => [path, gfidOf(entry)])),
+    ]),
+  );
+
+/** The paths whose GFID is not the same on all bricks, in two looks. An arbiter has GFIDs, too. */
+export const findGfidMismatches = (first: Listings, second: Listings): readonly string[] =>
+  findDifferences(onlyGfids(first), onlyGfids(second)).map(({ path }) => path);
+
+export interface BrickMarks {
+  /** For each brick, those that lack some of its changes; null if that is not known. */
+  readonly aheadOf: ReadonlyMap<Ip, readonly Ip[] | null>;
+  readonly arbiter?: Ip | null | undefined;
+}
+
+/**
+ * The bricks that have to give up their version of a file in split-brain; none if that is not clear.
+ * An accepted write has reached most bricks, and these have marked the others. So the majority has it,
+ * and so has a brick that no other has marked.
+ */
+export function resolveSplitBrain(
+  path: string,
+  listings: Listings,
+  { aheadOf, arbiter }: BrickMarks,
+): readonly { readonly node: Ip; readonly path: string; readonly right: string }[] {
+  const marks = [...aheadOf.values()];
+  if (marks.includes(null)) return [];
+  const versions = [...listings].flatMap(([node, files]) => {
+    const entry = files.get(path);
+    const lead = marks.flat().includes(node) ? 0 : (aheadOf.get(node)?.length ?? 0);
+    return entry === undefined ? [] : [{ node, entry, gfid: gfidOf(entry), lead }];
+  });
+  const half = listings.size / 2;
+  const withData = versions.filter(({ node }) => node !== arbiter);
+  const source =
+    // Two reverted bricks agree with each other, and must not outvote the one that heals them.
+    withData.find(({ lead }) => lead > half) ??
+    withData.find(({ gfid }) => versions.filter((each) => each.gfid === gfid).length > half) ??
+    withData.find(({ lead }) => lead > 0);
+  if (source === undefined) return [];
+  return versions
+    .filter(({ gfid }) => gfid !== source.gfid)
+    .map(({ node }) => ({ node, path, right: source.entry }));
+}

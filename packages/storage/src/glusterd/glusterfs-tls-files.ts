@@ -1,0 +1,35 @@
+import { readlink, symlink } from 'node:fs/promises';
+import { paths } from '@krillmanager/core';
+import { errorCode, syncFileSystem } from '@krillmanager/host';
+
+/** GlusterFS of Debian 12 looks in the first, that of Debian 13 in the second, for each new connection. */
+const directories = ['/usr/lib/ssl', '/etc/ssl'];
+
+const filesWith = (...endings: readonly string[]): readonly string[] =>
+  directories.flatMap((directory) => endings.map((ending) => `${directory}/glusterfs.${ending}`));
+
+async function originOf(link: string): Promise<'ours' | 'foreign' | 'none'> {
+  try {
+    return (await readlink(link)).startsWith(`${paths.storageTls}/`) ? 'ours' : 'foreign';
+  } catch (error) {
+    return errorCode(error) === 'ENOENT' ? 'none' : 'foreign';
+  }
+}
+
+export const hasForeignTlsFiles = async (): Promise<boolean> =>
+  (await Promise.all(filesWith('pem', 'key', 'ca').map(originOf))).includes('foreign');
+
+/** Key and certificate are one file, so that they change together. */
+export async function linkTlsFiles(identity: string, trusted: string): Promise<void> {
+  const links = [
+    ...filesWith('pem', 'key').map((link) => [link, identity] as const),
+    ...filesWith('ca').map((link) => [link, trusted] as const),
+  ];
+  let isChanged = false;
+  for (const [link, target] of links) {
+    if ((await originOf(link)) !== 'none') continue;
+    await symlink(target, link);
+    isChanged = true;
+  }
+  if (isChanged) for (const directory of directories) await syncFileSystem(directory);
+}

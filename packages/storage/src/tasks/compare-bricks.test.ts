@@ -1,0 +1,69 @@
+import { expect, test } from '@jest/globals';
+import { dayMs, fault, hourMs, minuteMs, parseIp } from '@krillmanager/core';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { recordComparison } from '../compare/comparison-record.ts';
+import { comparisonTasks } from './compare-bricks.ts';
+
+function keeperOf(result = {}) {
+  const files = new Map();
+  const local = {
+    read: async (path: string) => files.get(path) ?? null,
+    write: async (path: string, text: string) => void files.set(path, text),
+  } as never;
+  let now = dayMs;
+  const comparedAfter: number[] = [];
+  const compareCopies = async () => {
+    comparedAfter.push(now - dayMs);
+    await recordComparison(local, { atMs: now, ...result });
+    return { stderr: '' };
+  };
+  let polls = false;
+  const keeper = tryTasks(comparisonTasks, {
+    local,
+    clock: { now: () => now },
+    compareCopies,
+    brick: { report: async () => null },
+    link: { polls: () => polls },
+  });
+  keeper.shared.storage.copyCount = 3;
+  const pass = async (ms: number, isChosen: boolean, stepMs = minuteMs) => {
+    polls = isChosen;
+    for (const end = now + ms; now < end; now += stepMs) await keeper.look();
+  };
+  return { keeper, comparedAfter, pass, local };
+}
+
+test.each([
+  [true, [dayMs, 2 * dayMs]],
+  [false, []],
+])('only the chosen agent compares the copies, once a day (chosen: %s)', async (isChosen, at) => {
+  const { comparedAfter, pass } = keeperOf();
+  await pass(2.5 * dayMs, isChosen);
+  expect(comparedAfter).toEqual(at);
+});
+
+test('a revert is compared at once, even if its heal ends between two looks', async () => {
+  const { keeper, comparedAfter, pass, local } = keeperOf();
+  keeper.shared.storage.copies = { healPending: 0 } as never;
+  await pass(dayMs + hourMs, true);
+  await recordComparison(local, { atMs: 0, awaitsHeal: true });
+  await pass(10 * minuteMs, true);
+  expect(comparedAfter).toHaveLength(2);
+});
+
+test('a symptom lets any agent compare soon, and then less and less often', async () => {
+  const { keeper, comparedAfter, pass } = keeperOf();
+  keeper.shared.faults = [fault('volume-file-stale', '', '')];
+  await pass(hourMs, false, 5000);
+  expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
+});
+
+test('a mended file is a note, and one without a majority is a fault', async () => {
+  const mended = [{ node: parseIp('10.55.0.2'), path: 'a' }];
+  const { keeper, pass } = keeperOf({ mended, differing: ['krill/data/b'] });
+  await pass(dayMs + 2 * minuteMs, true);
+  expect(keeper.notes.join()).toContain('one file of the brick on 10.55.0.2');
+  expect(keeper.faults).toMatchObject([
+    { code: 'copies-differ', what: expect.stringContaining('krill/data/b') },
+  ]);
+});

@@ -1,0 +1,82 @@
+import { isDrained, selfOf, settingsOf } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import {
+  hostName,
+  type Ip,
+  membersOnly,
+  minuteMs,
+  type PoolRecord,
+  volumeName,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { backOff, failsAs } from '@krillmanager/tasks';
+
+type GlusterdPorts = Pick<TaskPorts, 'glusterd' | 'pool' | 'agents' | 'shared' | 'say'>;
+
+/** glusterd takes some seconds to start a copy, and `init` to move one. */
+const idleMs = 15_000;
+
+/**
+ * Starts a glusterd that has failed, and a copy whose process has ended. systemd would wait a minute,
+ * give up after six starts, and never notice the copy. A glusterd that was stopped stays stopped.
+ */
+export function restartGlusterd(ports: GlusterdPorts): Task {
+  const { glusterd, pool, shared, say } = ports;
+  const graceMs = (): number => (shared.storage.isIdle ? idleMs : 0);
+  const everyMs = (count: number): number =>
+    Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
+
+  /** The report may be half a minute old, and a restart would end a brick that runs again. */
+  const isStillIdle = (self: Ip): Promise<boolean> =>
+    pool.onlineBricks(volumeName).then(
+      (online) => !online.some(({ host }) => host === hostName(self)),
+      () => false,
+    );
+
+  return {
+    name: 'glusterd',
+    roles: membersOnly,
+    everyMs,
+    deadlineMs: 10 * minuteMs,
+    // An operator may work on the disk of a drained server.
+    isNeeded: async (view) =>
+      selfOf(view) !== null &&
+      !isDrained(view) &&
+      (shared.storage.isIdle || glusterd.hasFailed().catch(() => false)),
+    firstAfterMs: graceMs,
+    retryMs: everyMs,
+    run: async (view) => {
+      const self = selfOf(view);
+      if (self === null || (shared.storage.isIdle && !(await isStillIdle(self)))) return;
+      if (await glusterd.hasDamagedPeers()) {
+        say("writing glusterd's damaged peer files anew");
+        const others = settingsOf(view).nodes.filter((ip) => ip !== self);
+        await glusterd.writePeers(await askPeers(ports, others));
+      }
+      // Unlike "gluster volume start force", this starts no brick on another server, nor an empty one.
+      say('starting glusterd and its brick again');
+      await glusterd.restart();
+    },
+    explain: failsAs(
+      'glusterd-fails',
+      'glusterd does not start: ',
+      'see "journalctl -u glusterd" and /var/log/glusterfs/glusterd.log; the agent goes on trying',
+    ),
+  };
+}
+
+/** Each agent reads the identity of its own glusterd from a file, also if that one does not run. */
+async function askPeers(
+  { agents }: GlusterdPorts,
+  others: readonly Ip[],
+): Promise<PoolRecord['members']> {
+  return Promise.all(
+    others.map(async (ip) => {
+      const facts = await agents.facts(ip);
+      const uuid = facts?.glusterUuid ?? facts?.gluster?.uuid;
+      if (uuid === undefined)
+        throw new Error(`its peer files are damaged, and ${ip} does not answer`);
+      return { ip, uuid };
+    }),
+  );
+}

@@ -1,0 +1,42 @@
+import { expect, test } from '@jest/globals';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { keepHealing } from './healing.ts';
+import type { VolumeCopies } from './poll-storage.ts';
+
+const pending = (healPending: number | null, online = 3) => ({ count: 3, online, healPending });
+
+/** Looks four times a minute. */
+async function after(minutes: number, copiesAt: (look: number) => VolumeCopies | null) {
+  let [look, starts] = [0, 0];
+  const startHealing = async () => ++starts === 1;
+  const keeper = tryTasks(keepHealing, { pool: { startHealing } });
+  for (; look <= minutes * 4; look += 1) {
+    keeper.shared.storage.copies = copiesAt(look);
+    await keeper.after(15_000);
+  }
+  return { starts, told: keeper.faults.map(({ code }) => code) };
+}
+
+test('the daemons are looked after only while running copies have to heal', async () => {
+  expect((await after(1, () => pending(4))).starts).toBe(5);
+  for (const copies of [pending(0), pending(4, 2), null]) {
+    expect(await after(20, () => copies)).toEqual({ starts: 0, told: [] });
+  }
+});
+
+test('a heal that stands still is named after 15 minutes', async () => {
+  expect((await after(14, () => pending(2))).told).toEqual([]);
+  expect((await after(15, () => pending(2))).told).toEqual(['copies-not-healing']);
+});
+
+test.each<[string, (look: number) => VolumeCopies | null, number]>([
+  ['writes come and go', (look) => pending(look % 3 === 1 ? 5 : 2), 1],
+  ['a question fails now and then', (look) => (look % 5 === 4 ? null : pending(2)), 1],
+  ['the number is never known', () => pending(null), 1],
+  ['it is slow', (look) => pending(1000 - look), 0],
+  ['it ends', (look) => pending(look < 80 ? 2 : 0), 0],
+  ['it goes on at last', (look) => pending(look < 70 ? 100 : 170 - look), 0],
+  ['another agent takes over', (look) => (look < 70 ? pending(2) : null), 0],
+])('after 20 minutes of a heal, if %s', async (_, copiesAt, faults) => {
+  expect((await after(20, copiesAt)).told).toHaveLength(faults);
+});

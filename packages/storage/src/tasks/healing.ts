@@ -1,0 +1,46 @@
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { fault, isFresh, membersOnly, minuteMs, patienceMs, volumeName } from '@krillmanager/core';
+import type { Findings, Task } from '@krillmanager/tasks';
+
+/** A write of Krill changes the number for a moment. That is no progress. */
+const returnsWithinMs = 2 * minuteMs;
+
+const notHealing = fault(
+  'copies-not-healing',
+  `all bricks run, but their healing has stood still for ${patienceMs.heal / minuteMs} minutes`,
+  `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
+);
+
+/** Starts self-heal daemons that have ended, which glusterd does not. Names a heal that stands still. */
+export function keepHealing({
+  pool,
+  monotonicMs,
+  shared,
+  say,
+}: Pick<TaskPorts, 'pool' | 'monotonicMs' | 'shared' | 'say'>): Task {
+  let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
+
+  const run = async (): Promise<Findings> => {
+    const [found, nowMs] = [shared.storage.copies, monotonicMs()];
+    const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnsWithinMs);
+    if (isOver || found?.healPending === 0) standstill = null;
+    // A copy that is down is a fault of its own.
+    if (found !== null && found.online === found.count && found.healPending !== 0) {
+      standstill ??= { entries: found.healPending, sinceMs: nowMs, seenMs: nowMs };
+      if (standstill.entries === found.healPending) standstill.seenMs = nowMs;
+      // If glusterd is busy, the next look tries again.
+      const hasStarted = await pool.startHealing(volumeName).catch(() => false);
+      if (hasStarted) say('started a self-heal daemon that had exited');
+    }
+    return standstill !== null && standstill.seenMs - standstill.sinceMs >= patienceMs.heal
+      ? { faults: [notHealing] }
+      : {};
+  };
+  return {
+    name: 'healing',
+    roles: membersOnly,
+    everyMs: minuteMs / 4,
+    deadlineMs: 10 * minuteMs,
+    run,
+  };
+}

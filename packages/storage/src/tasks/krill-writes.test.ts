@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import { capabilitiesOf, dataPatches } from '@krillmanager/core';
+import type { View } from '../../../agent/src/reconcile/view.ts';
+import { syncKrillWrites } from './krill-writes.ts';
+
+test.each([
+  ['an unpatched Krill is installed', [], 'former', 'a', ['set']],
+  ['the patched one is installed, and the other still runs', dataPatches, 'former', 'a', []],
+  ['the patched one runs', dataPatches, 'own', 'a', ['clear']],
+  ['the node has no brick', [], 'own', null, []],
+])('if %s', async (_, patches, applied, identity, changes) => {
+  const made: string[] = [];
+  const task = syncKrillWrites({
+    release: () => 'own',
+    krillCan: async () => capabilitiesOf(patches),
+    krillOnBrick: {
+      identity: async () => identity,
+      set: async () => void made.push('set'),
+      clear: async () => void made.push('clear'),
+    },
+  });
+  await task.run({ memory: { settings: { release: applied } } } as View);
+  expect(made).toEqual(changes);
+});

@@ -1,0 +1,168 @@
+import type { Machine } from '@krillmanager/agent/machine/machine';
+import type { View } from '@krillmanager/agent/reconcile/view';
+import { selfOf } from '@krillmanager/agent/reconcile/view';
+import {
+  type Brick,
+  field,
+  hostName,
+  type Ip,
+  messageOf,
+  nodeOf,
+  onVolume,
+  readableToAll,
+  readRecord,
+  recordOf,
+  type StorageHealth,
+  type VolumeState,
+  volumeName,
+} from '@krillmanager/core';
+
+export type StoragePorts = Pick<Machine, 'files' | 'clock' | 'brick' | 'pool'>;
+
+/** How often glusterd is asked. Its commands lock the whole cluster. */
+export const storagePollMs = 30_000;
+/** An older report is ignored, because its author no longer polls. */
+const reportValidMs = 3 * storagePollMs;
+
+export interface VolumeCopies {
+  readonly count: number;
+  readonly online: number;
+  /** Files that a copy still lacks; null if that is not known. */
+  readonly healPending: number | null;
+}
+
+/** The state of the volume, as far as this node knows. */
+interface StorageSeen {
+  readonly health: StorageHealth;
+  /** Every brick is online. */
+  readonly allRun: boolean;
+  /** Every copy is online and complete. */
+  readonly whole: boolean;
+  /** glusterd says that this node's copy does not run, although it was complete. */
+  readonly isIdle: boolean;
+  readonly volume: VolumeState | null;
+  /** The copies of the volume, if this agent asked glusterd for all. */
+  readonly copies: VolumeCopies | null;
+  /** Entries that the copies are known to lack. They are found while the copies are filled. */
+  readonly lacking: number;
+  /** Servers that this server's glusterd rejects as peers, and they reject it. */
+  readonly rejected: readonly Ip[];
+  /** Why the report could not be written, e.g. because the volume is full; null if it was. */
+  readonly unwritten: string | null;
+}
+
+/**
+ * The agent that `polls` asks glusterd, and writes a report to the volume for the others. Without a
+ * report, each agent asks its own glusterd.
+ */
+export async function pollStorage(
+  ports: StoragePorts,
+  view: View,
+  polls: boolean,
+): Promise<StorageSeen> {
+  const { files, clock } = ports;
+  const answering = view.mount.mounted && view.mount.answering;
+  // A volume without its quorum answers, and gives no file.
+  const read = () => readRecord(files, onVolume.storage, reportSchema).catch(() => null);
+  const stored = answering && !polls ? await read() : null;
+  const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
+  const brick = await ports.brick.report();
+  // A report may be older than this copy. So only a question of its own proves it complete.
+  const known = isRecent && (brick?.complete !== false || !isHolder(stored, view)) ? stored : null;
+  const report = known ?? (await askGlusterd(ports, answering));
+  if (report === null) {
+    return {
+      health: 'absent',
+      allRun: false,
+      whole: false,
+      isIdle: false,
+      volume: null,
+      copies: null,
+      lacking: 0,
+      rejected: [],
+      unwritten: null,
+    };
+  }
+  const tells = known === null && polls && answering;
+  // Agents of earlier releases take anything but a positive number for "complete".
+  const told = JSON.stringify({ ...report, healPending: report.healPending ?? 1 });
+  const write = () => files.write(onVolume.storage, told, readableToAll);
+  const unwritten = tells ? await write().then(() => null, messageOf) : null;
+  const { volume, online, healPending } = report;
+  const allRun = online.length === volume.bricks.length;
+  const whole = allRun && healPending === 0;
+  const isFilled = brick?.complete === false && whole && isHolder(report, view);
+  if (isFilled) await ports.brick.markComplete();
+  // A lookup gives nothing to a copy that is down. The next poll tries it again.
+  if (answering && allRun && healPending) void ports.brick.lookUpUnhealed().catch(() => undefined);
+  const isComplete = isFilled || brick?.complete === true;
+  const health = healthOf(report, view, isComplete);
+  // The question starts a process. So a node whose copy runs leaves it to the agent that polls.
+  const rejected = known !== null && health !== 'down' ? [] : await rejectedPeers(ports.pool);
+  return {
+    // glusterd does not start the copy of a server that all others reject.
+    health: health === 'down' && answering && rejected.length > 0 ? 'rejected' : health,
+    allRun,
+    whole,
+    isIdle:
+      isComplete &&
+      volume.status === 'started' &&
+      isHolder(report, view) &&
+      !online.some(isOf(view)),
+    volume,
+    copies: tells ? { count: volume.bricks.length, online: online.length, healPending } : null,
+    // Each complete copy counts them.
+    lacking: Math.ceil((healPending ?? 0) / Math.max(1, online.length - 1)),
+    rejected,
+    unwritten,
+  };
+}
+
+async function askGlusterd(
+  { pool, clock }: StoragePorts,
+  thoroughly: boolean,
+): Promise<StorageReport | null> {
+  const volume = await pool.volume(volumeName);
+  if (volume === null) return null;
+  const online = await pool.onlineBricks(volumeName);
+  const healPending = thoroughly ? await pool.healPending(volumeName) : null;
+  return { volume, online, healPending, atMs: clock.now() };
+}
+
+const rejectedPeers = async (pool: StoragePorts['pool']): Promise<readonly Ip[]> =>
+  (await pool.peers())
+    .filter(({ state }) => state === 'rejected')
+    .map(nodeOf)
+    .filter((ip) => ip !== null);
+
+const isOf = (view: View) => {
+  const self = selfOf(view);
+  return (brick: Brick): boolean => self !== null && brick.host === hostName(self);
+};
+
+const isHolder = ({ volume }: StorageReport, view: View): boolean => volume.bricks.some(isOf(view));
+
+function healthOf(report: StorageReport, view: View, isComplete: boolean): StorageHealth {
+  // A node that does not know its own address in the list cannot tell whether it has a copy.
+  if (selfOf(view) === null) return 'absent';
+  if (!view.mount.mounted || !view.mount.answering) return 'down';
+  if (!isHolder(report, view)) return 'client';
+  if (!report.online.some(isOf(view))) return 'down';
+  return isComplete && report.healPending === 0 ? 'ok' : 'healing';
+}
+
+/** The answers of glusterd that one agent collected for all. */
+interface StorageReport {
+  readonly volume: VolumeState;
+  readonly online: readonly Brick[];
+  readonly healPending: number | null;
+  /** The clock of the agent that asked, milliseconds since the epoch. */
+  readonly atMs: number;
+}
+
+const reportSchema = recordOf<StorageReport>(() => ({
+  volume: field.object({ bricks: field.list({ host: field.text }), options: field.object() }),
+  online: field.list({ host: field.text }),
+  healPending: field.numberOrNull,
+  atMs: field.number,
+}));

@@ -1,0 +1,44 @@
+import { dirname } from 'node:path';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
+import { tuneGlusterd } from '../glusterd/glusterd-options.ts';
+
+type PreparationPorts = Pick<
+  TaskPorts,
+  'local' | 'units' | 'storageTls' | 'syncGlusterdWrites' | 'shared'
+>;
+
+/** Prepares this machine for GlusterFS. One step that fails does not stop the others. */
+export async function prepareGluster(ports: PreparationPorts): Promise<void> {
+  const { local, units, storageTls, syncGlusterdWrites } = ports;
+  const failures: string[] = [];
+  const note = (error: unknown) => void failures.push(messageOf(error));
+  // glusterd creates a brick's directory, but not the parent directory.
+  await local.directory(dirname(paths.brick), openDirectory).catch(note);
+  await syncGlusterdWrites().catch(note);
+  await storageTls
+    .facts()
+    .then((ours) => ours && storageTls.prepare())
+    .catch(note);
+  await tuneGlusterd(local, units).catch(note);
+  if (failures.length > 0) throw new Error(failures.join('; '));
+  ports.shared.isGlusterPrepared = true;
+}
+
+/** Repeats a preparation that has failed at the agent's start. */
+export const prepareStorage = (ports: PreparationPorts): Task => ({
+  name: 'prepare-storage',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  deadlineMs: 10 * minuteMs,
+  isNeeded: () => !ports.shared.isGlusterPrepared,
+  retryMs: minuteMs,
+  run: async () => void (await prepareGluster(ports)),
+  explain: failsAs(
+    'gluster-unprepared',
+    'GlusterFS is not prepared: ',
+    'remove the cause: the agent tries again every minute',
+  ),
+});

@@ -1,0 +1,42 @@
+import { seenWithinMs } from '@krillmanager/agent/cluster/peer-table';
+import { hasSettings, settingsOf } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import type { Fault } from '@krillmanager/core';
+import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+
+export const revertTasks = ({
+  checkReverts,
+  served,
+  local,
+  link,
+}: Pick<TaskPorts, 'checkReverts' | 'served' | 'local' | 'link'>): readonly Task[] => [
+  {
+    name: 'brick-stamps',
+    roles: membersOnly,
+    everyMs: minuteMs,
+    deadlineMs: 15 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && settingsOf(view).nodes.length > 1,
+    // A revert is found only if the stamps have risen since the snapshot. A node that returns may be reverted.
+    dependsOn: async () =>
+      JSON.stringify([
+        await served.rrdp(),
+        Object.values(link.seen().nodes).map((node) => node && node.seenMs < seenWithinMs),
+      ]),
+    run: async () => void (await checkReverts()),
+  },
+  {
+    name: 'outvoted-data',
+    roles: membersOnly,
+    everyMs: 10_000,
+    deadlineMs: 5 * minuteMs,
+    run: async () => ({ faults: (await local.list(paths.outvoted)).map(outvoted) }),
+  },
+];
+
+const outvoted = (name: string): Fault =>
+  fault(
+    'brick-outvoted',
+    'the other nodes were reverted, and went on while this one was down: Krill lacks the changes since their snapshot',
+    `get them back with "krillmanager restore ${paths.outvoted}/${name}" on this node, or go on without them with "krillmanager reissue". Then remove that directory`,
+  );

@@ -1,0 +1,27 @@
+import { expect, test } from '@jest/globals';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { watchSplitBrain } from './split-brain.ts';
+
+test.each([
+  [{ health: 'healing', allRun: true }, ['copies-differ']],
+  [{ health: 'healing', allRun: false }, []],
+  [{ health: 'ok', allRun: true }, []],
+])(
+  'a refused file is a fault only in a lasting heal of running bricks: %j',
+  async (storage, codes) => {
+    const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+    const watch = tryTasks(watchSplitBrain, { brick });
+    Object.assign(watch.shared.storage, storage);
+    expect((await watch.after(0)).faults).toEqual([]);
+    expect((await watch.after(15_000)).faults.map(({ code }) => code)).toEqual(codes);
+  },
+);
+
+test('a file that is refused while a link fails is no split-brain', async () => {
+  const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+  const watch = tryTasks(watchSplitBrain, { brick });
+  Object.assign(watch.shared.storage, { health: 'healing', allRun: true });
+  watch.shared.isDegraded = true;
+  await watch.after(0);
+  expect((await watch.after(15_000)).faults).toEqual([]);
+});

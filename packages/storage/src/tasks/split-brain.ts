@@ -1,0 +1,31 @@
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { count, fault, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+
+/** Looks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
+export const watchSplitBrain = ({
+  brick,
+  shared,
+  say,
+}: Pick<TaskPorts, 'brick' | 'shared' | 'say'>): Task => ({
+  name: 'split-brain',
+  roles: membersOnly,
+  // Without its quorum, the volume refuses sound files, too.
+  isNeeded: () =>
+    shared.storage.health === 'healing' && shared.storage.allRun && !shared.isDegraded,
+  // Most heals are over by then.
+  firstAfterMs: minuteMs / 4,
+  everyMs: minuteMs / 4,
+  deadlineMs: 15 * minuteMs,
+  run: async () => {
+    for (const path of await brick.removeWithoutGfid()) {
+      say(`removed ${path} from the brick: it was empty, and had no GFID`);
+    }
+    const files = await brick.findSplitBrains();
+    if (files.length === 0) return {};
+    const what = `the volume has ${count(files.length, 'file')} in split-brain, such as ${files[0]}`;
+    const todo =
+      'wait for the repair by the agent. If it stays so, see "krillmanager compare-copies"';
+    return { faults: [fault('copies-differ', what, todo)] };
+  },
+});

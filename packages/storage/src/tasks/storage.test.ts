@@ -1,0 +1,278 @@
+import { expect, jest, test } from '@jest/globals';
+import { hostName, parseIp } from '@krillmanager/core';
+import type { NodePorts } from '../../../agent/src/reconcile/node-ports.ts';
+import type { View } from '../../../agent/src/reconcile/view.ts';
+import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { storagePollMs } from './poll-storage.ts';
+import { storageTasks } from './storage.ts';
+
+const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;
+const lookUpUnhealed = jest.fn(async () => undefined);
+const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
+
+function storageWatch({ volume: files, ...ports }: NodePorts) {
+  let isPoller = false;
+  const tried = tryTasks(storageTasks, { ...ports, files, link: { polls: () => isPoller } });
+  const lookAs = (view: View, polls: boolean) => {
+    isPoller = polls;
+    return tried.look(view);
+  };
+  return Object.assign(tried, { lookAs });
+}
+
+const settled = () => new Promise((resolve) => setImmediate(resolve));
+
+test('glusterd gets no new question before it has answered the last one', async () => {
+  let now = 1_000_000;
+  const asked: (() => void)[] = [];
+  const answer = () => new Promise<null>((resolve) => asked.push(() => resolve(null)));
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: { volume: answer },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  for (let look = 0; look < 10; look += 1) {
+    watch.lookAs(view, true);
+    await settled();
+    now += storagePollMs;
+  }
+  expect(asked).toHaveLength(1);
+  asked[0]?.();
+  await settled();
+  watch.lookAs(view, true);
+  await settled();
+  expect(asked).toHaveLength(2);
+});
+
+test('a copy counts as down after two failed questions, not after one', async () => {
+  let now = 1_000_000;
+  let fails = false;
+  const volume = async () => {
+    if (fails) throw new Error('Another transaction is in progress');
+    return null;
+  };
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: { volume },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const seen: string[] = [];
+  for (fails of [false, true, true, false, true]) {
+    watch.lookAs(view, true);
+    await settled();
+    seen.push(watch.shared.storage.health);
+    now += storagePollMs;
+  }
+  expect(seen).toEqual(['absent', 'absent', 'down', 'absent', 'absent']);
+});
+
+test('a node that has just joined is not called without a copy for long', async () => {
+  const self = parseIp('10.55.0.1');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  let now = 1_000_000;
+  const report = {
+    volume: { status: 'started', bricks, options: {} },
+    online: bricks,
+    healPending: 0,
+  };
+  const read = async () => JSON.stringify({ ...report, atMs: now });
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: { peers: async () => [] },
+    volume: { read },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const seen: string[] = [];
+  for (const settings of [null, { nodes: [self] }]) {
+    const mount = { mounted: true, answering: true, sinceMs: 0 };
+    watch.lookAs({ mount, addresses: [self], memory: { settings } } as unknown as View, false);
+    await settled();
+    seen.push(watch.shared.storage.health);
+    now += storagePollMs / 6;
+  }
+  expect(seen).toEqual(['absent', 'ok']);
+});
+
+test('a full volume is reported, and its copies still count as up', async () => {
+  const self = parseIp('10.55.0.1');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  let now = 1_000_000;
+  let full = false;
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => bricks,
+      healPending: async () => 0,
+      peers: async () => [],
+    },
+    volume: { write: async () => (full ? Promise.reject(new Error('ENOSPC')) : undefined) },
+  } as unknown as NodePorts;
+  const mounted = {
+    mount: { mounted: true, answering: true, sinceMs: 0 },
+    addresses: [self],
+    memory: { settings: { nodes: [self] } },
+  } as unknown as View;
+  const watch = storageWatch(ports);
+  const seen: unknown[] = [];
+  for (full of [false, true, true, true, false]) {
+    watch.lookAs(mounted, true);
+    await settled();
+    seen.push([watch.shared.storage.health, problemIn(watch)]);
+    now += storagePollMs;
+  }
+  const problem = expect.stringMatching(
+    /^the volume takes no writes: ENOSPC; .*\[volume-no-writes\]$/,
+  );
+  expect(seen).toEqual([null, null, problem, problem, null].map((told) => ['ok', told]));
+});
+
+test.each([
+  ['runs', 2, 'ok'],
+  ['is not seen by glusterd', 1, 'rejected'],
+])('a server that GlusterFS rejects is told, if its copy %s', async (_what, running, health) => {
+  const nodes = [parseIp('10.55.0.1'), parseIp('10.55.0.2')] as const;
+  const [other, self] = nodes;
+  const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
+  const ports = {
+    brick,
+    clock: { now: () => 1_000_000 },
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => bricks.slice(0, running),
+      healPending: async () => 0,
+      peers: async () => [{ state: 'rejected', hosts: [hostName(other), other] }],
+    },
+    volume: { write: async () => undefined },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const mount = { mounted: true, answering: true, sinceMs: 0 };
+  watch.lookAs(
+    { mount, addresses: [self], memory: { settings: { nodes } } } as unknown as View,
+    true,
+  );
+  await settled();
+  expect(watch.shared.storage.health).toBe(health);
+  expect(problemIn(watch)).toContain(
+    'here and on 10.55.0.1 reject each other; run "krillmanager init"',
+  );
+});
+
+test('a node whose copy runs asks no glusterd while another agent polls', async () => {
+  const self = parseIp('10.55.0.2');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  const report = {
+    volume: { bricks, options: {} },
+    online: bricks,
+    healPending: 0,
+    atMs: 1_000_000,
+  };
+  const ports = {
+    brick,
+    clock: { now: () => report.atMs },
+    pool: {},
+    volume: { read: async () => JSON.stringify(report) },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const mount = { mounted: true, answering: true, sinceMs: 0 };
+  const memory = { settings: { nodes: [self] } };
+  watch.lookAs({ mount, addresses: [self], memory } as unknown as View, false);
+  await settled();
+  expect([watch.shared.storage.health, problemIn(watch)]).toEqual(['ok', null]);
+});
+
+test('a copy that is being filled is noted, with what it lacks', async () => {
+  const self = parseIp('10.55.0.2');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  let now = 1_000_000;
+  let healPending = 12;
+  const report = { volume: { bricks, options: {} }, online: bricks };
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: {},
+    volume: { read: async () => JSON.stringify({ ...report, healPending, atMs: now }) },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const mount = { mounted: true, answering: true, sinceMs: 0 };
+  const view = { mount, addresses: [self], memory: { settings: { nodes: [self] } } };
+  const notes: unknown[] = [];
+  for (healPending of [12, 0]) {
+    watch.lookAs(view as unknown as View, false);
+    await settled();
+    notes.push(watch.notes[0] ?? null);
+    now += storagePollMs;
+  }
+  expect(notes).toEqual(['a brick is healing: 12 known files to go', null]);
+  expect(lookUpUnhealed).toHaveBeenCalledTimes(1);
+});
+
+test.each([
+  ['all bricks run, and nothing is left', 2, 0, true],
+  ['another brick is down', 1, 0, false],
+  ['a brick does not say what it lacks', 2, null, false],
+])(
+  'a new copy and an older report that all is well: %s',
+  async (_what, running, healPending, isMarked) => {
+    const nodes = [parseIp('10.55.0.1'), parseIp('10.55.0.2')] as const;
+    const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
+    const volume = { bricks, options: {} };
+    let complete = false;
+    const ports = {
+      brick: {
+        lookUpUnhealed,
+        report: async () => ({ complete }),
+        markComplete: async () => (complete = true),
+      },
+      clock: { now: () => 0 },
+      pool: {
+        volume: async () => volume,
+        onlineBricks: async () => bricks.slice(0, running),
+        healPending: async () => healPending,
+        peers: async () => [],
+      },
+      volume: {
+        read: async () => JSON.stringify({ volume, online: bricks, healPending: 0, atMs: 0 }),
+      },
+    } as unknown as NodePorts;
+    const watch = storageWatch(ports);
+    const mount = { mounted: true, answering: true };
+    await watch.lookAs(
+      { mount, addresses: [nodes[0]], memory: { settings: { nodes } } } as unknown as View,
+      false,
+    );
+    expect([complete, watch.shared.storage.health]).toEqual([
+      isMarked,
+      isMarked ? 'ok' : 'healing',
+    ]);
+  },
+);
+
+test('a copy that does not run is noticed while the volume lacks its quorum', async () => {
+  const self = parseIp('10.55.0.1');
+  const bricks = [{ host: hostName(self), path: '/brick' }];
+  const ports = {
+    brick,
+    clock: { now: () => 1_000_000 },
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => [],
+      healPending: async () => null,
+      peers: async () => [],
+    },
+    volume: { read: () => Promise.reject(new Error('ENOTCONN')) },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const mount = { mounted: true, answering: true, sinceMs: 0 };
+  await watch.lookAs(
+    { mount, memory: { settings: { nodes: [self] } }, addresses: [self] } as never,
+    false,
+  );
+  await settled();
+  expect(watch.shared.storage).toMatchObject({ health: 'down', isIdle: true });
+});

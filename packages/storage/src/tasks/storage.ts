@@ -1,0 +1,103 @@
+import { volumeFault } from '@krillmanager/agent/reconcile/explain-error';
+import type { View } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import {
+  count,
+  type Fault,
+  fault,
+  healingNote,
+  type Ip,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import type { StoragePorts } from './poll-storage.ts';
+import { pollStorage, storagePollMs } from './poll-storage.ts';
+
+const rejection = (peers: readonly Ip[]): Fault =>
+  fault(
+    'peer-rejected',
+    `GlusterFS here and on ${peers.join(', ')} reject each other`,
+    'run "krillmanager init" on a manager, or see "From Debian 12 to 13" in the manual if you upgrade Debian',
+  );
+
+const noWrites = (failure: string): Fault =>
+  volumeFault(failure) ??
+  fault(
+    'volume-no-writes',
+    `the volume takes no writes: ${failure}`,
+    'see whether most bricks are up, and whether their disks have free space',
+  );
+
+const healingText = (entries: number): string =>
+  `${healingNote}: ${count(entries, 'known file')} to go`;
+
+/** While there is a fault, the agent asks more often. */
+const faultyMs = storagePollMs / 6;
+
+/** Polls the state of the volume. */
+export function storageTasks(
+  ports: StoragePorts & Pick<TaskPorts, 'link' | 'shared' | 'say'>,
+): readonly Task[] {
+  const { link, shared, say } = ports;
+  let isSettled = false;
+  let wasUnwritten = false;
+  let admitted: readonly string[] = [];
+
+  const poll: Task = {
+    name: 'storage',
+    roles: membersOnly,
+    everyMs: () => (isSettled ? storagePollMs : faultyMs),
+    deadlineMs: 15 * minuteMs,
+    retryMs: faultyMs,
+    run: async (view) => {
+      const seen = await pollStorage(ports, view, link.polls(view));
+      const { health, copies, isIdle, allRun, volume, unwritten, rejected } = seen;
+      if (health !== shared.storage.health) say(`storage: ${health}`);
+      shared.storage = { health, copies, isIdle, allRun, copyCount: volume?.bricks.length };
+      admitted = volume?.options['auth.allow']?.split(',') ?? [];
+      isSettled = seen.whole && (health === 'ok' || health === 'client');
+      const faults = [
+        // A single failed write may have waited for a server that just died.
+        ...(unwritten !== null && wasUnwritten ? [noWrites(unwritten)] : []),
+        ...(rejected.length > 0 ? [rejection(rejected)] : []),
+      ];
+      wasUnwritten = unwritten !== null;
+      return { faults, notes: health === 'healing' ? [healingText(seen.lacking)] : [] };
+    },
+    explain: ({ times }) => {
+      // If glusterd is busy once, the brick does not count as down. After that, `copy-down` tells it.
+      const health = times > 1 ? 'down' : shared.storage.health;
+      shared.storage = { ...shared.storage, health, copies: null, isIdle: false };
+      return {};
+    },
+  };
+
+  const checkAdmitted: Task = {
+    name: 'admitted',
+    roles: membersOnly,
+    everyMs: 0,
+    deadlineMs: minuteMs,
+    run: async (view) => ({ faults: unfinishedInit(view, admitted) }),
+  };
+  return [poll, checkAdmitted];
+}
+
+/**
+ * The first step of `init` admits a new server to the volume, and its last one shuts a removed one out.
+ * glusterd's answer may be half a minute old, so the record on the volume has to agree.
+ */
+function unfinishedInit({ volume }: View, admitted: readonly string[]): readonly Fault[] {
+  const nodes = volume?.settings?.nodes;
+  const others = (volume?.admitted ?? []).filter(
+    (ip) => admitted.includes(ip) && !nodes?.includes(ip),
+  );
+  if (nodes === undefined || others.length === 0) return [];
+  return [
+    fault(
+      'init-unfinished',
+      `an "init" has begun to add or remove ${others.join(', ')}, and has not finished`,
+      'unless it still runs, run the same command again. Without a list, "krillmanager init" removes them',
+    ),
+  ];
+}

@@ -1,0 +1,71 @@
+import { stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { messageOf, type VolumeFiles } from '@krillmanager/core';
+import {
+  confinedFiles,
+  type HeldLock,
+  type LockHolder,
+  lockFile,
+  partsOf,
+} from '@krillmanager/host';
+import { parseLine, type VolumeReply, type VolumeRequest } from './volume-child.ts';
+
+export interface VolumeChildOptions {
+  /** Refuses every request while nothing is mounted at the root. */
+  readonly mounted: boolean;
+}
+
+/**
+ * The main function of the process that accesses the volume. Standard input has one request a line,
+ * and standard output one reply a line. The process ends when its input ends. Its first line shows
+ * that it has started. This process may hang, so that its parent does not.
+ */
+export async function runVolumeChild(root: string, { mounted }: VolumeChildOptions): Promise<void> {
+  const volume = { files: confinedFiles(root), locks: new Map<string, HeldLock>(), root, mounted };
+  say({ value: null });
+  for await (const line of createInterface({ input: process.stdin })) {
+    const request = parseLine<VolumeRequest>(line);
+    // The parent was killed while it wrote, so no process waits for the reply.
+    if (request === null) return;
+    say(await answer(volume, request));
+  }
+}
+
+const say = (reply: VolumeReply): void => void process.stdout.write(`${JSON.stringify(reply)}\n`);
+
+interface Volume extends VolumeChildOptions {
+  readonly files: VolumeFiles;
+  /** By path. Node would close a file without a reference, which would free its lock. */
+  readonly locks: Map<string, HeldLock>;
+  readonly root: string;
+}
+
+async function answer(volume: Volume, { op, args }: VolumeRequest): Promise<VolumeReply> {
+  try {
+    if (volume.mounted) await assertMounted(volume.root);
+    const [path, holder] = args;
+    if (op === 'lock') return { value: await take(volume, path, holder as LockHolder) };
+    return { value: await Reflect.apply(volume.files[op], volume.files, args) };
+  } catch (error) {
+    return { failed: messageOf(error) };
+  }
+}
+
+/** The lock is held until this process ends. The parent ends it. */
+async function take({ root, locks }: Volume, path: string, holder: LockHolder) {
+  await locks
+    .get(path)
+    ?.release()
+    .catch(() => undefined);
+  locks.delete(path);
+  const attempt = await lockFile(join(root, ...partsOf(path)), holder).tryLock();
+  if (!attempt.held) return attempt;
+  locks.set(path, attempt);
+  return null;
+}
+
+async function assertMounted(root: string): Promise<void> {
+  const [itself, above] = await Promise.all([stat(root), stat(dirname(root))]);
+  if (itself.dev === above.dev) throw new Error(`no volume is mounted at ${root}`);
+}

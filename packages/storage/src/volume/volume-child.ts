@@ -1,0 +1,96 @@
+import { spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import { UserError, type VolumeFiles } from '@krillmanager/core';
+import { type Argv, within } from '@krillmanager/host';
+
+/**
+ * One line of JSON to the child. The first argument is a path below the volume's root. The child
+ * holds a lock until it ends. If the lock is requested again, the child releases it and takes it
+ * again. The reply is null if the child has the lock.
+ */
+export interface VolumeRequest {
+  readonly op: keyof VolumeFiles | 'lock';
+  readonly args: readonly [path: string, ...unknown[]];
+}
+
+/** One line of JSON from the child: one after its start, then one for each request, in order. */
+export type VolumeReply = { readonly value?: unknown } | { readonly failed: string };
+
+/** Null if the writer was killed before the end of the line. readline returns such a line too. */
+export function parseLine<T>(line: string): T | null {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return null;
+  }
+}
+
+/** For a very busy machine. It does not depend on the volume. */
+const startDeadlineMs = 30_000;
+
+export type VolumeChild = ReturnType<typeof startVolumeChild>;
+
+/** The parent's side of the child process that accesses the volume. */
+export function startVolumeChild([program, ...rest]: Argv) {
+  // The child gets its own session, because an interrupt at the terminal must not end it. The
+  // parent may still need it then.
+  const child = spawn(program, rest, {
+    cwd: '/',
+    stdio: ['pipe', 'pipe', 'inherit'],
+    detached: true,
+  });
+  const waiting: ((reply: VolumeReply) => void)[] = [];
+  /** Why it no longer answers. */
+  let over: VolumeReply | null = null;
+
+  const end = (because: string): void => {
+    over ??= { failed: because };
+    for (const give of waiting.splice(0)) give(over);
+  };
+  /** If it hangs in the kernel, it ends only when the kernel allows that. */
+  const kill = (because: string): void => {
+    child.kill('SIGKILL');
+    end(because);
+  };
+  /** The next reply that has no reader yet. */
+  const nextReply = () => new Promise<VolumeReply>((resolve) => waiting.push(resolve));
+
+  const started = nextReply();
+  const ended = new Promise<void>((resolve) => {
+    child.once('exit', (code, signal) => resolve(end(`it exited (${signal ?? code})`)));
+    child.once('error', (error) => resolve(end(error.message)));
+  });
+  child.stdin.on('error', () => undefined);
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    const reply = parseLine<VolumeReply>(line);
+    if (reply === null) kill('it broke off in the middle of a reply');
+    else waiting.shift()?.(reply);
+  });
+  // The parent may end before the child does.
+  child.unref();
+  for (const stream of child.stdio) (stream as Socket | null)?.unref();
+
+  return {
+    kill,
+    /** Resolves when the process has ended; never rejects. */
+    ended,
+    isAlive: (): boolean => over === null,
+    /**
+     * The child's reply; a failure if the child ends first, and null if there is no reply in time.
+     * @param deadlineMs counted from when the child accepts requests
+     */
+    ask: async (request: VolumeRequest, deadlineMs: number): Promise<VolumeReply | null> => {
+      await within(startDeadlineMs, started);
+      if (over !== null) return over;
+      const reply = nextReply();
+      child.stdin.write(`${JSON.stringify(request)}\n`);
+      return await within(deadlineMs, reply);
+    },
+  };
+}
+
+export const unanswered = (root: string, { op, args }: VolumeRequest, why: string): UserError =>
+  new UserError(`cannot ${op} "${args[0]}" on the volume at ${root}: ${why}`, {
+    hint: 'see "krillmanager status" for the state of the volume and its servers',
+  });

@@ -1,0 +1,100 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { UserError } from '@krillmanager/core';
+import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
+import { startVolumeChild, unanswered, type VolumeChild } from './volume-child.ts';
+import type { VolumeFilesOptions } from './volume-files.ts';
+
+const lockDeadlineMs = 15_000;
+const retryEveryMs = 100;
+/** Taking both files again costs calls on the volume. No brick restarts twice within this time. */
+const usualFreshMs = 5000;
+
+export interface HeldVolumeLock extends HeldLock {
+  /** Takes the lock again. @throws UserError if it was lost, or cannot be taken any more */
+  renew(): Promise<void>;
+}
+
+export interface VolumeLock {
+  tryLock(): Promise<HeldVolumeLock | RefusedLock>;
+}
+
+/**
+ * A lock between the hosts of the cluster. It consists of two files on the volume, held by a child
+ * process that ends with this one. GlusterFS frees the lock of a host that is cut off after some
+ * seconds, and a restarted brick forgets its locks. So the holder takes one file again while it
+ * holds the other (docs/adr/0003).
+ * @param freshMs how long a lock need not be taken again
+ */
+export const volumeLock = (
+  options: VolumeFilesOptions,
+  path: string,
+  holder: LockHolder,
+  freshMs: number = usualFreshMs,
+): VolumeLock => ({
+  tryLock: async () => {
+    const keeper = startVolumeChild(options.child);
+    const files = [path, `${path}-b`];
+    const take = asker(keeper, options, holder);
+    try {
+      for (const file of files) {
+        const refused = await take(file);
+        if (refused === null) continue;
+        keeper.kill('not needed any more');
+        return refused;
+      }
+    } catch (error) {
+      keeper.kill('it failed');
+      throw error;
+    }
+    return {
+      held: true,
+      renew: renewer(keeper, take, files, { ...options, freshMs }),
+      release: async () => keeper.kill('released'),
+    };
+  },
+});
+
+type Take = (file: string) => Promise<RefusedLock | null>;
+
+/** Null if this process now holds the file. */
+function asker(
+  keeper: VolumeChild,
+  { root, deadlineMs = lockDeadlineMs }: VolumeFilesOptions,
+  holder: LockHolder,
+): Take {
+  return async (path) => {
+    const request = { op: 'lock', args: [path, holder] } as const;
+    const reply = await keeper.ask(request, deadlineMs);
+    if (reply === null) throw unanswered(root, request, `no answer within ${deadlineMs / 1000} s`);
+    if ('failed' in reply) throw unanswered(root, request, reply.failed);
+    return reply.value as RefusedLock | null;
+  };
+}
+
+function renewer(
+  keeper: VolumeChild,
+  take: Take,
+  files: readonly string[],
+  { deadlineMs = lockDeadlineMs, freshMs }: VolumeFilesOptions & { readonly freshMs: number },
+): () => Promise<void> {
+  let renewedAt = performance.now();
+  return async () => {
+    if (!keeper.isAlive()) throw lost('the process that held it exited');
+    const startedAt = performance.now();
+    if (startedAt - renewedAt < freshMs) return;
+    for (const file of files) {
+      // A contender may hold one file for a moment, until it fails at the other one.
+      for (let other = await take(file); other !== null; other = await take(file)) {
+        const who = other.holder === null ? 'another' : `"${other.holder.command}"`;
+        if (performance.now() - startedAt > deadlineMs) throw lost(`${who} has taken it`);
+        await pause(retryEveryMs);
+      }
+    }
+    renewedAt = performance.now();
+  };
+}
+
+const lost = (why: string): UserError =>
+  new UserError(`the lock on the volume was lost: ${why}`, {
+    hint: 'run the same command again: it checks the cluster and does what is left',
+  });

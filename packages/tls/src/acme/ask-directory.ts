@@ -1,0 +1,56 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { Agent } from 'node:https';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { messageOf, type ProxySettings, proxyEnvironment } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
+import { knownAuthorities } from '../certificates/judge-as-client.ts';
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly text: string;
+}
+
+export type Ask = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: object) => Promise<Answer>;
+
+const deadlineMs = 30_000;
+
+/** Requests to an ACME directory. @param authority PEM of the only one to trust; null: the usual */
+export function askDirectory(authority: string | null, proxy: ProxySettings): Ask {
+  const agent = proxy.url !== undefined && new Agent({ proxyEnv: proxyEnvironment(proxy) });
+  let trust: Promise<SecureContext> | undefined;
+  return async (method, url, body) => {
+    trust ??=
+      authority === null
+        ? knownAuthorities()
+        : Promise.resolve(createSecureContext({ ca: authority }));
+    return send(method, url, { secureContext: await trust, agent }, body);
+  };
+}
+
+async function send(
+  method: string,
+  url: string,
+  way: { readonly secureContext: SecureContext; readonly agent: Agent | false },
+  body?: object,
+): Promise<Answer> {
+  const headers = {
+    'user-agent': 'krillmanager',
+    ...(body && { 'content-type': 'application/jose+json' }),
+  };
+  try {
+    const question = { method, headers, ...way, withinMs: deadlineMs };
+    const answer = await askHttp(url, { ...question, ...(body && { body: JSON.stringify(body) }) });
+    return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
+  } catch (cause) {
+    throw new Error(`${new URL(url).host} does not answer: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** When a server wants the next request (RFC 9110, 10.2.3), milliseconds since the epoch; or null. */
+export function retryAfter({ headers }: Pick<Answer, 'headers'>, nowMs: number): number | null {
+  const text = headers['retry-after'];
+  if (text === undefined) return null;
+  const atMs = /^\d+$/.test(text) ? nowMs + Number(text) * 1000 : Date.parse(text);
+  return Number.isNaN(atMs) ? null : atMs;
+}

@@ -1,0 +1,85 @@
+import dns, { Resolver } from 'node:dns/promises';
+import { agentUnit, UserError, waitAWhile } from '@krillmanager/core';
+import { errorCode, runCommand, systemClock, unitEnvironment } from '@krillmanager/host';
+
+const hookMs = 120_000;
+const visibleMs = 120_000;
+const askEveryMs = 2000;
+
+export interface DnsHook {
+  readonly program: string;
+  /** A fixed wait instead of the questions to the zone's servers. */
+  readonly waitSeconds?: number | undefined;
+  readonly followsCname: boolean;
+  /** Variables beside those of the agent. */
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/**
+ * Sets a TXT record while the work runs. The operator's program gets the same arguments as from the
+ * "exec" provider of lego: `present` or `cleanup`, the name, the value.
+ */
+export async function withDnsRecord<T>(
+  { program, waitSeconds, followsCname, environment: more }: DnsHook,
+  { name: asked, value }: { readonly name: string; readonly value: string },
+  work: () => Promise<T>,
+): Promise<T> {
+  const name = followsCname ? await followCnames(asked) : asked;
+  // The agent renews. A hook that works in `init` must not depend on the operator's shell.
+  const environment = { ...(await unitEnvironment(agentUnit)), ...more };
+  const options = { deadlineMs: hookMs, environment, isolated: true };
+  const call = (action: string) => runCommand([program, action, `${name}.`, value], options);
+  await call('present');
+  try {
+    if (waitSeconds === undefined) await untilVisible(name, value);
+    else await systemClock.sleep(waitSeconds * 1000);
+    return await work();
+  } finally {
+    // A record that stays does no harm.
+    await call('cleanup').catch(() => undefined);
+  }
+}
+
+const mostCnames = 20;
+
+/** @throws UserError if the DNS does not answer, because the record would be set in a wrong zone */
+async function followCnames(first: string): Promise<string> {
+  let name = first;
+  for (let followed = 0; followed < mostCnames; followed += 1) {
+    const [next] = await dns.resolveCname(name).catch((cause: unknown) => {
+      if (['ENODATA', 'ENOTFOUND'].includes(errorCode(cause) ?? '')) return [];
+      throw new UserError(`the DNS does not say whether ${name} is a CNAME: ${errorCode(cause)}`);
+    });
+    if (next === undefined) return name;
+    name = next;
+  }
+  throw new UserError(`the CNAMEs of ${first} form a loop`);
+}
+
+/**
+ * Waits until the zone's own servers have the record. Other servers would remember that it is
+ * missing. If this cannot be seen here, the certificate authority decides.
+ */
+async function untilVisible(name: string, value: string): Promise<void> {
+  const servers = await serversOf(name);
+  const isVisible = async (server: string): Promise<boolean> => {
+    const resolver = new Resolver({ timeout: askEveryMs, tries: 1 });
+    resolver.setServers([server]);
+    const records = await resolver.resolveTxt(name).catch(() => []);
+    return records.some((record) => record.join('') === value);
+  };
+  const isEverywhere = async () => (await Promise.all(servers.map(isVisible))).every(Boolean);
+  await waitAWhile(isEverywhere, { clock: systemClock, withinMs: visibleMs, everyMs: askEveryMs });
+}
+
+/** The addresses of the name servers of the closest zone; empty if there is no answer. */
+async function serversOf(name: string): Promise<readonly string[]> {
+  // The target of a CNAME may be a zone of its own.
+  const labels = name.split('.').slice(Number(name.startsWith('_acme-challenge.')));
+  for (; labels.length > 1; labels.shift()) {
+    const names = await dns.resolveNs(labels.join('.')).catch(() => []);
+    const found = await Promise.all(names.map((each) => dns.resolve4(each).catch(() => [])));
+    if (found.length > 0) return found.flat();
+  }
+  return [];
+}

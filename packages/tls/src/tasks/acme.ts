@@ -1,0 +1,85 @@
+import { volumeFault } from '@krillmanager/agent/reconcile/explain-error';
+import { publishedSettings, type View } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import { allRoles, type Fault, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
+import type { Findings, Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
+import { readAcmeState } from '../acme/acme-state.ts';
+import { describeFailure, NotReady, tryNow } from '../acme/order-certificate.ts';
+
+type OrderPorts = Pick<
+  TaskPorts,
+  'files' | 'obtainCertificate' | 'resolve' | 'monotonicMs' | 'link' | 'shared' | 'say'
+>;
+
+const everyMs = 30_000;
+/** Before the first certificate. A look asks all nodes, so it must not follow each call of `status`. */
+const firstMs = 5000;
+
+const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
+
+/** An authority limits failed orders, and some names have other addresses at each question. */
+const mostMoves = 4;
+
+/**
+ * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
+ * @returns whether a name has an address that it did not have at an earlier call
+ */
+export function namesWatch(resolve: OrderPorts['resolve']) {
+  let known: ReadonlySet<string> | null = null;
+  let moves = 0;
+  return async (names: readonly string[]): Promise<boolean> => {
+    const answers = [...new Set(names)].map(async (name) =>
+      (await resolve(name).catch(() => [])).map((address) => `${name} ${address}`),
+    );
+    const found = new Set((await Promise.all(answers)).flat());
+    const isNew = known !== null && !found.isSubsetOf(known);
+    known = found.union(known ?? found);
+    moves += Number(isNew);
+    return isNew && moves <= mostMoves;
+  };
+}
+
+/** The leader renews the ACME certificate. Every agent shows when that is due. */
+export function acmeTasks(ports: OrderPorts): readonly Task[] {
+  const { files, obtainCertificate, monotonicMs, link, shared, say } = ports;
+  const hasMoved = namesWatch(ports.resolve);
+  let notReadySinceMs: number | null = null;
+  const common = {
+    roles: allRoles,
+    // A new certificate may come from `init`, and operators want to see when it is renewed.
+    everyMs: () => (shared.renewAtMs === null ? firstMs : everyMs),
+    isNeeded: (view: View) => publishedSettings(view)?.tls.mode === 'acme',
+  };
+
+  const order = async (view: View): Promise<Findings> => {
+    // With a wrong clock, a certificate seems due or invalid.
+    if (!link.sharesTime(view)) return {};
+    const nowMs = monotonicMs();
+    const names = Object.values(publishedSettings(view)?.domains ?? {});
+    const atOnce = (await readAcmeState(files)).failure !== undefined && (await hasMoved(names));
+    try {
+      const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
+      const end = await obtainCertificate({ say: () => undefined, waitedMs, atOnce });
+      if (end === 'issued') say('renewed: certificate from the ACME server');
+      notReadySinceMs = null;
+    } catch (error) {
+      notReadySinceMs = error instanceof NotReady ? (notReadySinceMs ?? nowMs) : null;
+      // A failed order is on the volume, with the time of its retry.
+      if (notReadySinceMs !== null || !(await readAcmeState(files)).failure)
+        return { faults: [volumeFault(error) ?? notIssued(messageOf(error))] };
+    }
+    const { failure } = await readAcmeState(files);
+    return failure === undefined ? {} : { faults: [notIssued(describeFailure(failure))] };
+  };
+
+  const readRenewal = async (): Promise<undefined> => {
+    const { failure, issued } = await readAcmeState(files);
+    shared.renewAtMs = failure?.againMs ?? issued?.renewAtMs ?? null;
+  };
+  const explain = failsAs('certificate-not-issued', '', tryNow);
+  return [
+    { ...common, name: 'acme', onlyLeader: true, deadlineMs: 2 * hourMs, run: order, explain },
+    { ...common, name: 'acme-renewal', deadlineMs: 5 * minuteMs, run: readRenewal },
+  ];
+}

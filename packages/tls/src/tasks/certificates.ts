@@ -1,0 +1,123 @@
+import { publishedSettings } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import {
+  allRoles,
+  type ClusterSettings,
+  certificateDays,
+  isLasting,
+  issueCertificate,
+  issueKrillCertificate,
+  minuteMs,
+  onVolume,
+  readSettings,
+  renewAuthority,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
+
+type RenewerPorts = RenewalPorts & Pick<TaskPorts, 'volumeLock' | 'link' | 'say'>;
+
+/** Renews the certificates of the cluster's own TLS CA. */
+export function renewCertificates(ports: RenewerPorts): Task {
+  const { files, volumeLock, link, say } = ports;
+  const findDue = async (): Promise<readonly Renewal[]> => {
+    const settings = await readSettings(files);
+    return settings === null ? [] : dueRenewals(settings, ports);
+  };
+  return {
+    name: 'certificates',
+    roles: allRoles,
+    everyMs: 30_000,
+    deadlineMs: 5 * minuteMs,
+    onlyLeader: true,
+    isNeeded: (view) => publishedSettings(view) !== null,
+    retryMs: 30_000,
+    run: async (view) => {
+      const [first] = await findDue();
+      if (first === undefined) return;
+      // With a wrong clock, all certificates seem due, and new ones would be invalid elsewhere.
+      if (!link.sharesTime(view)) throw new Error(notOurTime(first.what));
+      // `init` issues certificates, too. If it has the lock, a later run tries.
+      const lock = await volumeLock('renewal of certificates').tryLock();
+      if (!lock.held) return;
+      try {
+        // Again, because the previous holder of the lock may have replaced them.
+        for (const { what, issue } of await findDue()) {
+          await issue();
+          say(`renewed: ${what}`);
+        }
+      } finally {
+        await lock.release();
+      }
+    },
+    explain: failsAs(
+      'certificate-not-renewed',
+      '',
+      'remove the cause: the agent tries again twice a minute',
+    ),
+  };
+}
+
+const notOurTime = (what: string): string =>
+  `${what} is due to be renewed. This waits until this server reaches most nodes and their clocks agree with its own`;
+
+type RenewalPorts = Pick<TaskPorts, 'files' | 'certificates' | 'clock' | 'isPair'>;
+
+interface Renewal {
+  readonly what: string;
+  readonly issue: () => Promise<void>;
+}
+
+/** Certificates of the cluster's own authority that expire soon or are invalid. */
+async function dueRenewals(
+  { tls, domains }: ClusterSettings,
+  ports: RenewalPorts,
+): Promise<readonly Renewal[]> {
+  const names = [...new Set(Object.values(domains))].sort();
+  const due: Renewal[] = [];
+  const { server, authority } = certificateDays;
+  if (await isDue(ports, authorityPair, authority)) {
+    due.push({ what: "the cluster's TLS CA", issue: () => renewAuthority(ports) });
+  }
+  const isPrivate = tls.mode === 'private' || (tls.mode === 'acme' && (await servesOwn(ports)));
+  if (isPrivate && (await isDue(ports, serverPair, server))) {
+    due.push({
+      what: `certificate for ${names.join(', ')}`,
+      issue: () => issueCertificate(names, ports),
+    });
+  }
+  // Krill reads its certificate only when it starts. About three years remain for a restart.
+  if (await isDue(ports, krillPair, authority)) {
+    due.push({ what: "Krill's certificate", issue: () => issueKrillCertificate(ports) });
+  }
+  return due;
+}
+
+/** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
+async function servesOwn({ files, certificates }: RenewalPorts): Promise<boolean> {
+  const served = await files.read(onVolume.certificate);
+  const authority = await files.read(onVolume.authority);
+  return served !== null && authority !== null && certificates.isSignedBy(authority, served);
+}
+
+const authorityPair = { certificate: onVolume.authority, key: onVolume.authorityKey };
+const serverPair = { certificate: onVolume.certificate, key: onVolume.certificateKey };
+const krillPair = { certificate: onVolume.krillCertificate, key: onVolume.krillKey };
+
+/**
+ * Also true for a pair that an interrupted process left incomplete, and for one of another
+ * authority, e.g. from a backup. `init` issues missing certificates.
+ */
+async function isDue(
+  { files, certificates, clock, isPair }: RenewalPorts,
+  pair: { readonly certificate: string; readonly key: string },
+  days: number,
+): Promise<boolean> {
+  const certificate = await files.read(pair.certificate);
+  const key = await files.read(pair.key);
+  if (certificate === null || key === null) return false;
+  const authority = await files.read(onVolume.authority);
+  const foreign = authority !== null && !(await certificates.isSignedBy(authority, certificate));
+  if (foreign || !isPair(certificate, key)) return true;
+  return !isLasting(await certificates.inspect(certificate), days, clock.now());
+}

@@ -1,0 +1,95 @@
+import { access } from 'node:fs/promises';
+import type { View } from '@krillmanager/agent/reconcile/view';
+import { publishedSettings } from '@krillmanager/agent/reconcile/view';
+import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
+import type { CertificateSource, ClusterSettings, PairFiles, Ports } from '@krillmanager/core';
+import { allRoles, minuteMs, onVolume, publishCertificate, UserError } from '@krillmanager/core';
+import { readGivenFile } from '@krillmanager/host';
+import type { Findings, Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
+import { compareCertificates, isPair } from '../certificates/compare-certificates.ts';
+import { readPair } from '../certificates/read-pair.ts';
+
+const refused = failsAs(
+  'certificate-files-refused',
+  '',
+  'check the files with "krillmanager config check" on this server',
+);
+
+/** Takes up the operator's own certificate after its renewal, on every node that has the files. */
+export const followOwnCertificate = ({
+  files,
+  certificates,
+  say,
+}: Pick<TaskPorts, 'files' | 'certificates' | 'say'>): Task => ({
+  name: 'own-certificate',
+  roles: allRoles,
+  everyMs: 30_000,
+  deadlineMs: 5 * minuteMs,
+  isNeeded: (view) => publishedSettings(view)?.tls.mode === 'own',
+  run: async (view) => {
+    const settings = publishedSettings(view);
+    if (settings?.tls.mode !== 'own') return {};
+    const state = await takeUpOwnFiles(settings.tls, settings, { files });
+    if (state === 'published') say('now uses the renewed certificate');
+    if (state !== 'absent') return sourceIs(view, { present: true });
+    const pem = await files.read(onVolume.certificate);
+    const endMs = pem && (await certificates.inspect(pem)).notAfterMs;
+    return sourceIs(view, {
+      present: false,
+      ...(endMs && { expiresAt: new Date(endMs).toISOString() }),
+    });
+  },
+  // Invalid files count as present.
+  explain: (failure, view) => ({ ...refused(failure), ...sourceIs(view, { present: true }) }),
+});
+
+function sourceIs(view: View, source: Omit<CertificateSource, 'file'>): Findings {
+  const tls = publishedSettings(view)?.tls;
+  return tls?.mode === 'own'
+    ? { status: { certificateSource: { file: tls.certificate, ...source } } }
+    : {};
+}
+
+type OwnFiles = 'absent' | 'kept' | 'published';
+
+/**
+ * A better pair replaces the one on the volume.
+ * @throws UserError if the files are invalid, or worse than the current certificate
+ */
+async function takeUpOwnFiles(
+  given: PairFiles,
+  { domains }: Pick<ClusterSettings, 'domains'>,
+  { files }: Pick<Ports, 'files'>,
+): Promise<OwnFiles> {
+  if (!(await isHere(given.certificate))) return 'absent';
+  const served = (await files.read(onVolume.certificate)) ?? '';
+  // If two nodes published at the same moment, the files may be from different pairs.
+  const isWhole = isPair(served, (await files.read(onVolume.certificateKey)) ?? '');
+  if (isWhole && !(await isBetter(given, served, await files.read(onVolume.authority)))) {
+    return 'kept';
+  }
+  const pair = await readPair(given, [...new Set(Object.values(domains))], served);
+  await publishCertificate(pair, { files });
+  return 'published';
+}
+
+async function isBetter(
+  { certificate: file }: PairFiles,
+  served: string,
+  authority: string | null,
+): Promise<boolean> {
+  const text = await readGivenFile('tls.certificate', file);
+  const found = compareCertificates(text, served, authority);
+  // An unreadable file is reported when the pair is checked.
+  if (typeof found === 'string') return found === 'better' || found === 'unreadable';
+  throw new UserError(
+    `tls: ${file} ${found.worse}. It is not used; "krillmanager init" on this server uses it anyway`,
+  );
+}
+
+const isHere = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  );
