@@ -118,15 +118,9 @@ importers:
 
   packages/audit:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/backup':
         specifier: workspace:*
         version: link:../backup
-      '@krillmanager/cli':
-        specifier: workspace:*
-        version: link:../cli
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -149,12 +143,6 @@ importers:
 
   packages/backup:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
-      '@krillmanager/cli':
-        specifier: workspace:*
-        version: link:../cli
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -218,6 +206,9 @@ importers:
       '@krillmanager/supervisor':
         specifier: workspace:*
         version: link:../supervisor
+      '@krillmanager/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       '@krillmanager/tls':
         specifier: workspace:*
         version: link:../tls
@@ -282,9 +273,6 @@ importers:
 
   packages/krill-data:
     dependencies:
-      '@krillmanager/backup':
-        specifier: workspace:*
-        version: link:../backup
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -310,9 +298,6 @@ importers:
 
   packages/logs:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -338,9 +323,6 @@ importers:
 
   packages/peers:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -353,9 +335,6 @@ importers:
 
   packages/storage:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -395,12 +374,12 @@ importers:
 
   packages/tasks:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
 
   packages/testkit:
     dependencies:
@@ -469,9 +448,6 @@ importers:
 
   packages/tls:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
@@ -484,9 +460,6 @@ importers:
 
   packages/trial:
     dependencies:
-      '@krillmanager/agent':
-        specifier: workspace:*
-        version: link:../agent
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core

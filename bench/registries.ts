@@ -40,9 +40,9 @@ const usual = ['10x97', '1000x7', '500x97'].map(parseSize);
 for (const size of sizes.length > 0 ? sizes : usual) {
   console.log(`${objectsOf(size)} objects, ${size.cas} CAs, ${size.roas} ROAs each`);
   await putRegistry(lab, size);
-  await wellAgain();
+  await awaitHealthy();
   await told("Krill's start", async () => `${await krillsStart(lab)} s`);
-  await wellAgain();
+  await awaitHealthy();
   await told('ROA → last node, median', () => medianOfRoas(size));
   await told('disk of a serial on a node', diskOfSerial);
   await told("Krill's host dies: answers / publishes", hostsDeath);
@@ -64,7 +64,7 @@ async function status(): Promise<{ ok: boolean; krill: { node: string | null } }
   return JSON.parse(stdout);
 }
 
-async function wellAgain(): Promise<void> {
+async function awaitHealthy(): Promise<void> {
   await eventually(status, ({ ok }) => ok, 10 * minuteMs);
   await krillAnswers(ips[0]);
 }
@@ -115,7 +115,7 @@ async function hostsDeath(): Promise<string> {
   publisher.close();
   fetcher.close();
   await lab.boot(host);
-  await wellAgain();
+  await awaitHealthy();
   return `${seconds(answers)} / ${seconds(publishes)}`;
 }
 

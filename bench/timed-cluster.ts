@@ -47,7 +47,7 @@ export async function form(release: string | null, size: Case): Promise<void> {
   await cluster.prepare(hosts, JSON.stringify(configuration));
   await cluster.init();
   if (isLarge) await putRegistry(lab, size);
-  await cluster.wellAgain('h1', patient.deadlineMs);
+  await cluster.awaitHealthy('h1', patient.deadlineMs);
   await cluster.trust('h1');
   // A round trip passes the links of two hosts.
   for (const host of hosts) await lab.delay(host, size.roundTripMs / 2);

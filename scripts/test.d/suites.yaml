@@ -44,7 +44,7 @@ hundred-backups:
   minutes: 3
   proves: Ten backups of a busy Krill are complete, or a hundred with `--full`. Each is read by another Krill
   paths:
-    - packages/{krill-data/src/archive,supervisor/src/export}
+    - packages/{backup/src/archive,krill-data/src/export,supervisor/src/export}
     - packages/testkit/src/proof/{lone-krill,list-backup}
     - docker/krill
 initialise:
@@ -136,13 +136,15 @@ contracts:
   minutes: 2
   proves: The contracts also hold on real dockerds, Swarms and glusterds of three hosts. So the fakes behave like the real daemons
   paths:
-    - packages/{docker,gluster,core/src/ports/containers,core/src/ports/swarm,core/src/ports/storage-pool}
+    - packages/core/src/{ports/containers,ports/storage-pool,ports/swarm}
+    - packages/{storage/src/pool,docker}
 host:
   needs: [hosts]
   minutes: 2
   proves: Mount, immutable mount point, a volume that hangs, units, watchdog, firewall and names on a real host
   paths:
-    - packages/host/src/{volume,firewall,facts,system/systemd-units,files/host-names}
+    - packages/host/src/{facts,files/confined-files,files/host-names,firewall,system/systemd-units}
+    - packages/{cli/src/open-cluster-ports,storage/src/volume}
     - templates/units
 lab:
   needs: [hosts]
@@ -155,7 +157,7 @@ locks:
   minutes: 2
   proves: Krill's supervisor runs on two of three hosts, and only one Krill at a time. Bricks restart, the supervisor is killed, its host is partitioned or frozen, and the volume hangs
   paths:
-    - packages/{supervisor,core/src/policy,host/src/volume/volume-lock}
+    - packages/{core/src/policy,storage/src/volume/volume-lock,supervisor}
 release:
   needs: [hosts]
   minutes: 2
@@ -182,9 +184,9 @@ backup:
   minutes: 3
   proves: Backups made under load are restored, validators follow with their caches, and a plain Krill is migrated, on one host
   paths:
-    - packages/{cli/src,node/src}/backup
+    - packages/{backup,tasks/src/job,cli/src/jobs}
+    - packages/{cli/src/commands/backup,krill-data/src/export,supervisor/src/export}
     - packages/{cli/src,krill-data/src}/restore
-    - packages/{krill-data/src/archive,supervisor/src/export,cli/src/commands/backup,agent/src/tasks/backups}
     - packages/krill-data/src/{layout,stored-json}
 first-roa:
   needs: [hosts, routinator]
@@ -197,8 +199,9 @@ mirror:
   minutes: 4
   proves: "A [mirror](../mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
   paths:
-    - packages/core/src/{services/mirror,plan/plan-mirror}
     - packages/cli/src/{init/mirror,init/try-origins,probe}
+    - packages/audit/src/follow/probe-self
+    - packages/core/src/{services/mirror,plan/plan-mirror}
     - packages/{krillsync/src/source,agent/src/tasks/origins}
     - templates/nginx.conf
     - packages/audit/src/follow
@@ -216,8 +219,8 @@ off-site:
   minutes: 4
   proves: Logs reach a remote once, after its absence and a power cut. A backup is copied there, encrypted, and a new server restores it. The probe finds the server healthy
   paths:
-    - packages/{node/src/logs,node/src/backup/off-site,host/src/system/rclone}
-    - packages/agent/src/tasks/{logs,off-site,self-probe}
+    - packages/backup/src/{retention/off-site,tasks/off-site}
+    - packages/{audit/src/tasks/self-probe,host/src/programs/rclone,logs}
     - docs/backup-and-restore.md
 package:
   needs: [hosts, optimised]
@@ -251,22 +254,24 @@ any-krill:
   minutes: 14
   proves: "`upgrade` changes to [the unpatched Krill](../which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
   paths:
+    - packages/storage/src/{brick/synchronous-directories,tasks/krill-writes}
+    - packages/core/src/model/krill-capabilities
     - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
-    - packages/{core/src/model/krill-capabilities,agent/src/tasks/krill-writes,host/src/brick/synchronous}
     - scripts/images.d/{choose-krill,cargo-tool}
 bad-servers:
   needs: [hosts]
   minutes: 3
   proves: "[`init` refuses](#bad-servers) servers that are not ready, and changes nothing"
   paths:
+    - packages/cli/src/{__snapshots__/bad-servers,init}
+    - packages/{agent/src/machine/node-facts,host/src/facts}
     - packages/core/src/plan/{preflight,check-addresses,check-node,check-membership}
-    - packages/{cli/src/init,cli/src/__snapshots__/bad-servers,host/src/facts,node/src/node-facts}
 broken-release:
   needs: [hosts, routinator]
   minutes: 12
   proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
   paths:
-    - packages/{cli/src/upgrade,node/src/release,core/src/plan/steps/release,agent/src/tasks/release}
+    - packages/{agent/src/tasks/release,cli/src/upgrade,core/src/plan/steps/release,docker/src/load-images,host/src/release}
     - scripts/release
 clients:
   needs: [hosts, routinator]
@@ -283,21 +288,22 @@ debian13:
   minutes: 7
   proves: A cluster of Debian 13 hosts. Every validator over both transports, a reboot and a power cut
   paths:
-    - packages/{gluster,docker/src/engine,host/src/volume/volume-mount}
+    - packages/storage/src/{pool,volume/volume-mount}
+    - packages/docker/src/engine
     - "{templates/units,scripts/release,scripts/lab-base}"
 debian-testing:
   needs: [hosts, routinator]
   minutes: 12
   proves: Three nodes with Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A failover, a power cut, and a restore
   paths:
-    - packages/{gluster,docker,node/src/release/load-images,audit/src/rpki-client}
+    - packages/{audit/src/rpki-client,storage/src/pool,docker}
     - scripts/lab-base
 drain:
   needs: [hosts, routinator]
   minutes: 3
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost
   paths:
-    - packages/core/src/{plan/plan-node,plan/check-spare,plan/steps/node,execute/observe-spare}
+    - packages/core/src/{execute/observe-drain-safety,plan/check-spare,plan/plan-node,plan/steps/node}
     - packages/{cli/src/commands/drain,agent/src/cluster/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
@@ -305,10 +311,10 @@ drill:
   minutes: 10
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
-    - packages/agent/src/{cluster,reconcile,run-agent,tasks/split-brain,tasks/healing,tasks/glusterd,tasks/docker}
-    - packages/{supervisor,host/src/brick,host/src/volume,node/src/storage,core/src/policy}
+    - packages/agent/src/{cluster,reconcile,run-agent,tasks/all-tasks,tasks/docker,tasks/swarm-state}
+    - packages/storage/src/{brick,compare,glusterd/storage-tls,job,reverts,tasks,volume}
+    - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
-    - packages/agent/src/tasks/{compare-bricks,poll-storage,storage,reverts,swarm-state,scheduler,all-tasks}
     - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
 hold:
@@ -316,64 +322,65 @@ hold:
   minutes: 7
   proves: An update that removes a whole CA is held on all nodes, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
-    - packages/{krillsync/src/checks,audit/src/review-hold,core/src/model/held-,agent/src/tasks/hold}
-    - packages/cli/src/{commands/accept,audit,roas/apply-roas,roas/served-roas}
-    - packages/{agent/src/tasks/audit,cli/src/commands/audit}
+    - packages/audit/src/{here,jobs,review-hold,run-audit,tasks/audit,tasks/hold}
+    - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas,roas/served-roas}
+    - packages/{core/src/model/held-,krillsync/src/checks}
 ipv6:
   needs: [hosts, routinator]
   minutes: 3
   proves: A cluster of hosts with no IPv4 address but loopback's. Every validator over both transports on each host. Only nodes may mount the volume
   paths:
-    - packages/{core/src/model/ip,node/src/cluster-port,agent/src/cluster/heartbeats}
-    - packages/host/src/{firewall,system/network,files/host-names,files/glusterd-options}
+    - packages/host/src/{files/host-names,firewall,network/network}
+    - packages/{agent/src/cluster/heartbeats,cli/src/open-cluster-ports,core/src/model/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
     - packages/agent/src/cluster/degraded
 killed-init:
   needs: [hosts, routinator]
   minutes: 10
   proves: "[A first `init` that is killed](#killed-init) converges to the same state when it runs again"
   paths:
+    - packages/cli/src/{commands/init,init,run}
     - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-storage}
+    - packages/agent/src/machine/machine
     - packages/core/src/plan/steps/{cluster,join,krill,volume}
     - packages/supervisor/src/{guard,initialise}
-    - packages/{cli/src/run,cli/src/init,cli/src/commands/init,node/src/machine}
 monitoring:
   needs: [hosts, routinator]
   minutes: 6
   proves: A real Prometheus finds the nodes. Persistent faults raise their alerts. Those that the cluster repairs raise no critical one. Every panel of the dashboard has data. `--full` has the alerts' real waits, more faults, and a quiet hour
   paths:
+    - packages/{core/src/model/fault-codes,krillsync/src/daemon}
     - packages/agent/src/{api/metrics,status}
     - packages/core/src/model/{cluster-faults,fold-faults}
     - docs/monitoring/{alerts.yml,dashboard.json}
-    - packages/{node/src/metrics-text,core/src/model/fault-codes,krillsync/src/daemon}
 nodes:
   needs: [hosts, routinator]
   minutes: 6
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
+    - packages/core/src/execute/observe
     - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{next-membership,is-removed}
-    - packages/core/src/execute/observe
 own-settings:
   needs: [hosts, routinator, pebble]
   releases: ["85a6ef85"]
   minutes: 12
   proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
   paths:
+    - packages/audit/src/{follow,tasks/self-probe}
+    - packages/supervisor/src/{krill-configuration,krill-secrets}
+    - packages/trial
     - packages/core/src/{config/krill-,plan/plan-own-settings,plan/steps/own-settings}
     - packages/core/src/services/{krill,proxy,nginx-directives}
-    - packages/{node/src/trial,supervisor/src/krill-configuration,supervisor/src/krill-secrets}
     - docs/{serving,logins,hsm,proxy}.md
     - "{templates/nginx.conf,docker/krill}"
-    - packages/{audit/src/follow,agent/src/tasks/self-probe}
 public-certificate:
   needs: [hosts, routinator, pebble]
   minutes: 5
   proves: A cluster switches to ACME certificates and back, and no request fails. The node that renews loses its power, and another one renews
   paths:
-    - packages/{host/src,node/src,agent/src/tasks}/acme
-    - packages/{host/src/certificates,cli/src/init/public-certificate,cli/src/commands/renew}
+    - packages/cli/src/{commands/renew,init/public-certificate}
+    - packages/tls
     - packages/{cli/src/commands/certs,core/src/model/acme-state}
-    - packages/agent/src/tasks/{certificates,own-certificate,served-certificate}
     - templates/nginx.conf
 recipes:
   needs: [hosts, optimised, routinator]
@@ -394,37 +401,38 @@ replace:
   minutes: 9
   proves: After a restore, new servers replace dead ones, with the same address and with another. Hard links heal. `init` runs on different managers, and is killed. The others answer all requests, and no ROA is lost
   paths:
+    - packages/agent/src/{cluster/readmission,machine/recruitment}
+    - packages/storage/src/{brick,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
+    - packages/{cli/src/run,core/src/policy,peers/src/agents-client}
     - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,copies,steps/volume}
-    - packages/{host/src/brick,agent/src/tasks/healing,agent/src/cluster/readmission}
-    - packages/{cli/src/run,node/src/agents-client,node/src/recruitment,core/src/policy}
-    - packages/agent/src/tasks/{poll-storage,prepare-storage,storage}
 restore:
   needs: [hosts, routinator]
   minutes: 10
   proves: "A backup is restored on three servers while Krill publishes: no request fails, and validators follow in their next run. A `backup` or `restore` that is killed runs again"
   paths:
+    - packages/backup/src/{archive/archive-file,back-up,source}
+    - packages/cli/src/commands/restore
     - packages/{cli,krill-data}/src/restore
     - packages/core/src/plan/{plan-restore,steps/data}
-    - packages/cli/src/{backup,commands/restore}
 scale:
   needs: [hosts, optimised, routinator]
   minutes: 5
   proves: "[A large repository](#scale)"
   paths:
+    - packages/{core/src/services/limits,logs,supervisor/src/krill-configuration,testkit/src/registry}
     - packages/krillsync/src/{tree,update}
-    - packages/{core/src/services/limits,node/src/logs,supervisor/src/krill-configuration,testkit/src/registry}
     - packages/cli/src/{commands/logs,report}
 security:
   needs: [hosts, routinator]
   minutes: 5
   proves: The claims of [security](../security.md), on four hosts, and [the page about a theft](../after-a-theft.md) as written
   paths:
-    - packages/node/src/{cluster-port,storage/storage-tls,recruitment}
+    - packages/cli/src/{commands/replace-keys,open-cluster-ports}
+    - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
+    - packages/{agent/src/machine/recruitment,host/src/firewall,peers/src/cluster-port}
     - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,take-trust}
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/steps/storage-tls,model/storage-trust}
-    - packages/host/src/firewall
     - docs/after-a-theft.md
-    - packages/{cli/src/commands/replace-keys,host/src/files/glusterfs-tls-files}
     - packages/agent/src/tasks/{firewall,closed-ports}
 sequence:
   needs: [hosts, routinator]
@@ -439,7 +447,8 @@ to-debian13:
   minutes: 7
   proves: The servers of a cluster are upgraded from Debian 12 to 13, one by one. The others answer all requests, and no ROA is lost
   paths:
-    - packages/{gluster,agent/src/tasks/accounts,agent/src/tasks/glusterd}
+    - packages/storage/src/{pool,tasks/glusterd}
+    - packages/agent/src/tasks/accounts
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
@@ -447,10 +456,11 @@ upgrade:
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
+    - packages/agent/src/{machine/store,status/supervisor-reports}
+    - packages/host/src/{local-store,release,served-files}
+    - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
     - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
-    - packages/{node/src/release,node/src/cluster-port,cli/src/upgrade,supervisor/src/records}
     - "{scripts/release,scripts/earlier-release,templates/units,docker}"
-    - packages/node/src/{store,local-store,agents-client,read-reports}
     - packages/agent/src/cluster/{heartbeats,degraded/health-frames}
 upgrade-all:
   needs: [hosts, routinator]
@@ -459,7 +469,7 @@ upgrade-all:
   minutes: 12
   proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, and 5c30b340 with its rollback
   paths:
-    - packages/{core/src/records,node/src/release,node/src/cluster-port}
+    - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 # Its minutes are a lower bound: the timed run was stopped then.
 upgrade-command:
@@ -467,9 +477,9 @@ upgrade-command:
   minutes: 8
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
+    - packages/core/src/{execute/observe,plan/plan-release,plan/steps/release}
+    - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
-    - packages/{node/src/release,core/src/plan/plan-release,core/src/plan/steps/release}
-    - packages/core/src/execute/observe
 
 # With a kernel and a clock of their own
 

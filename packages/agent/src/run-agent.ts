@@ -109,7 +109,7 @@ export async function runAgent(
     settings: () => known.tick?.view.memory.settings ?? null,
     others: () => link.seen().nodes,
     disks: () => shared.disks,
-    copies: () => shared.storage.copies,
+    copies: () => shared.storage.bricks,
     usage: serviceUsage(machine.memoryOf),
     requests: probes.requests,
     tasks: () => [...tasks.metrics(), ...(link.health()?.metrics() ?? [])],

@@ -4,4 +4,4 @@ export { type Followed, type Following, followRrdp } from './follow/follow-rrdp.
 export { reviewHold } from './review-hold.ts';
 export { configuredRoa, publishedRoa } from './roa-text.ts';
 export { makeDirectory, type Shell } from './shell.ts';
-export { readSnapshot } from './snapshot-payloads.ts';
+export { lostObjects, readSnapshot, roaPayloads } from './snapshot-payloads.ts';

@@ -6,8 +6,10 @@ import { type Certificate, readCertificate } from './read-objects.ts';
 import { prefixCover, publishedRoa } from './roa-text.ts';
 import type { Shell } from './shell.ts';
 import {
+  lostObjects,
   type PublishedObject,
   readSnapshot,
+  roaPayloads,
   type Snapshot,
   type Surroundings,
   validityIn,
@@ -24,7 +26,6 @@ export interface Reviewed extends Omit<Surroundings, 'certificates'> {
   readonly shell: Shell | null;
 }
 
-const roas = 'ROA payloads';
 /** A review must not take long, and a parent that does not answer takes 10 s or more. */
 const mostAsked = 4;
 const mostPoints = 100;
@@ -83,11 +84,15 @@ function comparePayloads(
   const validNow = served.objects.filter(validityIn(served, around));
   const validThen = offered.objects.filter(validityIn(offered, around));
   const kept = payloadsOf(offered.objects);
-  const isCovered = prefixCover(payloadsOf(validThen, roas).difference(payloadsOf(served.objects)));
-  const isLost = ({ uri, what }: PublishedObject, payload: string): boolean =>
-    !kept.has(payload) && !(what === roas ? isCovered(payload) : offered.names.has(uri));
-  const losing = validNow
-    .map((each) => ({ ...each, payloads: each.payloads.filter((key) => isLost(each, key)) }))
+  const isCovered = prefixCover(
+    payloadsOf(validThen, roaPayloads).difference(payloadsOf(served.objects)),
+  );
+  const losing = lostObjects(validNow, offered)
+    .map((each) =>
+      each.what === roaPayloads
+        ? { ...each, payloads: each.payloads.filter((key) => !isCovered(key)) }
+        : each,
+    )
     .filter(({ payloads }) => payloads.length > 0);
   const losses = [...new Set(served.objects.map(({ what }) => what))].map(
     (what): HeldLoss => ({
@@ -101,7 +106,7 @@ function comparePayloads(
     // As in krillsync, the manifest and the CRL count as objects.
     .filter(([, lost]) => Math.max(payloadsOf(lost).size, lost.length + 2) >= limits.least)
     .flatMap(([point]) => (gone.has(point) ? [point] : []));
-  const [example] = payloadsOf(losing, roas);
+  const [example] = payloadsOf(losing, roaPayloads);
   const removal = { of: served.names.size, removed: losing.length, points, losses };
   const review: HoldReview = {
     isHarmless: points.length === 0 && !isShare(removal, limits),

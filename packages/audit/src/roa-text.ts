@@ -1,4 +1,5 @@
-import { holds, prefixRange, type Resources } from './resources.ts';
+import { canonicalAddress, coveringPrefixes, resourceRange } from '@krillmanager/core';
+import { holds, type Resources } from './resources.ts';
 
 /**
  * A ROA is a text here, as krillc takes it: "192.0.2.0/24 => 64496", or "2001:db8::/32-48 => 64496".
@@ -25,42 +26,22 @@ export function publishedRoa(key: string): string {
 
 /** Tells whether one of these ROAs has another one's prefix, or a shorter one that contains it. */
 export function prefixCover(keys: ReadonlySet<string>): (key: string) => boolean {
-  const prefixes = new Set([...keys].map(bitsOf));
-  const lengths = [...new Set([...prefixes].map(({ length }) => length))];
-  return (key) => {
-    const bits = bitsOf(key);
-    return lengths.some((length) => prefixes.has(bits.slice(0, length)));
-  };
+  const covering = coveringPrefixes(
+    [...keys].map((key) => ({ prefix: prefixOf(publishedRoa(key)) })),
+  );
+  return (key) => keys.size > 0 && covering(prefixOf(publishedRoa(key))).length > 0;
 }
 
-/** "32 00001010" for a ROA of 10.0.0.0/8. @param key as `readPayloads` gives it */
-function bitsOf(key: string): string {
-  const [, family, hex, length] = key.split(/[ /-]/);
-  return `${family} ${BigInt(`0x1${hex}`)
-    .toString(2)
-    .slice(1, 1 + Number(length))}`;
-}
+const prefixOf = (roa: string): string => roa.split(/[ -]/)[0] ?? '';
 
 function textOf(
   address: string,
   ...[length, longest, as]: readonly (string | undefined)[]
 ): string {
-  const short = address.includes(':')
-    ? new URL(`http://[${address}]`).hostname.slice(1, -1)
-    : address;
-  return `${short}/${length}${longest === length ? '' : `-${longest}`} => ${as}`;
+  return `${canonicalAddress(address)}/${length}${longest === length ? '' : `-${longest}`} => ${as}`;
 }
 
 export function isHeld(roa: string, resources: Resources): boolean {
-  const [address = '', length] = roa.split(/[/ -]/);
-  const bits = address.includes(':') ? 128 : 32;
-  return holds(resources, bits, prefixRange(BigInt(`0x${hexOf(address)}`), Number(length), bits));
-}
-
-function hexOf(address: string): string {
-  if (!address.includes(':')) return Buffer.from(address.split('.').map(Number)).toString('hex');
-  const [head = '', tail = ''] = address
-    .split('::')
-    .map((half) => half.replaceAll(/([\da-f]+):?/g, (_, group: string) => group.padStart(4, '0')));
-  return head.padEnd(32 - tail.length, '0') + tail;
+  const { bits, first, last } = resourceRange(prefixOf(roa));
+  return holds(resources, bits, [first, last]);
 }

@@ -5,6 +5,9 @@ import { holdsAll } from './resources.ts';
 /** Without the key, which would keep the whole object in memory. */
 type Claim = Omit<Certificate, 'key'>;
 
+/** The `what` of a ROA. */
+export const roaPayloads = 'ROA payloads';
+
 export interface PublishedObject {
   readonly uri: string;
   /** As krillsync counts them. */
@@ -82,4 +85,19 @@ export function validityIn({ objects, manifestEndsMs }: Snapshot, around: Surrou
     return judged.get(claim) === true;
   };
   return ({ certificate }: PublishedObject): boolean => !certificate || isValid(certificate);
+}
+
+/**
+ * The served objects with those of their payloads that the offered snapshot lacks. A ROA's payloads
+ * count one by one. Any other object is replaced if its name stays.
+ */
+export function lostObjects(
+  served: readonly PublishedObject[],
+  offered: Snapshot,
+): readonly PublishedObject[] {
+  const kept = new Set(offered.objects.flatMap(({ payloads }) => payloads));
+  return served
+    .filter(({ uri, what }) => what === roaPayloads || !offered.names.has(uri))
+    .map((each) => ({ ...each, payloads: each.payloads.filter((key) => !kept.has(key)) }))
+    .filter(({ payloads }) => payloads.length > 0);
 }

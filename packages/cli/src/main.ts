@@ -95,32 +95,21 @@ async function changeRelease(): Promise<number> {
   return (await import('./upgrade/change-release.ts')).runReleaseChange();
 }
 
-/** The agent starts this process itself. */
-async function uploadLogs(): Promise<number> {
-  return (await import('@krillmanager/logs/upload/upload-logs')).uploadNow(output.stdout);
-}
-
-/** The agent starts this process itself, while an update is held. */
-async function reviewHold(argv: readonly string[]): Promise<number> {
-  const { reviewHoldHere } = await import('@krillmanager/audit/here/review-hold-here');
-  const review = await reviewHoldHere(await openMachine(), argv.includes('--ask-parents'));
-  output.stdout(JSON.stringify(review));
+/** The agent starts this process. The request comes on standard input. */
+async function job([name = '']: readonly string[]): Promise<number> {
+  const { text } = await import('node:stream/consumers');
+  const { runJob } = await import('./jobs.ts');
+  output.stdout(await runJob(name, await text(process.stdin), await openMachine()));
   return 0;
 }
 
-/** The agent starts this process itself. It records its result. */
-async function regularAudit(): Promise<number> {
-  const { runAudit } = await import('@krillmanager/audit/jobs/audit');
-  await runAudit({ machine: await openMachine(), say: (line) => output.stderr(`${line}\n`) }, true);
-  return 0;
-}
-
-/** The agent starts this process itself. */
-async function probeSelf(): Promise<number> {
-  const { probeSelfHere } = await import('@krillmanager/audit/here/probe-self-here');
-  output.stdout(JSON.stringify(await probeSelfHere(await openMachine())));
-  return 0;
-}
+const formerPrograms = (['upload-logs', 'review-hold', 'regular-audit', 'probe-self'] as const).map(
+  (name) => {
+    const run = async (argv: readonly string[]): Promise<number> =>
+      (await import('./jobs.ts')).runFormerProgram(name, argv, await openMachine());
+    return [name, run] as const;
+  },
+);
 
 async function agent(): Promise<number> {
   return (await import('@krillmanager/agent')).agentMain();
@@ -145,10 +134,8 @@ const ownPrograms = new Map([
   ['krill-rehearsal', krillRehearsal],
   ['try-new-krill', tryKrillOnCopy],
   ['change-release', changeRelease],
-  ['upload-logs', uploadLogs],
-  ['review-hold', reviewHold],
-  ['regular-audit', regularAudit],
-  ['probe-self', probeSelf],
+  ['job', (argv) => shown(job(argv))],
+  ...formerPrograms,
   ['agent', agent],
   ['check-brick', checkBrick],
 ]);

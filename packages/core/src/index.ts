@@ -1,4 +1,3 @@
-export * from '@krillmanager/storage/compare/resolve-split-brain';
 export { configurationText } from './config/configuration-text.ts';
 export { isKrillSecret, krillKeyFaults, whyClusterOwns } from './config/krill-keys.ts';
 export * from './config/krill-users.ts';
@@ -18,7 +17,7 @@ export * from './execute/await-clients.ts';
 export * from './execute/converge.ts';
 export * from './execute/execute.ts';
 export * from './execute/observe.ts';
-export * from './execute/observe-spare.ts';
+export * from './execute/observe-drain-safety.ts';
 export { requireReadable } from './execute/readable-volume.ts';
 export * from './execute/until.ts';
 export type * from './model/acme-state.ts';

@@ -90,3 +90,6 @@ export const healOptions: Readonly<Record<string, string>> = {
   // By default, one thread of a brick serves all heals, and the others spin while a request waits.
   'performance.least-prio-threads': '16',
 };
+
+/** An agent may begin it at any time, so commands wait for this holder of the cluster's lock. */
+export const repairOfBricks = 'repair of corrupt files in a brick';

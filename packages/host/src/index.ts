@@ -31,7 +31,13 @@ export {
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
 export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
-export { type LocalStore, localStore, type Memory } from './local-store.ts';
+export {
+  type LocalStore,
+  localStore,
+  type Memory,
+  recallMembership,
+  recallSettings,
+} from './local-store.ts';
 export * from './lock/lock-file.ts';
 export { askHttp } from './network/http.ts';
 export {
@@ -42,6 +48,7 @@ export {
   resolveName,
 } from './network/network.ts';
 export { tcpAnswers, tcpReaches } from './network/tcp-answers.ts';
+export { ourselves } from './programs/ourselves.ts';
 export { below, isEncrypted, lastWords, rclone } from './programs/rclone.ts';
 export { runContainer } from './programs/run-container.ts';
 export { runTar } from './programs/tar.ts';
@@ -60,6 +67,7 @@ export {
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { keepMemorySmall } from './system/memory-keeper.ts';
 export { mostOpenFiles } from './system/open-files.ts';
+export { rarely } from './system/rarely.ts';
 export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
 export { notifySystemd, rememberedSince, systemctl, systemdUnits } from './system/systemd-units.ts';
 export { unitEnvironment } from './system/unit-environment.ts';

@@ -5,6 +5,7 @@ import {
   clusterSchema,
   field,
   type HostFiles,
+  notAMember,
   openSettings,
   paths,
   recallRecord,
@@ -88,3 +89,17 @@ export function localStore(files: HostFiles) {
 }
 
 export type LocalStore = ReturnType<typeof localStore>;
+
+/** What this node knows of its cluster. @throws UserError if it has none */
+export async function recallMembership(files: HostFiles) {
+  const { cluster, settings } = await localStore(files).recall();
+  if (cluster === null || settings === null) throw notAMember();
+  return { cluster, settings };
+}
+
+/** The same on a mirror, too. */
+export async function recallSettings(files: HostFiles): Promise<ClusterSettings> {
+  const { settings } = await localStore(files).recall();
+  if (settings === null) throw notAMember();
+  return settings;
+}

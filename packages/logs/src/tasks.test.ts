@@ -1,17 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs, usualSettings } from '@krillmanager/core';
 import { problemIn } from '../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '../../tasks/src/testing/try-tasks.ts';
+import { uploadLogsJob } from './job.ts';
 import { copyLogs } from './tasks.ts';
 
 test('logs are copied every 9 minutes, and an hour without a copy is a problem', async () => {
   let [nowMs, runs] = [0, 0];
   let failure: string | null = null;
-  const uploadLogs = async () => {
+  const jobs = jobDoes(uploadLogsJob, async () => {
     runs += 1;
-    return failure;
-  };
-  const upload = tryTasks(copyLogs, { clock: { now: () => nowMs }, uploadLogs });
+    if (failure !== null) throw new Error(failure);
+  });
+  const upload = tryTasks(copyLogs, { clock: { now: () => nowMs }, jobs });
   const after = async (minutes: number, remote?: string) => {
     nowMs += minutes * minuteMs;
     await upload.look({ memory: { settings: { log: { ...usualSettings.log, remote } } } });

@@ -1,10 +1,16 @@
-import type { View } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { allRoles, dayMs, hourMs, minuteMs, paths } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { NodeView, Task, TaskPorts } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
+import { uploadLogsJob } from './job.ts';
+import type { logRotation } from './log-rotation.ts';
+import type { RequestCounts } from './request-counts.ts';
 
-export const rotateLogs = (ports: Pick<TaskPorts, 'rotateLogs'>): Task => ({
+export interface LogTaskPorts extends TaskPorts {
+  readonly rotateLogs: ReturnType<typeof logRotation>;
+  readonly requests: RequestCounts;
+}
+
+export const rotateLogs = (ports: Pick<LogTaskPorts, 'rotateLogs'>): Task => ({
   name: 'log-rotation',
   roles: allRoles,
   everyMs: 0,
@@ -25,12 +31,9 @@ const copyEveryMs = 9 * minuteMs;
 const patienceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
-export function copyLogs({
-  uploadLogs,
-  monotonicMs,
-}: Pick<TaskPorts, 'uploadLogs' | 'monotonicMs'>): Task {
+export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'monotonicMs'>): Task {
   let done = { remote: '', atMs: 0 };
-  const remoteOf = ({ memory }: View): string => memory.settings?.log.remote ?? '';
+  const remoteOf = ({ memory }: NodeView): string => memory.settings?.log.remote ?? '';
   return {
     name: 'log-upload',
     roles: allRoles,
@@ -40,8 +43,7 @@ export function copyLogs({
     dependsOn: remoteOf,
     retryMs: copyEveryMs,
     run: async (view) => {
-      const failure = await uploadLogs();
-      if (failure !== null) throw new Error(failure);
+      await jobs.run(uploadLogsJob, undefined);
       done = { remote: remoteOf(view), atMs: monotonicMs() };
     },
     explain: (failure, view) => {
@@ -54,7 +56,7 @@ export function copyLogs({
 }
 
 /** Reads new lines of the access logs for the metrics, before a rotation removes them. */
-export const countRequests = ({ requests }: Pick<TaskPorts, 'requests'>): Task => ({
+export const countRequests = ({ requests }: Pick<LogTaskPorts, 'requests'>): Task => ({
   name: 'request-counts',
   roles: allRoles,
   everyMs: 0,

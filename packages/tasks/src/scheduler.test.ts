@@ -46,15 +46,15 @@ test.each([100 * dayMs, -2 * hourMs])(
 
 test.each<[string, Partial<Task>, object, number]>([
   ['of members, on a mirror', {}, { role: 'mirror' }, 0],
-  ['of the leader, on another node', { onlyLeader: true }, {}, 0],
-  ['of the leader, on the leader', { onlyLeader: true }, { swarm: { leader: true } }, 1],
-  ['of the leader, on a mirror', { onlyLeader: true, roles: allRoles }, { role: 'mirror' }, 1],
+  ['of the leader, on another node', { runsOn: 'leader' }, {}, 0],
+  ['of the leader, on the leader', { runsOn: 'leader' }, { swarm: { leader: true } }, 1],
+  ['of the leader, on a mirror', { runsOn: 'leader', roles: allRoles }, { role: 'mirror' }, 1],
 ])('a task %s', async (_, change, view, runs) => {
   expect(await scheduled(change).pass(10, view)).toHaveLength(runs);
 });
 
 test('a former leader drops its findings, and a new one does not wait for the interval', async () => {
-  const { tried, pass } = scheduled({ onlyLeader: true, everyMs: hourMs });
+  const { tried, pass } = scheduled({ runsOn: 'leader', everyMs: hourMs });
   await pass(10, { swarm: { leader: true } });
   await pass(10);
   expect(tried.notes).toEqual([]);

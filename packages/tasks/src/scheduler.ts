@@ -1,7 +1,7 @@
-import type { View } from '@krillmanager/agent/reconcile/view';
-import { leads } from '@krillmanager/agent/reconcile/view';
 import type { Clock, Metric } from '@krillmanager/core';
 import { durationText, fault, isFresh, messageOf, minuteMs } from '@krillmanager/core';
+import type { IsChosen } from './choose-node.ts';
+import type { NodeView } from './node-view.ts';
 import type { Findings, Interval, Task } from './task.ts';
 import { failsAfter, seeLog } from './task.ts';
 
@@ -9,6 +9,7 @@ export interface SchedulerPorts {
   /** All intervals use it, so a jump of the wall clock neither starts nor delays a task. */
   readonly monotonicMs: () => number;
   readonly clock: Pick<Clock, 'now'>;
+  readonly isChosen: IsChosen;
   readonly warn: (line: string) => void;
 }
 
@@ -17,7 +18,10 @@ const usualRetryMs = 10_000;
 const usualPatienceMs = 2 * minuteMs;
 
 /** Runs each task when it is due, and collects what the tasks find. */
-export function scheduler(tasks: readonly Task[], ports: SchedulerPorts) {
+export function scheduler<View extends NodeView>(
+  tasks: readonly Task<View>[],
+  ports: SchedulerPorts,
+) {
   const all = tasks.map((task) => schedule(task, ports));
   return {
     /** Starts the due tasks, each by itself. Never rejects; resolves when these have ended. */
@@ -43,7 +47,7 @@ export function scheduler(tasks: readonly Task[], ports: SchedulerPorts) {
 }
 
 /** What holds while a task is needed. */
-interface Stint {
+interface TaskState {
   readonly sinceMs: number;
   runs: number;
   dependency?: string | undefined;
@@ -60,57 +64,64 @@ interface Failed {
   readonly doneAtMs: number | null | undefined;
 }
 
-function schedule(task: Task, { monotonicMs, clock, warn }: SchedulerPorts) {
-  const { name, explain = failsAfter(usualPatienceMs, name) } = task;
-  let stint: Stint | null = null;
+function schedule<View extends NodeView>(
+  task: Task<View>,
+  { monotonicMs, clock, isChosen, warn }: SchedulerPorts,
+) {
+  const { name, runsOn, explain = failsAfter(usualPatienceMs, name) } = task;
+  let current: TaskState | null = null;
   let startedAtMs = Number.NEGATIVE_INFINITY;
   let busySinceMs: number | null = null;
   let logged = '';
 
-  const begin = (): Stint => {
-    stint ??= { sinceMs: monotonicMs(), runs: 0 };
-    return stint;
+  const begin = (): TaskState => {
+    current ??= { sinceMs: monotonicMs(), runs: 0 };
+    return current;
   };
 
-  const isDue = ({ sinceMs, runs, failed, succeededAtMs }: Stint, view: View): boolean => {
-    const ms = (interval: Interval, count = runs): number =>
+  const isDue = ({ sinceMs, runs, failed, succeededAtMs }: TaskState, view: View): boolean => {
+    const ms = (interval: Interval<View>, count = runs): number =>
       typeof interval === 'number' ? interval : interval(count, view);
     if (monotonicMs() - sinceMs < ms(task.firstAfterMs ?? 0)) return false;
     const everyMs = ms(task.everyMs);
     const doneAtMs = task.doneAtMs?.() ?? null;
     if (doneAtMs !== null && isFresh(clock.now() - doneAtMs, everyMs)) return false;
     const retryMs = task.retryMs ?? Math.min(everyMs, usualRetryMs);
-    // Without a success in this stint, there are no findings that could last for a whole interval.
+    // Without a success since it is needed, there are no findings that could last for a whole interval.
     const isRetry = Boolean(failed) || succeededAtMs === undefined;
     return monotonicMs() - startedAtMs >= (isRetry ? ms(retryMs, failed?.times ?? 0) : everyMs);
   };
 
   const runIfDue = async (view: View): Promise<void> => {
-    const isOurs = task.roles.includes(view.role) && (!task.onlyLeader || leads(view));
+    const isOurs = task.roles.includes(view.role) && (!runsOn || isChosen(runsOn, view));
     if (!isOurs || (await task.isNeeded?.(view)) === false) {
-      stint = null;
+      current = null;
       return;
     }
-    const now = begin();
+    const state = begin();
     // The operator may have done it by hand.
-    if (now.failed && now.failed.doneAtMs !== task.doneAtMs?.()) now.failed = null;
+    if (state.failed && state.failed.doneAtMs !== task.doneAtMs?.()) state.failed = null;
     const dependency = await task.dependsOn?.(view);
-    if (dependency !== now.dependency) [now.dependency, now.failed] = [dependency, null];
-    else if (!isDue(now, view)) return;
+    if (dependency !== state.dependency) {
+      state.dependency = dependency;
+      state.failed = null;
+    } else if (!isDue(state, view)) return;
     startedAtMs = monotonicMs();
-    now.runs += 1;
-    now.found = await task.run(view);
-    [now.failed, now.succeededAtMs, logged] = [null, clock.now(), ''];
+    state.runs += 1;
+    state.found = await task.run(view);
+    state.failed = null;
+    state.succeededAtMs = clock.now();
+    logged = '';
   };
 
   const noteFailure = (error: unknown, view: View): void => {
-    const now = begin();
-    const { times = 0, sinceMs = monotonicMs() } = now.failed ?? {};
+    const state = begin();
+    const { times = 0, sinceMs = monotonicMs() } = state.failed ?? {};
     if (messageOf(error) !== logged) warn(`task ${name}: ${messageOf(error)}`);
     logged = messageOf(error);
     const failure = { error, times: times + 1, forMs: monotonicMs() - sinceMs };
     const found = explain(failure, view);
-    now.failed = { times: failure.times, sinceMs, found, doneAtMs: task.doneAtMs?.() };
+    state.failed = { times: failure.times, sinceMs, found, doneAtMs: task.doneAtMs?.() };
   };
 
   return {
@@ -125,16 +136,16 @@ function schedule(task: Task, { monotonicMs, clock, warn }: SchedulerPorts) {
     },
     findings: (): readonly Findings[] => {
       const isLate = busySinceMs !== null && monotonicMs() - busySinceMs > task.deadlineMs;
-      return [stint?.found ?? {}, stint?.failed?.found ?? {}, isLate ? hangs(task) : {}];
+      return [current?.found ?? {}, current?.failed?.found ?? {}, isLate ? hangs(task) : {}];
     },
     succeededAtSeconds: (): number | undefined => {
-      const atMs = stint && (stint.succeededAtMs ?? task.doneAtMs?.());
+      const atMs = current && (current.succeededAtMs ?? task.doneAtMs?.());
       return atMs ? atMs / 1000 : undefined;
     },
   };
 }
 
-const hangs = ({ name, deadlineMs }: Task): Findings => ({
+const hangs = ({ name, deadlineMs }: Pick<Task, 'name' | 'deadlineMs'>): Findings => ({
   faults: [
     fault(
       'task-hangs',

@@ -1,7 +1,8 @@
-import { volumeFault } from '@krillmanager/agent/reconcile/explain-error';
-import type { View } from '@krillmanager/agent/reconcile/view';
 import type { Fault, FaultCode, NodeStatus, Role } from '@krillmanager/core';
 import { fault, messageOf } from '@krillmanager/core';
+import type { RunsOn } from './choose-node.ts';
+import type { NodeView } from './node-view.ts';
+import { volumeFault } from './volume-fault.ts';
 
 /** What a task has found. It holds until the task's next success. */
 export interface Findings {
@@ -22,17 +23,20 @@ export interface Failure {
 }
 
 /** Milliseconds from one start to the next, after `count` runs. */
-export type Interval = number | ((count: number, view: View) => number);
+export type Interval<View> = number | ((count: number, view: View) => number);
 
-/** Work of the agent beside its loop. The scheduler calls all of it, and catches every error. */
-export interface Task {
+/**
+ * Work of the agent beside its loop. The scheduler calls all of it, and catches every error.
+ * @template View the agent's own tasks see more of the node
+ */
+export interface Task<View extends NodeView = NodeView> {
   /** In faults, metrics and the log. */
   readonly name: string;
   readonly roles: readonly Role[];
-  /** Only the agent on the Swarm's leader runs it. A mirror is its own leader. */
-  readonly onlyLeader?: true;
+  /** Default: on every node with one of these roles. */
+  readonly runsOn?: RunsOn;
   /** 0: at each look of the loop, which comes every 10 s at rest. */
-  readonly everyMs: Interval;
+  readonly everyMs: Interval<View>;
   /** A longer run is a fault. No second run begins meanwhile. */
   readonly deadlineMs: number;
   readonly run: (view: View) => Promise<Findings | undefined>;
@@ -40,7 +44,7 @@ export interface Task {
   /** While this is false, the task does not run, and has no findings. */
   readonly isNeeded?: (view: View) => boolean | Promise<boolean>;
   /** The task must have been needed for this long. */
-  readonly firstAfterMs?: Interval;
+  readonly firstAfterMs?: Interval<View>;
   /** If this text changes, the task is due at once, whatever its intervals say. Its failures are forgotten. */
   readonly dependsOn?: (view: View) => string | Promise<string>;
   /**
@@ -49,7 +53,7 @@ export interface Task {
    */
   readonly doneAtMs?: () => number | null;
   /** In place of `everyMs` after a failure. Default: 10 s at most. */
-  readonly retryMs?: Interval;
+  readonly retryMs?: Interval<View>;
   /** Reports a failure. Default: the fault `task-fails`, once it has lasted for two minutes. */
   readonly explain?: (failure: Failure, view: View) => Findings;
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import type { Machine } from '@krillmanager/agent/machine/machine';
+import type { Ports } from '@krillmanager/core';
 import {
   type ContainerSpec,
   clusterPort,
@@ -34,7 +34,7 @@ export const trialPath = '/krill-trial';
 
 /** GET on the cluster port: tries `onVolume.trialOrder`. The answer is why it fails, or null. */
 export const trialRoute =
-  (ports: TrialPorts & Pick<Machine, 'files'>, release: Release): Route =>
+  (ports: TrialPorts & Pick<Ports, 'files'>, release: Release): Route =>
   async (_query, to) => {
     const trial = await readRecord(ports.files, onVolume.trialOrder, trialSchema);
     if (trial === null) throw new Error('the volume has nothing to try');
@@ -69,7 +69,7 @@ const answerMs = 5 * minuteMs;
 
 /** Asks a node's agent for a trial. The agent of a new node needs a moment to open its port. */
 export async function askForTrial(
-  { local, clock }: Pick<Machine, 'local' | 'clock'>,
+  { local, clock }: Pick<Ports, 'local' | 'clock'>,
   peer: Ip,
   self: Ip,
 ): Promise<string | null> {

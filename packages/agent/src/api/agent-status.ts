@@ -5,7 +5,7 @@ import {
   type Fault,
   type IpFamily,
   managersFor,
-  observeSpare,
+  observeDrainSafety,
   ownAddress,
   type Spare,
 } from '@krillmanager/core';
@@ -34,7 +34,7 @@ export async function spareNow({ pool }: Machine, tick: Tick | null): Promise<Sp
   if (settings === null || self === null) return null;
   const { nodes } = settings;
   const cluster = { nodes, settings, managers: managersFor(settings, nodes.length) };
-  return checkSpare(self, await observeSpare({ pool, agents: httpAgents() }, cluster));
+  return checkSpare(self, await observeDrainSafety({ pool, agents: httpAgents() }, cluster));
 }
 
 /** The status of this node; null before the agent's first look. */

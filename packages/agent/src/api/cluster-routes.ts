@@ -2,7 +2,7 @@ import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-expor
 import type { Release } from '@krillmanager/core';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
-import { copyRoutes } from '@krillmanager/storage/compare/copy-routes';
+import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import type { Machine } from '../machine/machine.ts';
 
@@ -14,5 +14,5 @@ export const clusterRoutes = (
   '/logs': logsRoute(machine),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
-  ...copyRoutes,
+  ...brickRoutes,
 });

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, describeFault, type Fault, type NodeStatus } from '@krillmanager/core';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
-import { isDrained, type View } from '../reconcile/view.ts';
+import { isDrained } from '@krillmanager/tasks';
+import type { View } from '../reconcile/view.ts';
 import { drainedNote, isReady } from '../status/node-status.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';
 import type { Serving } from '../status/status-sources.ts';

@@ -24,9 +24,10 @@ import {
   readIdentity,
 } from '@krillmanager/peers/cluster-port/identity';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import type { SeenByHeartbeats } from '@krillmanager/tasks';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
-import { leads, type View } from '../reconcile/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { healthProtocol } from './degraded/health-frames.ts';
 import { type HealthPorts, type HealthWatch, watchHealth } from './degraded/health-watch.ts';
 import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
@@ -199,16 +200,7 @@ export function clusterLink(
       state = { volume: view.volume !== null, manager: managesSwarm(view) };
     },
     /** A mirror has no other node to compare its clock with. */
-    sharesTime: ({ role }: View) => role === 'mirror' || sharesTime(seenNodes()),
-    /**
-     * Whether this agent polls glusterd for all: it has the lowest address of the visible nodes.
-     * Before there are heartbeats, the agent on the Swarm's leader polls.
-     */
-    polls: (view: View): boolean => {
-      if (heartbeats === null) return leads(view);
-      const able = seenNodes().filter(({ seen, volume }) => seen && volume);
-      return state.volume && self !== null && able.map(({ ip }) => ip).sort()[0] === self;
-    },
+    sharesTime: ({ role }: Pick<View, 'role'>) => role === 'mirror' || sharesTime(seenNodes()),
     /** What the heartbeats show, for diagnosis. Ages are in milliseconds. */
     seen: (): SeenByHeartbeats => {
       const now = monotonicMs();
@@ -222,14 +214,6 @@ export function clusterLink(
       return { majority: majority(), nodes: Object.fromEntries(others) };
     },
   };
-}
-
-export interface SeenByHeartbeats {
-  readonly majority: boolean;
-  /** The other nodes by address; null for one that has never answered. */
-  readonly nodes: Readonly<
-    Record<string, (NodeState & { readonly seenMs: number; readonly skewMs: number }) | null>
-  >;
 }
 
 const managesSwarm = ({ swarm }: View): boolean =>

@@ -9,8 +9,9 @@ import {
   question,
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { seenWithinMs } from '@krillmanager/tasks';
 import { prolonged } from './majority-record.ts';
-import { Sight, seenWithinMs } from './peer-table.ts';
+import { Sight } from './peer-table.ts';
 import { type Pulse, pulse } from './pulse.ts';
 
 const beatEveryMs = 500;

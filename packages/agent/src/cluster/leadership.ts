@@ -13,8 +13,8 @@ import {
   parseRequest,
   requestPath,
 } from '@krillmanager/peers/cluster-port/requests';
+import type { NodeView } from '@krillmanager/tasks';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import type { View } from '../reconcile/view.ts';
 import { type SeenNode, sharesTime } from './fitness.ts';
 import type { LabelKeeper } from './label-keeper.ts';
 import type { Readmission } from './readmission.ts';
@@ -24,7 +24,7 @@ const otherTime =
 
 interface LeadershipOptions {
   readonly keepLabels: LabelKeeper;
-  readonly answerRequests: (view: View, self: Ip) => Promise<void>;
+  readonly answerRequests: (view: NodeView, self: Ip) => Promise<void>;
   readonly monotonicMs: () => number;
   readonly warn: (line: string) => void;
 }
@@ -36,7 +36,7 @@ interface LeadershipOptions {
  */
 export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: LeadershipOptions) {
   let told = '';
-  return async (view: View, self: Ip, nodes: readonly SeenNode[] | null): Promise<void> => {
+  return async (view: NodeView, self: Ip, nodes: readonly SeenNode[] | null): Promise<void> => {
     const failures: string[] = [];
     const attempt = (what: string, done: Promise<void>) =>
       done.catch((error: unknown) => void failures.push(`${what}: ${messageOf(error)}`));
@@ -75,7 +75,7 @@ export function requestAnswers(
     else await readmission.advance(ip, self, nodes, monotonicMs());
   };
 
-  return async (view: View, self: Ip): Promise<void> => {
+  return async (view: NodeView, self: Ip): Promise<void> => {
     const nodes = view.volume?.settings?.nodes ?? [];
     for (const name of await volume.list(onVolume.requests)) {
       const request = parseRequest(name);

@@ -1,6 +1,6 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
-import { seenWithinMs } from './peer-table.ts';
+import { seenWithinMs } from '@krillmanager/tasks';
 
 /** A gap starts a new period, because the node may have been cut off or frozen during it. */
 export function prolonged(record: MajorityRecord | null, seenAt: number): MajorityRecord {

@@ -1,5 +1,6 @@
 import type { Ip } from '@krillmanager/core';
 import type { Echo, NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
+import { seenWithinMs } from '@krillmanager/tasks';
 
 interface Sighting {
   /** When the answered question was sent, in monotonic milliseconds. The node was alive then. */
@@ -8,9 +9,6 @@ interface Sighting {
   readonly skewMs: number;
   readonly state: NodeState;
 }
-
-/** A node that was not seen for this long does not count. */
-export const seenWithinMs = 2000;
 
 /** A Swarm elects its next leader this long after it has lost one. */
 const electionMs = { from: 9000, to: 30_000 };

@@ -56,14 +56,14 @@ export type Action =
 export const isIdle = ({ do: what }: Action): boolean =>
   what === 'rest' || what === 'wait' || what === 'refuse';
 
-interface Deed<Of> {
+interface Handler<Of> {
   says(action: Of): string;
   /** It can be repeated, and the next look detects a crash during it. */
   does?(action: Of, ports: NodePorts, store: LocalStore): Promise<void>;
 }
 
-const deeds: {
-  readonly [Kind in Action['do']]: Deed<Extract<Action, { readonly do: Kind }>>;
+const handlers: {
+  readonly [Kind in Action['do']]: Handler<Extract<Action, { readonly do: Kind }>>;
 } = {
   rest: { says: () => 'nothing to do' },
   wait: { says: (action) => `waiting for ${action.for}` },
@@ -206,9 +206,9 @@ async function removeServed(local: NodePorts['local']): Promise<void> {
   for (const path of [paths.serving, paths.publish, paths.probeCache]) await local.remove(path);
 }
 
-const deedOf = (action: Action): Deed<Action> => deeds[action.do];
+const handlerOf = (action: Action): Handler<Action> => handlers[action.do];
 
-export const describeAction = (action: Action): string => deedOf(action).says(action);
+export const describeAction = (action: Action): string => handlerOf(action).says(action);
 
 export const perform = async (action: Action, ports: NodePorts, store: LocalStore): Promise<void> =>
-  deedOf(action).does?.(action, ports, store);
+  handlerOf(action).does?.(action, ports, store);

@@ -1,15 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { h1, h2, krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
 import { nextAction } from './next-action.ts';
 import {
   failed,
-  h1,
-  h2,
-  krillsync,
-  nginx,
   outOfSwarm,
   pool,
   type Row,
-  running,
   settled,
   slave,
   unmounted,

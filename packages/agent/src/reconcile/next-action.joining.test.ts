@@ -1,17 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { inNoSwarm, parseIp } from '@krillmanager/core';
+import { cluster, h1, h2, serving, settings } from '../../../tasks/src/testing/settled-view.ts';
 import { nextAction } from './next-action.ts';
 import {
   alone,
-  cluster,
-  h1,
-  h2,
   outOfSwarm,
   peer,
   pool,
   type Row,
-  serving,
-  settings,
   settled,
   slave,
   unmounted,

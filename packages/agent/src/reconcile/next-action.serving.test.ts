@@ -1,16 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ContainerSpec } from '@krillmanager/core';
+import { container, krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
 import { nextAction } from './next-action.ts';
-import {
-  container,
-  failed,
-  krillsync,
-  nginx,
-  pool,
-  type Row,
-  running,
-  settled,
-} from './testing/settled-node.ts';
+import { failed, pool, type Row, settled } from './testing/settled-node.ts';
 
 const ill = (spec: ContainerSpec) => ({
   ...running(spec),

@@ -1,15 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
+import { krillsync, nginx, running, serving } from '../../../tasks/src/testing/settled-view.ts';
 import { newAttempts } from './attempts.ts';
 import { nextAction, outlived } from './next-action.ts';
 import {
   failed,
   fresh,
-  krillsync,
-  nginx,
   pool,
   type Row,
-  running,
-  serving,
   settled,
   slave,
   unmounted,

@@ -8,9 +8,9 @@ import {
   ownAddress,
   type SwarmMembership,
 } from '@krillmanager/core';
+import { selfOf } from '@krillmanager/tasks';
 import type { Action } from './action.ts';
 import type { View, VolumeView } from './view.ts';
-import { selfOf } from './view.ts';
 
 /** The table of joining, from the volume's creation to the member's record. */
 export function nextMembership(view: View): Action {

@@ -5,10 +5,11 @@ import { expect, test } from '@jest/globals';
 import { type Release, type ServingSpec, servingSpec, usualSettings } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { readServedVersion, templateRenderer } from '@krillmanager/host';
+import { cluster, h2 } from '../../../tasks/src/testing/settled-view.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import type { NodePorts } from './node-ports.ts';
 import { drainedSpec, observeLag, observeNode, withoutIpv6 } from './observe-node.ts';
-import { cluster, h2, settled } from './testing/settled-node.ts';
+import { settled } from './testing/settled-node.ts';
 
 const follows = [{ from: 'tls/server.pem', to: 'tls/server.pem', mode: 0o644 }];
 const serving = { hash: 's1', spec: { files: [], follows, containers: [] } };

@@ -24,19 +24,11 @@ import { imagesToLoad } from '@krillmanager/docker';
 import type { LocalStore, Memory } from '@krillmanager/host';
 import { readHeldUpdate, readReport } from '@krillmanager/host';
 import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
 import type { NodePorts } from './node-ports.ts';
 import { servingFiles } from './serving-files.ts';
-import {
-  isDrained,
-  type LagView,
-  type PoolView,
-  type RecruitView,
-  selfOf,
-  type TlsView,
-  type View,
-  type VolumeView,
-} from './view.ts';
+import type { LagView, PoolView, RecruitView, TlsView, View, VolumeView } from './view.ts';
 
 /** The view without the agent's own attempts. */
 type NodeView = Omit<View, 'tried'>;

@@ -1,22 +1,15 @@
 import type {
   ClusterRecord,
-  ClusterSettings,
-  ContainerState,
   FileEncoding,
   Ip,
   IpFamily,
   JoinMaterial,
-  MemberRecord,
-  MountState,
   PoolPeer,
-  Role,
   StorageTlsFacts,
   StorageTrust,
-  SwarmMembership,
   WantedServing,
 } from '@krillmanager/core';
-import { ownAddress } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { NodeView, VolumeRecords } from '@krillmanager/tasks';
 import type { Seal } from '../machine/recruitment.ts';
 import type { Lag } from './lag.ts';
 
@@ -36,18 +29,14 @@ export interface ServingFiles {
   readonly hash: string;
 }
 
-export interface VolumeView {
+export interface VolumeView extends VolumeRecords {
   /** When the agent began to read the volume, milliseconds since the epoch. */
   readonly readAtMs: number;
   readonly cluster: ClusterRecord | null;
-  readonly settings: ClusterSettings | null;
   readonly join: JoinMaterial | null;
-  readonly member: MemberRecord | null;
   /** When this node requested to join the Swarm again. Not read while it is a member. */
   readonly askedAtMs: number | null;
   readonly wanted: WantedServing | null;
-  /** The addresses that may reach the volume: nodes, and servers that are joining. */
-  readonly admitted: readonly Ip[];
   readonly trust: StorageTrust | null;
   /** The renewal for which this node has offered a key. Read only while one is asked for. */
   readonly offered: string | null;
@@ -98,13 +87,9 @@ export interface Tried {
 }
 
 /** The agent's view of its node. Null means that a part did not answer. */
-export interface View {
+export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
-  readonly memory: Memory;
-  /** On a mirror, `volume` is a local directory. */
-  readonly role: Role;
-  readonly addresses: readonly Ip[];
   readonly named: readonly Ip[];
   /** The other nodes report that the cluster removed this node. */
   readonly removed: boolean;
@@ -118,12 +103,9 @@ export interface View {
   readonly recruit: RecruitView | null;
   /** Null if the local glusterd does not answer, or was not asked because it does not matter. */
   readonly pool: PoolView | null;
-  readonly mount: MountState;
   readonly volume: VolumeView | null;
   /** Why a file on the volume could not be read although the volume answers. */
   readonly volumeProblem: string | null;
-  readonly swarm: SwarmMembership | null;
-  readonly containers: readonly ContainerState[] | null;
   /** The services that answer the agent, although Docker calls them unhealthy. */
   readonly onlySlow?: readonly string[];
   readonly missingImages: readonly string[];
@@ -133,31 +115,3 @@ export interface View {
   /** The results of the agent's earlier attempts. */
   readonly tried: Tried;
 }
-
-/** `krillmanager drain` was given for this node. It holds without the volume, too. */
-export const isDrained = ({ memory, addresses }: Pick<View, 'memory' | 'addresses'>): boolean =>
-  memory.settings?.drained?.some((ip) => addresses.includes(ip)) === true;
-
-/** The settings on the volume; null unless the server is a member with its record, or a mirror. */
-export const publishedSettings = ({ volume, role }: View): ClusterSettings | null =>
-  role === 'mirror' || volume?.member ? (volume?.settings ?? null) : null;
-
-/** Its agent does what only one agent of a cluster does. */
-export const leads = ({ swarm, role }: Pick<View, 'swarm' | 'role'>): boolean =>
-  role === 'mirror' || swarm?.leader === true;
-
-/** It has its services, and `krillmanager stop` has not stopped them. */
-export const isRunning = ({ memory }: Pick<View, 'memory'>): boolean =>
-  memory.serving !== null && memory.settings?.stopped !== true;
-
-/** For a task that is needed only in a cluster. @throws Error if the node has no settings */
-export function settingsOf({ memory: { settings } }: Pick<View, 'memory'>): ClusterSettings {
-  if (settings === null) throw new Error('this server has no settings');
-  return settings;
-}
-
-export const hasSettings = ({ memory }: Pick<View, 'memory'>): boolean => memory.settings !== null;
-
-/** Its address in the list of nodes that it remembers; null if it has none there. */
-export const selfOf = ({ memory, addresses }: Pick<View, 'memory' | 'addresses'>): Ip | null =>
-  ownAddress(memory.settings?.nodes ?? [], addresses);

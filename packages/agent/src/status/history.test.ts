@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
 import { minuteMs } from '@krillmanager/core';
+import type { SeenByHeartbeats } from '@krillmanager/tasks';
 import {
   first,
   nowMs,
@@ -8,7 +9,6 @@ import {
   statusOf,
   third,
 } from '../api/status-page/testing/example-cluster.ts';
-import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
 import { daySlots, type History, record, slotMs } from './history.ts';
 
 const seen = (seenMs: number) => ({

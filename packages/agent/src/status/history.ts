@@ -7,7 +7,7 @@ import {
   recordOf,
   refusalFault,
 } from '@krillmanager/core';
-import type { SeenByHeartbeats } from '../cluster/cluster-link.ts';
+import type { SeenByHeartbeats } from '@krillmanager/tasks';
 
 /** All times are in milliseconds since the epoch. */
 export interface HistoryEvent {

@@ -6,11 +6,11 @@ import {
   heldFault,
   refusalFault,
 } from '@krillmanager/core';
+import { selfOf, volumeFault } from '@krillmanager/tasks';
 import { describeAction } from '../reconcile/action.ts';
 import { describeFailure } from '../reconcile/attempts.ts';
-import { swarmFault, volumeFault } from '../reconcile/explain-error.ts';
+import { swarmFault } from '../reconcile/explain-error.ts';
 import { outlived } from '../reconcile/next-action.ts';
-import { selfOf } from '../reconcile/view.ts';
 import type { StatusSources } from './status-sources.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */

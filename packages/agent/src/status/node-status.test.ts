@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
-import { h1, settings, settled, volume } from '../reconcile/testing/settled-node.ts';
+import { h1, settings } from '../../../tasks/src/testing/settled-view.ts';
+import { settled, volume } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeStatus, nodesRead } from './node-status.ts';
 import type { StatusSources } from './status-sources.ts';

@@ -12,8 +12,9 @@ import {
   type SwarmStanding,
   specHash,
 } from '@krillmanager/core';
+import { isDrained, selfOf } from '@krillmanager/tasks';
 import { isStack } from '../reconcile/next-serving.ts';
-import { isDrained, selfOf, type View } from '../reconcile/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { Serving, StatusSources } from './status-sources.ts';
 

@@ -1,5 +1,5 @@
 import { count, type Fault, fault, hourMs, printable } from '@krillmanager/core';
-import { volumeFault } from '../reconcile/explain-error.ts';
+import { volumeFault } from '@krillmanager/tasks';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
 const freshMs = 30_000;

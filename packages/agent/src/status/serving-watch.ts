@@ -1,9 +1,10 @@
 import { type ClusterSettings, krillPortOf, manifestWarningMs, paths } from '@krillmanager/core';
 import { readReport, tcpAnswers } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
+import { selfOf } from '@krillmanager/tasks';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import type { Machine } from '../machine/machine.ts';
-import { selfOf, type View } from '../reconcile/view.ts';
+import type { View } from '../reconcile/view.ts';
 import { ageingOf } from './read-ageing.ts';
 import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
 import type { Serving } from './status-sources.ts';

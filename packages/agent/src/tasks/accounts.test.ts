@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkAccounts } from './accounts.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const notesFor = async (accounts: string) =>
   (await tryTasks(checkAccounts, { accountsOf: async () => accounts }).after(0)).notes;

@@ -1,10 +1,10 @@
 import { auditTasks } from '@krillmanager/audit/tasks/audit';
-import { reviewHold } from '@krillmanager/audit/tasks/hold';
+import { watchHold } from '@krillmanager/audit/tasks/hold';
 import { checkServing } from '@krillmanager/audit/tasks/self-probe';
 import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
-import { comparisonTasks } from '@krillmanager/storage/tasks/compare-bricks';
+import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
 import { restartGlusterd } from '@krillmanager/storage/tasks/glusterd';
 import { keepHealing } from '@krillmanager/storage/tasks/healing';
 import { syncKrillWrites } from '@krillmanager/storage/tasks/krill-writes';
@@ -13,11 +13,12 @@ import { revertTasks } from '@krillmanager/storage/tasks/reverts';
 import { watchSplitBrain } from '@krillmanager/storage/tasks/split-brain';
 import { storageTasks } from '@krillmanager/storage/tasks/storage';
 import type { Task } from '@krillmanager/tasks';
-import { scheduler } from '@krillmanager/tasks';
+import { nodeChooser, scheduler } from '@krillmanager/tasks';
 import { acmeTasks } from '@krillmanager/tls/tasks/acme';
 import { renewCertificates } from '@krillmanager/tls/tasks/certificates';
 import { followOwnCertificate } from '@krillmanager/tls/tasks/own-certificate';
 import { checkServedCertificate } from '@krillmanager/tls/tasks/served-certificate';
+import type { View } from '../reconcile/view.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkAddress } from './address.ts';
 import { checkClock, doubtClock } from './clock.ts';
@@ -41,7 +42,7 @@ import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
-const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
+const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [
   checkAddress,
   checkClock,
   checkDocker,
@@ -59,7 +60,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
   revertTasks,
   comparisonTasks,
   auditTasks,
-  reviewHold,
+  watchHold,
   checkRsyncTree,
   checkRsyncConnections,
   checkRsyncModules,
@@ -86,7 +87,8 @@ const allTasks: readonly ((ports: TaskPorts) => Task | readonly Task[])[] = [
 ];
 
 /** The tasks of one agent, on a real server or on a simulated one. */
-export async function startTasks(ports: TaskPorts) {
+export async function startTasks(given: Omit<TaskPorts, 'isChosen'>) {
+  const ports = { ...given, isChosen: nodeChooser(given.link, given.monotonicMs) };
   const { shared } = ports;
   // These come before the agent answers: a master may call at once, and a release that is being
   // tried must not look like a good one. Their tasks report a failure.
@@ -109,7 +111,7 @@ export async function startTasks(ports: TaskPorts) {
         notes,
         fields: { audit: null, ...status, ...(installation && { installation }) },
         storage: storage.health,
-        copyCount: storage.copyCount,
+        copyCount: storage.replicaCount,
         foreign: peers.isForeign,
         renewAtMs,
         hold,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkClock } from './clock.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 test('the time service is awaited after a boot only, and is asked again at a jump', async () => {
   const time = { upMs: 0, offsetMs: 0, hasService: false, isSynchronised: false };

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { agentPort, type ClusterSettings, krillPort, parseIp } from '@krillmanager/core';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkClosedPorts } from './closed-ports.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
 const domains = { krill: 'a.example', rrdp: 'a.example', rsync: 'b.example' };

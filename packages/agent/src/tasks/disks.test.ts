@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import type { Machine } from '../machine/machine.ts';
 import { checkDisks } from './disks.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const disk = (path: string, change: Partial<DiskRoom> = {}): DiskRoom => ({
   path,

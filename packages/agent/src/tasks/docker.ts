@@ -1,7 +1,7 @@
 import { allRoles, dockerFaults, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { hasSettings, isRunning } from '@krillmanager/tasks';
 import { dockerSetup } from '../machine/node-facts.ts';
-import { hasSettings, isRunning } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Makes the checks of `init` again, because an operator may change Docker at any time. */
@@ -27,7 +27,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local'>): Tas
 export const checkKrillService = ({ swarm }: Pick<TaskPorts, 'swarm'>): Task => ({
   name: 'krill-service',
   roles: membersOnly,
-  onlyLeader: true,
+  runsOn: 'leader',
   everyMs: 20_000,
   deadlineMs: 5 * minuteMs,
   isNeeded: isRunning,

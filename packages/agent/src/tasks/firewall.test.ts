@@ -1,9 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, parseIp, usualSettings } from '@krillmanager/core';
 import { type FirewallScope, writeFirewallRecord } from '@krillmanager/host';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import type { View } from '../reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { keepFirewall } from './firewall.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const [a, b, other] = ['10.0.0.1', '10.0.0.2', '10.0.0.9'].map(parseIp) as [Ip, Ip, Ip];
 const member = {
@@ -11,7 +11,7 @@ const member = {
   volume: { admitted: [] },
   addresses: [a],
   pool: null,
-} as unknown as View;
+} as unknown as NodeView;
 
 let written: Map<string, string>;
 /** The scope that the machine admits, and the addresses that its firewall must forget. */

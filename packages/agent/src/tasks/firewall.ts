@@ -28,7 +28,7 @@ export function keepFirewall({
   local,
   firewall,
   say,
-}: Pick<TaskPorts, 'local' | 'firewall' | 'say'>): Task {
+}: Pick<TaskPorts, 'local' | 'firewall' | 'say'>): Task<View> {
   let applied: string | null = null;
   let admitted: readonly Ip[] = [];
   let pool: readonly Ip[] = [];

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { first, nowMs, second, statusOf } from '../api/status-page/testing/example-cluster.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 /** An agent that starts with this disk. */
 async function start(disk: { text: string | null; writes?: number }) {

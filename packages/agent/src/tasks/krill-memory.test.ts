@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type ContainerState, mebibyte } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkKrillMemory } from './krill-memory.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 async function noteAt(usedMiB: number) {
   const watch = tryTasks(checkKrillMemory, {

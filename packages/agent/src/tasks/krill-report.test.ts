@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkKrillReport } from './krill-report.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 test('a Krill without a fresh report is not known, once that has lasted', async () => {
   const krill = { runs: false, isFresh: false };

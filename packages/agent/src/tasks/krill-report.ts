@@ -1,6 +1,6 @@
 import { fault, krillPortOf, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { hasSettings, selfOf, settingsOf } from '../reconcile/view.ts';
+import { hasSettings, selfOf, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 const unchecked = fault(

@@ -7,7 +7,7 @@ import {
   readableToAll,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */

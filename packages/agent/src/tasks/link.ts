@@ -1,10 +1,11 @@
 import { membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { failsAs, seeLog } from '@krillmanager/tasks';
+import type { View } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Keeps the port and the heartbeats between agents, and on the leader its duties. */
-export const keepLink = ({ link, shared }: Pick<TaskPorts, 'link' | 'shared'>): Task => ({
+export const keepLink = ({ link, shared }: Pick<TaskPorts, 'link' | 'shared'>): Task<View> => ({
   name: 'link',
   roles: membersOnly,
   everyMs: 0,

@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import { settings, settled } from '../reconcile/testing/settled-node.ts';
+import { settings } from '../../../tasks/src/testing/settled-view.ts';
+import { settled } from '../reconcile/testing/settled-node.ts';
 import { resolveOrigins } from './origins.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 test("NGINX gets the origins' addresses, and keeps them while the DNS fails", async () => {
   const world = { nowMs: 1, written: '', addresses: ['2001:db8::1', '192.0.2.1'] };

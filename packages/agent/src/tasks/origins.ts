@@ -9,10 +9,8 @@ import {
   parseIp,
   readableToAll,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { failsAs, seeLog } from '@krillmanager/tasks';
-import type { View } from '../reconcile/view.ts';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { failsAs, hasSettings, seeLog, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** NGINX reloads after each change, and some names have other addresses at each question. */
@@ -21,7 +19,7 @@ const everyMs = 5 * minuteMs;
 /** Tells a mirror's NGINX the addresses of its origins. They stay while the DNS fails. */
 export function resolveOrigins({ files, resolve }: Pick<TaskPorts, 'files' | 'resolve'>): Task {
   const known = new Map<string, readonly Ip[]>();
-  const originsIn = (view: View) => originsOf(settingsOf(view));
+  const originsIn = (view: NodeView) => originsOf(settingsOf(view));
   return {
     name: 'origins',
     roles: mirrorsOnly,

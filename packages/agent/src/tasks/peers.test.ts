@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
 import type { PeerReport } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
+import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import type { View } from '../reconcile/view.ts';
 import { checkPeers } from './peers.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
 const view = {
   memory: { cluster: { id: 'old', epoch: 1 }, settings: { nodes } },
   addresses: [nodes[0]],
-} as unknown as Pick<View, 'memory' | 'addresses'>;
+} as unknown as Pick<NodeView, 'memory' | 'addresses'>;
 const version = (serial: number) => ({ session: 's', serial });
 const report = (id: string, serial: number, epoch = 1): PeerReport => ({
   cluster: { id, epoch },

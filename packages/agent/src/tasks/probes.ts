@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
-import { capabilitiesOf, minuteMs, onVolume, paths } from '@krillmanager/core';
+import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   applyClusterPorts,
@@ -13,7 +13,6 @@ import {
   readTimeSync,
   resolveName,
   runCommand,
-  servedBelow,
   tcpAnswers,
   tcpReaches,
 } from '@krillmanager/host';
@@ -26,7 +25,7 @@ import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-opti
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
-import { type Machine, ourselves } from '../machine/machine.ts';
+import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 import { raftState } from './raft-state.ts';
 
@@ -61,16 +60,9 @@ export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown
   /** Lines as in /etc/passwd, also from a directory service. Exit code 2: there is no such account. */
   accountsOf: async (ids: readonly string[]): Promise<string> =>
     (await runCommand(['getent', 'passwd', ...ids], { accept: [2] })).stdout,
-  /**
-   * What clients do not get here. In a process of its own, so that the agent stays small. rpki-client
-   * gives a repository 15 minutes.
-   */
-  probeSelf: async (): Promise<{ problem: string | null; deltaProblem?: string | null }> =>
-    JSON.parse((await runCommand(ourselves('probe-self'), { deadlineMs: 20 * minuteMs })).stdout),
   refreshParents: async (ca: string): Promise<void> => {
     await krillApi(throughNginx(machine.files)).sync(ca, 'parents');
   },
-  served: servedBelow(paths.publish),
 });
 
 export type Probes = ReturnType<typeof openProbes>;

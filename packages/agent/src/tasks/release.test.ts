@@ -4,9 +4,9 @@ import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
 import { changeFile, changeUnit, changeUnitFile, installationOf } from '@krillmanager/host';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { followRelease, readInstallation } from './release.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const self = parseIp('10.0.0.1');
 const order: ReleaseOrder = { id: 'o1', from: '1', to: '2', sha256: 'abc' };

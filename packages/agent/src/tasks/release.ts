@@ -13,8 +13,7 @@ import {
 } from '@krillmanager/core';
 import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '@krillmanager/host';
 import type { Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
-import { selfOf } from '../reconcile/view.ts';
+import { failsAs, selfOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 type InstallationPorts = Pick<TaskPorts, 'local' | 'release' | 'installationOf' | 'shared'>;

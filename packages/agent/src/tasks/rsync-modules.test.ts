@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { usualSettings } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 test.each([
   [['repo'], '', null],

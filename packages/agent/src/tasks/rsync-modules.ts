@@ -1,6 +1,6 @@
 import { minuteMs, mirrorsOnly, missingModules } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** An origin may get another rsync module at any time. A mirror's krillsync lists them. */

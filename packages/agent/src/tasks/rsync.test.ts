@@ -4,10 +4,10 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
 import { servedBelow } from '@krillmanager/host';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const session = '1f6c2a9e-0f1b-4c57-9a52-000000000001';
 let publish: string;

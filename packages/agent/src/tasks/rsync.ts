@@ -1,8 +1,8 @@
 import { allRoles, type Fault, fault, minuteMs, notificationName, paths } from '@krillmanager/core';
 import type { Findings, Task } from '@krillmanager/tasks';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
 import { lagTracker } from '../reconcile/lag.ts';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** krillsync switches the rsync tree at most twice a minute, and must build it first. */

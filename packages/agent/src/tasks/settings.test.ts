@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { checkSettings } from './settings.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const settings = {
   ...settingsWith({ secretsFile: '/s', settings: { auth_users: { jo: { role: 'mine' } } } }),

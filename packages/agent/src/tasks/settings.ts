@@ -1,7 +1,7 @@
 import { allRoles, describeRisk, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import { appliedSecrets, settingsRisks } from '@krillmanager/trial/settings-risks';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Settings that are applied already are never refused. Their risks get a note in `status`. */

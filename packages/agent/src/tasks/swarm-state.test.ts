@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { repairSwarmState } from './swarm-state.ts';
+import { tryTasks } from './testing/try-tasks.ts';
 
 const memory = { settings: { nodes: ['a', 'b', 'c'] } };
 const manager = { manager: true, volume: true, majority: true, seenMs: 100, skewMs: 0 };

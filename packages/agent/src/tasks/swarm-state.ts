@@ -1,9 +1,6 @@
 import { fault, managersFor, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { backOff, failsAs } from '@krillmanager/tasks';
-import { seenWithinMs } from '../cluster/peer-table.ts';
-import type { View } from '../reconcile/view.ts';
-import { hasSettings, settingsOf } from '../reconcile/view.ts';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { backOff, failsAs, hasSettings, seenWithinMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 const outdated = fault(
@@ -20,7 +17,7 @@ const leftOutMs = 90_000;
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
 export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
   const { raftState, containers, swarm, link, say } = ports;
-  const othersHaveQuorum = (view: View): boolean => {
+  const othersHaveQuorum = (view: NodeView): boolean => {
     // A manager says so only while it has a leader. One alone may not have noticed a change yet.
     const managers = Object.values(link.seen().nodes).filter(
       (node) => node?.manager && node.seenMs < seenWithinMs,
@@ -75,6 +72,6 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
   return [rememberRoot, afterCrash, leftOut];
 }
 
-const lacksLeader = ({ swarm }: View): boolean =>
+const lacksLeader = ({ swarm }: NodeView): boolean =>
   swarm?.state === 'pending' ||
   (swarm?.state === 'active' && swarm.manager && swarm.problem !== null);

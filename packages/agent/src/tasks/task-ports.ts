@@ -1,41 +1,26 @@
+import type { AuditTaskPorts } from '@krillmanager/audit/tasks/ports';
+import type { BackupTaskPorts } from '@krillmanager/backup/tasks/ports';
 import type { NodeStatus } from '@krillmanager/core';
-import type { SchedulerPorts } from '@krillmanager/tasks';
+import type { LogTaskPorts } from '@krillmanager/logs/tasks';
+import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
+import type { TlsTaskPorts } from '@krillmanager/tls/tasks/ports';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Probes } from './probes.ts';
 import type { Shared } from './shared.ts';
 
-type MachinePorts = Pick<
-  Machine,
-  | 'role'
-  | 'files'
-  | 'local'
-  | 'clock'
-  | 'swarm'
-  | 'pool'
-  | 'glusterd'
-  | 'containers'
-  | 'brick'
-  | 'storageTls'
-  | 'units'
-  | 'certificates'
-  | 'volumeLock'
-  | 'memoryOf'
-  | 'backUp'
-  | 'compareCopies'
-  | 'audit'
-  | 'uploadLogs'
-  | 'obtainCertificate'
-  | 'reviewHold'
->;
+type SubjectPorts = AuditTaskPorts &
+  BackupTaskPorts &
+  LogTaskPorts &
+  StorageTaskPorts &
+  TlsTaskPorts;
 
-/** All that tasks can use. A task picks its part, so its test needs no more. */
-export interface TaskPorts extends MachinePorts, Omit<SchedulerPorts, 'clock'>, Probes {
-  readonly shared: Shared;
-  readonly link: Pick<ClusterLink, 'follow' | 'health' | 'polls' | 'seen' | 'sharesTime'>;
-  readonly release: () => string;
-  /** The node's present status; null before the first look. */
-  readonly status: () => Promise<NodeStatus | null>;
-  /** Writes a line to the agent's log. */
-  readonly say: (line: string) => void;
-}
+/** All that the agent gives its tasks. A task picks its part, so its test needs no more. */
+export type TaskPorts = SubjectPorts &
+  Probes &
+  Pick<Machine, 'swarm' | 'containers' | 'memoryOf'> & {
+    readonly shared: Shared;
+    readonly link: Pick<ClusterLink, 'follow' | 'health'>;
+    /** The node's present status; null before the first look. */
+    readonly status: () => Promise<NodeStatus | null>;
+  };

@@ -1,7 +1,6 @@
-import { shown } from '@krillmanager/cli/probe/address-result';
-import { rsyncOptions } from '@krillmanager/cli/probe/ask-over-rsync';
 import { type ClusterSettings, notificationUri, repositoryUris } from '@krillmanager/core';
-import { type Shell } from '../shell.ts';
+import type { Shell } from '../shell.ts';
+import { rsyncOptions, shown } from './ask-server.ts';
 import { type Followed, type Following, followRrdp } from './follow-rrdp.ts';
 
 interface Node extends Pick<Followed, 'served'> {

@@ -5,32 +5,22 @@ import {
   type Containers,
   hardwareSigners,
   krillNumber,
-  limits,
   manifestWarningMs,
-  mebibyte,
   notificationName,
   onVolume,
   paths,
   repositoryUris,
   UserError,
-  writable,
 } from '@krillmanager/core';
-import {
-  installedRelease,
-  orWhenMissing,
-  runContainer,
-  servedBelow,
-  systemClock,
-  withWorkDirectory,
-} from '@krillmanager/host';
+import { orWhenMissing, servedBelow, systemClock, withWorkDirectory } from '@krillmanager/host';
 import { krillsRsyncTree } from '@krillmanager/krill-data';
 import { type Audited, auditCas } from '../audit-cas.ts';
-import { type Shell } from '../shell.ts';
 import { awaitTree } from './await-tree.ts';
+import { rsyncContainer, validatorContainer } from './containers.ts';
 
 interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
-  /** This server's copy of the volume is good. It is much faster than the volume. */
-  readonly fromOwnCopy: boolean;
+  /** This server's brick is good. It is much faster than the volume. */
+  readonly fromOwnBrick: boolean;
   /** What other repositories have answered since this time is not fetched again. */
   readonly cachedSinceMs: number;
   /** Another data directory. It is audited against the rsync tree that Krill has written there. */
@@ -40,9 +30,9 @@ interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
 /** Audits Krill's data against what this server serves, and what other repositories publish. */
 export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
-  (settings: ClusterSettings, { fromOwnCopy, cachedSinceMs, copy, ...asked }: Asked) =>
+  (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...asked }: Asked) =>
     withWorkDirectory(paths.state, async (work) => {
-      const data = copy ?? join(fromOwnCopy ? paths.brick : paths.volume, onVolume.krillData);
+      const data = copy ?? join(fromOwnBrick ? paths.brick : paths.volume, onVolume.krillData);
       if ((await orWhenMissing(null, realpath(data))) === null) {
         throw new UserError("Krill's data cannot be read here", {
           hint: 'see "krillmanager status"',
@@ -86,37 +76,3 @@ async function ownRepository(settings: ClusterSettings): Promise<Audited['own']>
     ...(krill.mode === 'testbed' && { anchor }),
   };
 }
-
-const nobody = 65_534;
-
-/** These programs read what others have made. So they run without privileges, in one directory. */
-const shellIn =
-  (image: 'rsyncd' | 'krillsync', network: 'online' | 'offline') =>
-  (containers: Pick<Containers, 'runOnce'>, directory: string): Shell => ({
-    directory,
-    uid: nobody,
-    run: async (script, input) => {
-      const spec = {
-        name: `audit-${process.pid}`,
-        image: (await installedRelease()).images[image],
-        ...(network === 'offline' && { isOffline: true as const }),
-        argv: ['sh', '-c', `exec 2>&1; ${script}`],
-        directory: '/mnt',
-        env: { LC_ALL: 'C' },
-        user: `${nobody}:${nobody}`,
-        capabilities: [],
-        mounts: [writable(directory, '/mnt')],
-        memoryBytes: 256 * mebibyte,
-        pids: limits.pids,
-        nofile: 1024,
-        stopSignal: 'SIGTERM',
-        stopGraceSeconds: 2,
-        health: null,
-      };
-      return (await runContainer(containers, spec, input)).stdout.toString('latin1');
-    },
-  });
-
-export const rsyncContainer = shellIn('rsyncd', 'online');
-export const followerContainer = shellIn('krillsync', 'online');
-const validatorContainer = shellIn('krillsync', 'offline');

@@ -7,12 +7,13 @@ import {
   minuteMs,
   noAudit,
 } from '@krillmanager/core';
-import type { View } from '../../../agent/src/reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { auditJob } from '../jobs.ts';
 import { auditTasks } from './audit.ts';
 
-const view = { volume: {}, memory: { serving: {}, settings: {} } } as View;
+const view = { volume: {}, memory: { serving: {}, settings: {} } } as NodeView;
 
 function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = []) {
   const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
@@ -23,17 +24,18 @@ function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = [
     clock: { now: () => scene.nowMs },
     release: () => 'r',
     served: { rsync: async () => ({ session: 's', serial: scene.serial }) },
-    link: { polls: () => scene.isChosen },
+    isChosen: () => scene.isChosen,
     refreshParents: async (ca: string) => {
       if (krill.isAway) throw new Error('no answer');
       krill.asked.push(ca);
     },
-    audit: async () => {
+    jobs: jobDoes(auditJob, async () => {
       const [{ nowMs }, state] = [scene, `r s ${scene.serial}`];
       scene.seconds.push((nowMs - dayMs) / 1000);
       const found = auditFindings(cas, '', noAudit, nowMs);
       record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
-    },
+      return { failure: null };
+    }),
   });
   const pass = async (minutes: number, isChosen = true) => {
     for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 5000) {

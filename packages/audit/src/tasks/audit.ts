@@ -1,5 +1,3 @@
-import { isRunning, type View } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   auditEveryMs,
   auditRestMs,
@@ -14,17 +12,20 @@ import {
   onVolume,
   readRecord,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { auditState } from '../jobs/audit-state.ts';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { isRunning } from '@krillmanager/tasks';
+import { auditState } from '../audit-state.ts';
+import { auditJob } from '../jobs.ts';
+import type { AuditTaskPorts } from './ports.ts';
 
 type AuditPorts = Pick<
-  TaskPorts,
-  'files' | 'clock' | 'audit' | 'served' | 'release' | 'link' | 'shared' | 'refreshParents' | 'say'
+  AuditTaskPorts,
+  'files' | 'clock' | 'jobs' | 'served' | 'release' | 'shared' | 'refreshParents' | 'say'
 >;
 
 /** Every agent reads the last audit from the volume. One of them starts the next. */
 export function auditTasks(ports: AuditPorts): readonly Task[] {
-  const { files, clock, audit, served, release, link, shared } = ports;
+  const { files, clock, jobs, served, release, shared } = ports;
   let record = noAudit;
   let hasNews = false;
 
@@ -50,20 +51,21 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     return Math.max(auditRestMs(record), hasNews ? 0 : usualMs);
   };
 
-  const isChosen = (view: View) => view.volume !== null && isRunning(view) && link.polls(view);
+  const canAudit = (view: NodeView) => view.volume !== null && isRunning(view);
 
   const start: Task = {
     name: 'audit',
     roles: membersOnly,
+    runsOn: 'lowest-address',
     everyMs,
     deadlineMs: 2 * hourMs,
-    isNeeded: isChosen,
+    isNeeded: canAudit,
     // Krill and krillsync get some time after a start.
     firstAfterMs: 20_000,
     doneAtMs: () => record.triedAtMs,
     retryMs: () => auditRestMs(record),
-    // The command records its result.
-    run: async () => void (await audit()),
+    // `report` shows the result, and also a failure.
+    run: async () => void (await jobs.run(auditJob, undefined)),
   };
 
   /** An older result may be of other data, with other keys. */
@@ -76,10 +78,11 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   const refresh: Task = {
     name: 'refresh-parents',
     roles: membersOnly,
+    runsOn: 'lowest-address',
     everyMs: 0,
     retryMs: minuteMs,
     deadlineMs: hourMs,
-    isNeeded: (view) => unaware().length > 0 && isChosen(view),
+    isNeeded: (view) => unaware().length > 0 && canAudit(view),
     run: async () => {
       for (const ca of unaware()) {
         if (isFresh(clock.now() - (askedAtMs.get(ca) ?? 0), auditEveryMs)) continue;

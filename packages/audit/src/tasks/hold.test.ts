@@ -9,9 +9,10 @@ import {
   parseIp,
   usualSettings,
 } from '@krillmanager/core';
-import type { View } from '../../../agent/src/reconcile/view.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import { reviewHold } from './hold.ts';
+import type { NodeView } from '@krillmanager/tasks';
+import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { reviewHoldJob } from '../jobs.ts';
+import { watchHold } from './hold.ts';
 
 const beganMs = Date.parse('2026-12-01T12:00:00Z');
 const at = (minutes: number): string => new Date(beganMs + minutes * minuteMs).toISOString();
@@ -54,13 +55,13 @@ function holdingCluster(changes: object = {}) {
         held: async () => held() ?? null,
         rrdp: async () => ({ session: 's', serial: node.serial }),
       },
-      reviewHold: (asksParents: boolean) => {
+      jobs: jobDoes(reviewHoldJob, ({ asksParents }) => {
         scene.reviews.push({ by: index, asksParents });
         return scene.review();
-      },
+      }),
     };
-    const keeper = tryTasks(reviewHold, ports);
-    const view = { addresses: [ips[index]], memory: { settings } } as unknown as View;
+    const keeper = tryTasks(watchHold, ports);
+    const view = { addresses: [ips[index]], memory: { settings } } as unknown as NodeView;
     return Object.assign(node, {
       held,
       keeper,

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { selfOf } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
-import { backupsIn } from '@krillmanager/backup/retention/list-backups';
+import { backupBefore } from '@krillmanager/backup/retention/kept-backup';
 import {
   type Answers,
+  acceptUpdate,
   type ClusterSettings,
   field,
   type HeldUpdate,
@@ -11,7 +10,6 @@ import {
   holdDelayMinutes,
   type Ip,
   isFresh,
-  krillNumber,
   membersOnly,
   messageOf,
   minuteMs,
@@ -24,10 +22,13 @@ import {
   statusOfAll,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { selfOf } from '@krillmanager/tasks';
+import { reviewHoldJob } from '../jobs.ts';
+import type { AuditTaskPorts } from './ports.ts';
 
 type HoldPorts = Pick<
-  TaskPorts,
-  'files' | 'local' | 'clock' | 'agents' | 'served' | 'reviewHold' | 'shared' | 'say'
+  AuditTaskPorts,
+  'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'shared' | 'say'
 >;
 
 /** On the volume, so that another agent goes on with the same deadline. It names the reviewed version. */
@@ -51,14 +52,12 @@ const reviewEveryMs = minuteMs;
 const askParentsEveryMs = 2 * minuteMs;
 /** The agent's next look and krillsync's update have to fit before the announced end. */
 const leadMs = 30_000;
-/** From a change in Krill until krillsync holds it. */
-const noticeMs = 10_000;
 
 const serves = (node: Pick<NodeStatus, 'session' | 'serial'> | null, version: RepositoryVersion) =>
   node?.session === version.session && (node.serial ?? 0) >= version.serial;
 
 /** Ends a hold that does more harm than the update would (ADR 34), and explains any other. */
-export function reviewHold(ports: HoldPorts): Task {
+export function watchHold(ports: HoldPorts): Task {
   const { files, clock, served, shared, say } = ports;
   let notes: readonly string[] = [];
   let record: HoldRecord | null = null;
@@ -71,7 +70,7 @@ export function reviewHold(ports: HoldPorts): Task {
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync leaves its note. Other acceptances must get their turn in the file.
     if (accepted.serial === held.serial && isFresh(clock.now() - accepted.atMs, minuteMs)) return;
-    await files.write(onVolume.accepted, JSON.stringify(held), readableToAll);
+    await acceptUpdate(files, held);
     accepted = { serial: held.serial, atMs: clock.now() };
     say(`the held serial ${held.serial} is published, because ${because}`);
   };
@@ -82,7 +81,7 @@ export function reviewHold(ports: HoldPorts): Task {
     const isKnown = record?.serial === serial && isFresh(atMs - record.atMs, reviewEveryMs);
     if (isKnown || isFresh(atMs - tried.atMs, tried.restMs)) return;
     const asks = !isFresh(atMs - tried.askedAtMs, askParentsEveryMs);
-    const review = await ports.reviewHold(asks).finally(() => {
+    const review = await ports.jobs.run(reviewHoldJob, { asksParents: asks }).finally(() => {
       const restMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
       tried = { atMs, restMs, askedAtMs: asks ? atMs : tried.askedAtMs };
     });
@@ -126,7 +125,7 @@ export function reviewHold(ports: HoldPorts): Task {
         shared.hold = {
           ...(record && { review: record.review }),
           ...(isSooner && { endsAt: new Date(deadlineMs()).toISOString() }),
-          ...(backup !== null && { backup }),
+          ...(backup && { backup: join(settings.backup.directory, backup) }),
         };
       };
       // Also before the review, which may take minutes.
@@ -148,7 +147,10 @@ function isLeftBehind(held: HeldUpdate, self: Ip, answers: Answers): boolean {
   return 2 * others.filter(([, node]) => serves(node, held)).length > others.length;
 }
 
-/** The first holding node that serves the newest serial, has the volume, and runs this code. */
+/**
+ * The first holding node that serves the newest serial, has the volume, and runs this code. `runsOn`
+ * cannot choose it, because heartbeats carry no serials.
+ */
 function decider(nodes: readonly Ip[], self: Ip, answers: Answers): Ip | undefined {
   const canDecide = (ip: Ip): boolean => {
     const { held, copies, release } = answers.get(ip) ?? {};
@@ -156,12 +158,4 @@ function decider(nodes: readonly Ip[], self: Ip, answers: Answers): Ip | undefin
   };
   const serialOf = (ip: Ip): number => answers.get(ip)?.serial ?? 0;
   return nodes.filter(canDecide).toSorted((a, b) => serialOf(b) - serialOf(a))[0];
-}
-
-async function backupBefore({ since }: HeldUpdate, settings: ClusterSettings, ports: HoldPorts) {
-  const { directory } = settings.backup;
-  const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
-  const beforeMs = Date.parse(since ?? '') - noticeMs - serialMs;
-  const last = (await backupsIn(ports, directory)).findLast(({ at }) => Date.parse(at) < beforeMs);
-  return last === undefined ? null : join(directory, last.name);
 }

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { fault, minuteMs } from '@krillmanager/core';
-import { settled } from '../../../agent/src/reconcile/testing/settled-node.ts';
-import type { Probes } from '../../../agent/src/tasks/probes.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { settledView } from '../../../tasks/src/testing/settled-view.ts';
+import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { probeSelfJob } from '../jobs.ts';
 import { checkServing } from './self-probe.ts';
 
 const running = (...names: string[]) => ({
@@ -10,10 +10,10 @@ const running = (...names: string[]) => ({
 });
 
 function failingNode() {
-  const probe: Probes['probeSelf'] = async () => ({ problem: 'NGINX: 404' });
+  const probe = async (): ReturnType<typeof probeSelfJob.run> => ({ problem: 'NGINX: 404' });
   const scene = { probe, serves: true };
   const tried = tryTasks(checkServing, {
-    probeSelf: () => scene.probe(),
+    jobs: jobDoes(probeSelfJob, () => scene.probe()),
     served: { rrdp: async () => (scene.serves ? { session: 's', serial: 1 } : null) },
   });
   const codesAfter = async (minutes: number, view: object = {}) => {
@@ -55,7 +55,7 @@ test('a probe that cannot run is not healthy, and does not blame the services', 
 });
 
 test.each([
-  ['is stopped', { memory: { ...settled.memory, settings: { stopped: true } } }],
+  ['is stopped', { memory: { ...settledView.memory, settings: { stopped: true } } }],
   ['publishes at a third party', running('nginx')],
   ['has no Docker', { containers: null }],
 ])('a node that %s is not probed', async (_what, view) => {

@@ -1,7 +1,7 @@
-import { isRunning } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { allRoles, fault, minuteMs, notificationName } from '@krillmanager/core';
-import { failsAfter, type Task } from '@krillmanager/tasks';
+import { failsAfter, isRunning, type Task } from '@krillmanager/tasks';
+import { probeSelfJob } from '../jobs.ts';
+import type { AuditTaskPorts } from './ports.ts';
 
 /** The probe would only repeat these, and its fault would outlast them. */
 const causes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
@@ -13,10 +13,10 @@ class NotServed extends Error {}
 
 /** Fetches from this node as a client does. `/ready` ignores it, because all nodes would fail at once. */
 export function checkServing({
-  probeSelf,
+  jobs,
   served,
   shared,
-}: Pick<TaskPorts, 'probeSelf' | 'served' | 'shared'>): Task {
+}: Pick<AuditTaskPorts, 'jobs' | 'served' | 'shared'>): Task {
   /** The last two updates whose deltas have failed in a row. A reboot can explain a single one. */
   let deltaProblems: readonly string[] = [];
   return {
@@ -35,7 +35,7 @@ export function checkServing({
       !shared.faults.some(({ code }) => causes.includes(code)) &&
       (await served.rrdp(notificationName(memory.settings))) !== null,
     run: async () => {
-      const { problem, deltaProblem } = await probeSelf();
+      const { problem, deltaProblem } = await jobs.run(probeSelfJob, undefined);
       if (deltaProblem !== undefined)
         deltaProblems = deltaProblem === null ? [] : [...deltaProblems.slice(-1), deltaProblem];
       if (problem !== null) throw new NotServed(problem);

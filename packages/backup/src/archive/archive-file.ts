@@ -1,6 +1,5 @@
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { Context } from '@krillmanager/cli/run/context';
 import { paths, usageError } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 
@@ -14,21 +13,20 @@ export async function archiveFile(given: string | undefined, name: string): Prom
   if (found !== null && !isDirectory && !found.isFile()) {
     throw usageError(`${path} is not a regular file`, 'name a file or a directory');
   }
-  const file = isDirectory ? join(path, name) : path;
-  if (`${file}/`.startsWith(`${paths.volume}/`)) {
-    throw usageError(
-      `${file} is on the volume that the archive has to outlast`,
-      'name a file elsewhere',
-    );
-  }
+  const file = outsideVolume(isDirectory ? join(path, name) : path);
   if ((await orWhenMissing(null, stat(dirname(file)))) === null) {
     throw usageError(`there is no directory ${dirname(file)}`, 'create it, or name another file');
   }
   return file;
 }
 
-/** @throws UserError (exit 3) if the file exists, and the operator wants to keep it */
-export async function confirmReplacing(file: string, { confirm }: Context): Promise<void> {
-  if ((await orWhenMissing(null, stat(file))) === null) return;
-  await confirm({ what: 'Replacing a file', lost: [file], word: 'replace' });
+/** @throws UserError (usage) if the file is on the volume */
+export function outsideVolume(file: string): string {
+  if (`${file}/`.startsWith(`${paths.volume}/`)) {
+    throw usageError(
+      `${file} is on the volume that the archive has to outlast`,
+      'name a file elsewhere',
+    );
+  }
+  return file;
 }

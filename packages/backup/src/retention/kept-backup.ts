@@ -1,7 +1,19 @@
 import type { HostFiles, VolumeFiles } from '@krillmanager/core';
-import { field, onVolume, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  field,
+  type HeldUpdate,
+  krillNumber,
+  onVolume,
+  paths,
+  recallRecord,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
+import type { ServedFiles } from '@krillmanager/host';
+import { backupsIn } from './list-backups.ts';
 
-/** The last backup that is known to be good. No rotation deletes it, here or off site. */
+/** The last backup that is known to be good. */
 interface KeptBackup {
   readonly name: string;
   /** Krill's CAs after it was made. */
@@ -11,7 +23,7 @@ interface KeptBackup {
 const keptSchema = recordOf<KeptBackup>(() => ({ name: field.text, cas: field.texts }));
 const file = `${paths.local}/kept-backup.json`;
 
-export const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | null> =>
+const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | null> =>
   recallRecord(local, file, keptSchema);
 
 /**
@@ -30,4 +42,31 @@ export async function keepBackup(
   if (lost !== undefined) return [`the last backup with CA ${lost} is ${former?.name}`];
   if (cas.size > 0) await local.write(file, JSON.stringify({ name, cas: [...cas] }), rootOnly);
   return [];
+}
+
+type ListPorts = Parameters<typeof backupsIn>[0];
+
+/** From a change in Krill until krillsync holds it. */
+const noticeMs = 10_000;
+
+/** The name of this node's last backup that still has what a held update removes. */
+export async function backupBefore(
+  { since }: HeldUpdate,
+  settings: ClusterSettings,
+  ports: ListPorts,
+): Promise<string | undefined> {
+  const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
+  const beforeMs = Date.parse(since ?? '') - noticeMs - serialMs;
+  const made = await backupsIn(ports, settings.backup.directory);
+  return made.findLast(({ at }) => Date.parse(at) < beforeMs)?.name;
+}
+
+/** The names of the backups that no rotation deletes, here or off site. */
+export async function keptBackups(
+  ports: ListPorts & { readonly local: HostFiles; readonly served: Pick<ServedFiles, 'held'> },
+  settings: ClusterSettings,
+): Promise<readonly string[]> {
+  const [good, held] = [await readKeptBackup(ports.local), await ports.served.held()];
+  const names = [good?.name, held ? await backupBefore(held, settings, ports) : undefined];
+  return names.filter((name) => name !== undefined);
 }

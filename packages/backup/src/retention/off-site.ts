@@ -1,10 +1,11 @@
 import { hostname } from 'node:os';
 import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
-import { below, hostFiles, isEncrypted, rclone } from '@krillmanager/host';
-import { readKeptBackup } from './kept-backup.ts';
+import { below, isEncrypted, rclone } from '@krillmanager/host';
 
 type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
   readonly remote: string;
+  /** These are never deleted. */
+  readonly kept?: readonly string[];
   readonly proxy?: ProxySettings | undefined;
 };
 
@@ -38,19 +39,18 @@ export async function uploadBackup(settings: BackupSettings, file: string, name:
 
 /** A backup that was renamed, or made by a clock that was ahead, neither counts nor is deleted. */
 async function deleteOldest(
-  { remote, keepRemote, proxy }: BackupSettings,
+  { remote, keepRemote, proxy, kept = [] }: BackupSettings,
   newest: string,
 ): Promise<void> {
   if (keepRemote === 0) return;
   const place = remoteBackups(remote);
   const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
-  const kept = await readKeptBackup(hostFiles());
   const oldest = listed
     .split('\n')
     .filter((name) => /^backup-\d{8}-\d{6}\.tgz$/.test(name) && name <= newest)
     .toSorted()
     .slice(0, -keepRemote)
-    .filter((name) => name !== kept?.name);
+    .filter((name) => !kept.includes(name));
   if (oldest.length > 0)
     await rclone(['delete', '--files-from-raw=-', place], { names: oldest, proxy });
 }

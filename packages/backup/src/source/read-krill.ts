@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { Context } from '@krillmanager/cli/run/context';
+import type { BrickReport, Ip, Ports } from '@krillmanager/core';
 import {
   type ClusterSettings,
   type CopyState,
@@ -8,17 +8,26 @@ import {
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
+import type { JobContext } from '@krillmanager/tasks';
+import type { BackupAdapters } from '../adapters.ts';
 import type { BackupSource } from '../archive/make-backup.ts';
 import { findKrill } from './find-krill.ts';
+
+export interface SourceMachine
+  extends Pick<Ports, 'agents' | 'clock' | 'local' | 'mount'>,
+    Pick<BackupAdapters, 'backupSource' | 'localBackupSource'> {
+  readonly addresses: () => readonly Ip[];
+  readonly brick: { readonly report: () => Promise<BrickReport | null> };
+}
 
 type Source = Pick<BackupSource, 'krill' | 'volume'>;
 
 /**
- * Gives Krill's data to `use`, from the best place. This server's own copy is quick, and needs no
+ * Gives Krill's data to `use`, from the best place. This server's brick is quick, and needs no
  * quorum. If it is not good, the data comes from Krill's supervisor, or from the volume.
  */
 export async function readKrill<T>(
-  context: Context,
+  context: JobContext<SourceMachine>,
   settings: ClusterSettings,
   use: (source: Source) => Promise<T>,
 ): Promise<T> {

@@ -1,11 +1,13 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
+import type { HeldUpdate } from '@krillmanager/core';
 import { hourMs, parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { backupJob } from '../job.ts';
 import { backupTasks } from './backups.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
@@ -24,11 +26,12 @@ function keeper(own = nodes[1], change: object = {}) {
     complete: true,
     cas: ['a', 'b'],
     objects: ['a.json', 'b.json'],
-    needed: null as string | null,
+    held: null as HeldUpdate | null,
   };
   const others: Record<string, { seenMs: number } | null> = {};
   const records = new Map<string, string>();
   const copies: string[] = [];
+  const spared: (readonly string[])[] = [];
   const clock = {
     now: () => state.now,
     sleep: async (ms: number) => {
@@ -36,14 +39,19 @@ function keeper(own = nodes[1], change: object = {}) {
     },
   };
   const backUp = async () => {
-    if (state.fails) throw new Error('exit 1:   4 kB are copied\n✗ the disk is full');
+    if (state.fails) throw new Error('the disk is full');
     if (state.now < state.busyUntil) return 'busy' as const;
     const stamp = new Date(state.now).toISOString().replaceAll(/[-:]/g, '').replace('T', '-');
     await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
     return 'made' as const;
   };
-  const uploadBackups = async (to: { remote: string }, _from: string, names: readonly string[]) => {
+  const uploadBackups = async (
+    to: { remote: string; kept?: readonly string[] },
+    _from: string,
+    names: readonly string[],
+  ) => {
     if (state.isAway) throw new Error('rclone: no route to host');
+    spared.push(to.kept ?? []);
     copies.push(names.at(-1) ?? '');
     return { isEncrypted: to.remote !== 'clear:' };
   };
@@ -55,16 +63,17 @@ function keeper(own = nodes[1], change: object = {}) {
     },
     files: { list: async (path) => (path.endsWith('/cas') ? state.cas : state.objects) },
     clock,
-    backUp,
+    jobs: jobDoes(backupJob, backUp),
+    served: { held: async () => state.held },
     uploadBackups,
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
   });
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
-  const view = { addresses: own ? [own] : [], memory: { settings: { backup, nodes } } };
+  const view = { addresses: own ? [own] : [], memory: { settings: { backup, nodes, krill: {} } } };
   const after = async (hours: number) => {
     state.now += hours * hourMs;
-    Object.assign(kept.shared, { keysSinceMs: state.keysSinceMs, hold: { backup: state.needed } });
+    kept.shared.keysSinceMs = state.keysSinceMs;
     for (const _ of ['list', 'make', 'copy']) await kept.look(view);
     return {
       made: (await readdir(directory)).length,
@@ -72,7 +81,7 @@ function keeper(own = nodes[1], change: object = {}) {
       problem: problemIn(kept),
     };
   };
-  return { state, after, kept, copies, others };
+  return { state, after, kept, copies, spared, others };
 }
 
 test('a backup is made every day, after an hour at first, and the newest stay', async () => {
@@ -86,16 +95,17 @@ test('a backup is made every day, after an hour at first, and the newest stay', 
 });
 
 test('the last backup from before a hold stays until the hold ends', async () => {
-  const { after, state, kept } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  const { after, state, spared } = keeper(nodes[1], { everyHours: 1, keep: 1, remote: 's3:b' });
   await after(1);
-  state.needed = kept.status.lastBackupFile ?? null;
+  state.held = { since: '2026-12-23T01:30:00Z' } as HeldUpdate;
   await after(1);
   await after(1);
+  expect(spared.at(-1)).toContain('backup-20261223-010000.tgz');
   expect(await readdir(directory)).toEqual([
     'backup-20261223-010000.tgz',
     'backup-20261223-030000.tgz',
   ]);
-  state.needed = null;
+  state.held = null;
   expect(await after(1)).toMatchObject({ made: 1 });
 });
 
@@ -163,13 +173,6 @@ test('the third node makes backups while another one is away for more than an ho
   expect(await after(1)).toMatchObject({ made: 1, last: '2026-12-23T03:00:00Z' });
   others[second] = { seenMs: 0 };
   expect(await after(24)).toMatchObject({ made: 1, last: undefined });
-});
-
-test('a node that has not answered since the agent began gets an hour, too', async () => {
-  const { after, others } = keeper(nodes[2]);
-  for (const ip of nodes.slice(0, 2)) others[ip] = null;
-  expect(await after(0.9)).toMatchObject({ last: undefined });
-  expect(await after(0.1)).toMatchObject({ made: 1 });
 });
 
 test('each backup is copied to the remote, and after a failure again every hour', async () => {

@@ -1,24 +1,26 @@
-import type { View } from '@krillmanager/agent/reconcile/view';
-import { settingsOf } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { dayMs, fault, hourMs, membersOnly, messageOf } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { settingsOf } from '@krillmanager/tasks';
+import { keptBackups } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
 import { isOlder } from '../retention/list-backups.ts';
+import type { BackupTaskPorts } from './ports.ts';
 
 /**
  * Copies backups to `backup.remote`: a new one at once, and all that are missing there.
  * @param made this node's backups, the oldest first
  */
 export function copyOffSite(
-  { clock, uploadBackups, say }: Pick<TaskPorts, 'clock' | 'uploadBackups' | 'say'>,
-  made: (view: View) => readonly MadeBackup[],
+  ports: Pick<BackupTaskPorts, 'local' | 'served' | 'clock' | 'uploadBackups' | 'say'>,
+  made: (view: NodeView) => readonly MadeBackup[],
 ): Task {
+  const { clock, uploadBackups, say } = ports;
   let copied: { readonly remote: string; readonly at: string | null } | null = null;
-  const remoteOf = (view: View): string => view.memory.settings?.backup.remote ?? '';
+  const remoteOf = (view: NodeView): string => view.memory.settings?.backup.remote ?? '';
   return {
     name: 'off-site',
     roles: membersOnly,
+    runsOn: 'first-two',
     everyMs: Number.POSITIVE_INFINITY,
     deadlineMs: dayMs,
     isNeeded: (view) => remoteOf(view) !== '' && made(view).length > 0,
@@ -29,7 +31,7 @@ export function copyOffSite(
       const [{ backup, proxy }, remote, all] = [settingsOf(view), remoteOf(view), made(view)];
       const names = all.map(({ name }) => name);
       const { isEncrypted } = await uploadBackups(
-        { ...backup, remote, proxy },
+        { ...backup, remote, proxy, kept: await keptBackups(ports, settingsOf(view)) },
         backup.directory,
         names,
       );

@@ -1,11 +1,10 @@
 import {
+  acceptUpdate,
   awaitServed,
   describeHeldUpdate,
   type HeldTogether,
   heldTogether,
   onChange,
-  onVolume,
-  readableToAll,
   statusOfAll,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
@@ -25,8 +24,7 @@ export async function acceptCommand(context: Context): Promise<number> {
     return 0;
   }
   await context.confirm({ what: 'Accepting this update', lost, word: 'accept' });
-  // krillsync on every node checks this file once a second.
-  await machine.files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
+  await acceptUpdate(machine.files, held.update);
   await awaitServed(held.update, machine, {
     nodes,
     hint: 'see "krillmanager status": an update that removes even more is held again',

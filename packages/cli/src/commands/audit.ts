@@ -1,4 +1,4 @@
-import { runAudit } from '@krillmanager/audit/jobs/audit';
+import { runAudit } from '@krillmanager/audit/run-audit';
 import {
   type AuditDifference,
   type CaAudit,

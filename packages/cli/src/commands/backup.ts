@@ -1,33 +1,29 @@
-import { archiveFile, confirmReplacing } from '@krillmanager/backup/archive/archive-file';
-import { backupName, makeBackup } from '@krillmanager/backup/archive/make-backup';
+import { archiveFile } from '@krillmanager/backup/archive/archive-file';
+import { backupName } from '@krillmanager/backup/archive/make-backup';
+import { backUp } from '@krillmanager/backup/back-up';
+import { keptBackups } from '@krillmanager/backup/retention/kept-backup';
 import { uploadBackup } from '@krillmanager/backup/retention/off-site';
 import { findKrill } from '@krillmanager/backup/source/find-krill';
-import { describeSource, readKrill } from '@krillmanager/backup/source/read-krill';
+import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
   type ClusterSettings,
   hardwareSigners,
   kilobytes,
   messageOf,
-  paths,
   UserError,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/host';
-import { rarely } from '../render/write-text.ts';
+import { recallMembership } from '@krillmanager/host';
+import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
-/** Saves Krill's data and all that this cluster cannot make again in one archive. */
+/** Makes a backup, and copies it to `backup.remote`. */
 export async function backupCommand(context: Context, given?: string): Promise<number> {
   const { machine, options, say, print } = context;
   machine.requireRoot('krillmanager backup');
   const now = new Date(machine.clock.now());
   const name = backupName(now);
   const file = await archiveFile(given, name);
-  const { cluster, settings } = await localStore(machine.local).recall();
-  if (cluster === null || settings === null) {
-    throw new UserError('this server is not a member of a cluster', {
-      hint: 'there is nothing to save; run "krillmanager init" first',
-    });
-  }
+  const { settings } = await recallMembership(machine.local);
   const { remote, keepRemote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
@@ -37,21 +33,15 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     return 0;
   }
   await confirmReplacing(file, context);
-  const about = {
-    configuration: await machine.local.read(paths.configuration),
-    release: (await machine.release()).release,
-    cluster: cluster.id,
-    now,
-    check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
-    progress: rarely((line) => say(`  ${line}`)),
-  };
-  const backup = await readKrill(context, settings, (source) =>
-    makeBackup(file, { ...source, ...about }),
-  );
+  const backup = await backUp(file, now, context);
   const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
   if (copies) say(`Copying it to ${remote} …`);
   const copy = copies
-    ? await copyTo({ remote, keepRemote, proxy: settings.proxy }, file, name)
+    ? await copyTo(
+        { remote, keepRemote, proxy: settings.proxy, kept: await keptBackups(machine, settings) },
+        file,
+        name,
+      )
     : null;
   const without = missingInBackup(settings);
   for (const each of without) say(`! The backup cannot contain ${each}`);

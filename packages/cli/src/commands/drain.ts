@@ -6,7 +6,7 @@ import {
   drainWaitsFor,
   type Ip,
   NodeErrors,
-  observeSpare,
+  observeDrainSafety,
   onChange,
   type SpareCluster,
   UserError,
@@ -124,7 +124,7 @@ async function desiredWith(
  * @throws NodeErrors if the cluster cannot do without it now
  */
 async function requireSpare(machine: CommandMachine, node: Ip, cluster: SpareCluster) {
-  const seen = await observeSpare(machine, cluster);
+  const seen = await observeDrainSafety(machine, cluster);
   if (!seen.status.has(node)) {
     throw new UserError(`the agent on ${node} does not answer; nothing was changed`, {
       hint: 'see "krillmanager status"; a server that is off need not be drained',
@@ -142,7 +142,7 @@ async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired)
   let why: string | null = null;
   const tell = onChange((line) => say(`  ${line} …`));
   const isSpare = async (): Promise<boolean> => {
-    why = drainWaitsFor(node, await observeSpare(machine, desired));
+    why = drainWaitsFor(node, await observeDrainSafety(machine, desired));
     tell(why ?? undefined);
     return why === null;
   };

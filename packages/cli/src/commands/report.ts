@@ -1,10 +1,11 @@
 import { hostname } from 'node:os';
-import { archiveFile, confirmReplacing } from '@krillmanager/backup/archive/archive-file';
+import { archiveFile } from '@krillmanager/backup/archive/archive-file';
 import { kilobytes } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { knownSecrets } from '../report/known-secrets.ts';
 import { makeReport } from '../report/make-report.ts';
 import { mirrorsReportParts, reportParts } from '../report/report-parts.ts';
+import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
 /** Collects what support needs to know. It works on any server, also if nothing answers. */

@@ -18,6 +18,7 @@ import {
   whichKrillPage,
 } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
+import { recallSettings } from '@krillmanager/host';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
@@ -73,7 +74,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     const { release: to, krillVersion } = release;
     const before = settings.release === to ? releaseBefore(own, [to], to) : settings.release;
     const schema = await machine.schemaOf(release.directory);
-    await tryOtherKrill(context, release);
+    await tryOtherKrill(context, release, await dataVersion(context, release));
     return install(context, {
       settings,
       wanted: { to, sha256, file, schema },
@@ -92,9 +93,11 @@ async function followRelease(context: Context): Promise<number> {
   // "upgrade FILE" has asked, and has made a backup.
   const change = own?.installation?.change;
   const isAsked = change?.to === release;
-  const present = isAsked ? null : await machine.krillData.version().catch(() => null);
+  const isTried = isAsked && !(await lacksTrial(context, change));
+  const written = isTried ? null : await dataVersion(context, installed);
+  await tryOtherKrill(context, installed, written);
+  const present = isAsked ? null : written;
   const isOther = present !== null && present !== krillVersion;
-  if (!isAsked || (await lacksTrial(context, change))) await tryOtherKrill(context, installed);
   return changeCluster(context, {
     name: 'upgrade',
     scope: isOther ? afterBackup(everything) : everything,
@@ -163,10 +166,36 @@ async function lacksTrial({ machine }: Context, { from, sha256 }: ReleaseOrder):
   return sha256 !== null && former?.krillBuild === undefined;
 }
 
-/** @throws UserError if another version of Krill does not work with a copy of the data */
-async function tryOtherKrill({ machine, say }: Context, release: InstalledRelease): Promise<void> {
+/**
+ * The version of the Krill that wrote the data; null if there is none.
+ * @throws UserError if it cannot be read, unless the services have this Krill already
+ */
+async function dataVersion(
+  { machine }: Context,
+  { krillVersion }: InstalledRelease,
+): Promise<string | null> {
+  if (machine.role === 'mirror') return null;
+  return machine.krillData.version().catch(async (cause: unknown) => {
+    const { release } = await recallSettings(machine.local);
+    const running = await machine.release(join(paths.releases, release)).catch(() => null);
+    if (running?.krillVersion === krillVersion) return null;
+    throw new UserError(
+      `Krill ${krillVersion} cannot be tried, because Krill's data cannot be read: ${messageOf(cause)}`,
+      { hint: 'nothing was changed; see "krillmanager status"', cause },
+    );
+  });
+}
+
+/**
+ * @param present the version of the data
+ * @throws UserError if another version of Krill does not work with a copy of the data
+ */
+async function tryOtherKrill(
+  { machine, say }: Context,
+  release: InstalledRelease,
+  present: string | null,
+): Promise<void> {
   const { krillVersion, krillBuild, directory } = release;
-  const present = await machine.krillData.version().catch(() => null);
   // A release that does not name its build has no trial.
   if (present === null || present === krillVersion || krillBuild === undefined) return;
   say(`Trying Krill ${krillVersion} on a copy of the data …`);

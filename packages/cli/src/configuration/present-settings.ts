@@ -4,6 +4,7 @@ import {
   type ClusterSettings,
   checkPermanent,
   NodeErrors,
+  notAMember,
   readKrillState,
   readSettings,
   type ServiceSettings,
@@ -33,11 +34,7 @@ export async function presentSettings({ mount, files, local }: SettingsPlaces) {
  */
 export async function settingsToChange(places: SettingsPlaces): Promise<ClusterSettings> {
   const { settings, readable } = await presentSettings(places);
-  if (settings === null) {
-    throw new UserError('this server is not a member of a cluster', {
-      hint: 'run "krillmanager init" first',
-    });
-  }
+  if (settings === null) throw notAMember();
   if (readable) return settings;
   throw new UserError('the volume cannot be read here; nothing was changed', {
     hint: 'see "krillmanager status", or run the command on another manager',

@@ -1,6 +1,5 @@
-import { ourselves } from '@krillmanager/agent/machine/machine';
 import { messageOf, minuteMs } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
+import { ourselves, runCommand } from '@krillmanager/host';
 
 /** Lets krillsync read an origin, and change nothing. @param words its arguments */
 export async function dryRunKrillsync(

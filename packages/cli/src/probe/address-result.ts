@@ -1,4 +1,3 @@
-import { printable } from '@krillmanager/core';
 import type { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
 import type { StepTimes } from './fetch-from-address.ts';
 
@@ -24,6 +23,3 @@ export const unknownResult = {
   problems: [],
   notes: [],
 } as const;
-
-/** Text from a server, for a terminal. */
-export const shown = (text: string): string => printable(text).slice(0, 300);

@@ -1,11 +1,12 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
+import { shown } from '@krillmanager/audit/follow/ask-server';
 import { mebibyte, messageOf } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
 import { judgeAsClient, verifyServerAt } from '@krillmanager/tls/certificates/judge-as-client';
 import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
-import { type AddressResult, shown, unknownResult } from './address-result.ts';
+import { type AddressResult, unknownResult } from './address-result.ts';
 import { type Answer, type Client, fetchFrom } from './fetch-from-address.ts';
 
 /** What a notification says. */

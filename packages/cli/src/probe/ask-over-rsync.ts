@@ -3,9 +3,10 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { rsyncOptions, rsyncSeconds, shown } from '@krillmanager/audit/follow/ask-server';
 import { bracketed, messageOf, parseIp } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
-import { type AddressResult, shown, unknownResult } from './address-result.ts';
+import { type AddressResult, unknownResult } from './address-result.ts';
 import type { Manifest } from './read-content.ts';
 
 export type ManifestTimes = (
@@ -18,14 +19,6 @@ interface RsyncServer {
   /** Without one, only the list of modules is requested. */
   readonly sample: Manifest | null;
 }
-
-const seconds = 10;
-export const rsyncOptions = [
-  '--quiet',
-  `--contimeout=${seconds}`,
-  `--timeout=${seconds}`,
-  '--max-size=20m',
-];
 
 /** Never rejects: what fails is a problem of the address. */
 export async function askOverRsync(
@@ -44,7 +37,7 @@ export async function askOverRsync(
     const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
     await promisify(execFile)('rsync', [...rsyncOptions, '--', ...wanted], {
       signal: stop,
-      timeout: 2 * seconds * 1000,
+      timeout: 2 * rsyncSeconds * 1000,
       killSignal: 'SIGKILL',
       env: { ...process.env, LC_ALL: 'C' },
     });

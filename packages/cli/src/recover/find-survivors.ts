@@ -5,6 +5,7 @@ import {
   type ClusterSettings,
   field,
   type Ip,
+  notAMember,
   paths,
   recallRecord,
   recordOf,
@@ -53,11 +54,8 @@ export async function findSurvivors(
 ): Promise<Survivors> {
   const { cluster } = await localStore(machine.local).recall();
   const { settings } = await presentSettings(machine);
-  if (cluster === null || settings === null) {
-    throw new UserError('this server is not a member of a cluster', {
-      hint: 'run the command on a server of the cluster that has a brick',
-    });
-  }
+  if (cluster === null || settings === null)
+    throw notAMember('run the command on a server of the cluster that has a brick');
   const recorded = await recallRecord(machine.local, file, recoverySchema);
   // The cluster may have gone on since, by commands on another server.
   const isCurrent =

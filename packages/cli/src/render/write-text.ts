@@ -6,18 +6,6 @@ export interface Output {
   write(text: string): unknown;
 }
 
-const rarelyMs = 2000;
-
-/** For progress: passes a line on unless it passed another one a moment ago. */
-export function rarely(say: (line: string) => void): typeof say {
-  let saidAt = performance.now();
-  return (line) => {
-    if (performance.now() - saidAt < rarelyMs) return;
-    saidAt = performance.now();
-    say(line);
-  };
-}
-
 /** Writes text and waits until the reader can take more. */
 export async function writeText(stream: Writable, text: string | Uint8Array): Promise<void> {
   // main.ts handles a closed pipe.

@@ -1,8 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ourselves } from '@krillmanager/agent/machine/machine';
 import { messageOf } from '@krillmanager/core';
-import { type Archive, runCommand, writeArchive } from '@krillmanager/host';
+import { type Archive, ourselves, runCommand, writeArchive } from '@krillmanager/host';
 import { removeSecrets } from './remove-secrets.ts';
 import { type Argv, program, type ReportPart } from './report-parts.ts';
 

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type OpenedBackup } from '@krillmanager/backup/archive/open-backup';
+import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   onVolume,
@@ -15,8 +15,7 @@ import { type KrillConf, readKrillConf } from '@krillmanager/krill-data';
 import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import type { CommandMachine } from '../run/machine.ts';
-
-export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
+import { secretsFile } from './save-settings.ts';
 
 /**
  * Reads the krill.conf of a Krill that moves in. Its token joins the secrets that the data brings.

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { runAudit } from '@krillmanager/audit/jobs/audit';
+import { runAudit } from '@krillmanager/audit/run-audit';
 import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
+import type { Desired } from '@krillmanager/core';
 import {
   type CaAudit,
   type ClusterSettings,
@@ -11,7 +12,6 @@ import {
   isDeliberate,
   KrillDoesNotStart,
   listFormerData,
-  messageOf,
   onVolume,
   paths,
   patienceMs,
@@ -35,7 +35,6 @@ import {
 } from './bring-settings.ts';
 import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
 import { describeOthers, originalMustBeOff } from './describe-others.ts';
-import { saveRoas } from './save-roas.ts';
 import { settingsChange, started } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
@@ -61,9 +60,6 @@ export async function restoreData(context: Context, file: string): Promise<numbe
     const from = { data, trustAnchor, madeAtMs, ...(inherits && { secrets }) };
     const id = randomUUID();
     const bytes = await bytesToRestore(data);
-    const former = brought && { krill: settings.krill };
-    const unsaved = (error: unknown) =>
-      say(`! ${paths.configuration} may be outdated: ${messageOf(error)}`);
     return changeCluster(context, {
       name: 'restore',
       scope: restoreOnly({
@@ -75,19 +71,11 @@ export async function restoreData(context: Context, file: string): Promise<numbe
       }),
       desired: () => brought?.desired() ?? presentCluster(machine, started),
       planFields: { ...result, others },
-      confirm: async () => {
-        await context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' });
-        await saveRoas(context, data);
-        await brought?.begin();
-      },
+      confirm: () => context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }),
+      warn: (_step, what) => say(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
-      finish: async (_desired, steps) => {
-        await brought?.end();
-        await printRestored(context, result, steps);
-      },
-    }).catch((error: unknown) =>
-      rollBack(context, id, former, error).finally(() => brought?.end().catch(unsaved)),
-    );
+      finish: (_desired, steps) => printRestored(context, result, steps),
+    }).catch((error: unknown) => rollBack(context, id, brought?.former, error));
   });
 }
 
@@ -139,7 +127,7 @@ const inherited =
 async function rollBack(
   context: Context,
   id: string,
-  former: Pick<ClusterSettings, 'krill'> | null,
+  former: (() => Promise<Desired>) | undefined,
   error: unknown,
 ): Promise<never> {
   const { machine, say } = context;
@@ -149,11 +137,11 @@ async function rollBack(
   say(`✗ ${error.message}\nKrill's former data comes back …`);
   await changeCluster(context, {
     name: 'restore',
-    scope: formerDataOnly(id),
-    desired: () => presentCluster(machine, (now) => started({ ...now, ...former })),
+    scope: formerDataOnly(id, former !== undefined),
+    desired: former ?? (() => presentCluster(machine, started)),
     finish: () => undefined,
   });
-  const what = former === null ? 'data' : 'data and settings';
+  const what = former === undefined ? 'data' : 'data and settings';
   throw new UserError(`${error.message}. It runs with its former ${what} again`, {
     hint: 'see why in "krillmanager logs krill", or take another backup',
     cause: error,

@@ -5,14 +5,18 @@ import { listCas } from '@krillmanager/krill-data';
 import { readRoas } from '../roas/read-roas.ts';
 import type { Roa } from '../roas/roa.ts';
 import { formatCsv } from '../roas/roa-csv.ts';
-import type { Context } from '../run/context.ts';
+import type { CommandMachine } from '../run/machine.ts';
 
 /**
  * Saves the ROAs that a restore is about to replace. It never throws, because damaged data is a
  * usual reason for a restore.
  * @param restored Krill's data directory in the backup
  */
-export async function saveRoas({ machine, say }: Context, restored: string): Promise<void> {
+export async function saveRoas(
+  machine: CommandMachine,
+  restored: string,
+  say: (line: string) => void,
+): Promise<void> {
   try {
     const { data } = machine.roaSources();
     const returning = new Set(await listCas(restored));

@@ -1,7 +1,8 @@
 import { dirname, join } from 'node:path';
-import { isShare, publishedRoa, readSnapshot } from '@krillmanager/audit';
+import { isShare, lostObjects, publishedRoa, readSnapshot, roaPayloads } from '@krillmanager/audit';
 import {
   type Answers,
+  acceptUpdate,
   awaitPublished,
   awaitServed,
   type ClusterSettings,
@@ -9,8 +10,6 @@ import {
   coveringPrefixes,
   messageOf,
   onChange,
-  onVolume,
-  readableToAll,
   repositoryUris,
   UserError,
 } from '@krillmanager/core';
@@ -27,12 +26,14 @@ export interface WantedRoas {
   readonly settings: ClusterSettings;
 }
 
+const snapshotIn = async (rrdp: string) => readSnapshot(await readSnapshotPath(rrdp));
+
 /** The payloads in the snapshot of an RRDP directory. */
 async function readPayloads(rrdp: string) {
-  const { objects } = await readSnapshot(await readSnapshotPath(rrdp));
+  const { objects } = await snapshotIn(rrdp);
   return objects.flatMap(({ uri, what, payloads }) => {
-    const [point, isRoa] = [dirname(uri), what === 'ROA payloads'];
-    return payloads.map((key) => ({ uri, point, isRoa, text: isRoa ? publishedRoa(key) : key }));
+    const [point, isRoa] = [dirname(uri), what === roaPayloads];
+    return payloads.map((key) => ({ point, isRoa, text: isRoa ? publishedRoa(key) : key }));
   });
 }
 
@@ -124,8 +125,7 @@ export async function awaitRoas(
       );
       if (!lost) return;
       judged = { serial: held.serial, others: lost.filter((text) => !agreed.has(text)) };
-      if (judged.others.length === 0)
-        await machine.files.write(onVolume.accepted, JSON.stringify(held), readableToAll);
+      if (judged.others.length === 0) await acceptUpdate(machine.files, held);
     }
     // Before its review, an agent may still find the update harmless.
     if (judged.others.length === 0 || !held.review) return;
@@ -159,9 +159,8 @@ export async function awaitRoas(
 /** What is served and no longer offered by Krill: the texts of ROAs, and the URIs of other objects. */
 async function lostPayloads({ machine }: Context): Promise<readonly string[]> {
   const { data, served } = machine.roaSources();
-  const offered = await readPayloads(join(data, 'repo/rrdp'));
-  const kept = new Set(offered.flatMap(({ uri, text }) => [uri, text]));
-  return (await readPayloads(served))
-    .filter(({ uri, isRoa, text }) => !kept.has(text) && (isRoa || !kept.has(uri)))
-    .map(({ uri, isRoa, text }) => (isRoa ? text : uri));
+  const offered = await snapshotIn(join(data, 'repo/rrdp'));
+  return lostObjects((await snapshotIn(served)).objects, offered).flatMap(
+    ({ uri, what, payloads }) => (what === roaPayloads ? payloads.map(publishedRoa) : [uri]),
+  );
 }

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { Machine } from '@krillmanager/agent/machine/machine';
 import { collectFacts, openMachine } from '@krillmanager/agent/machine/machine';
-import { auditHere } from '@krillmanager/audit/here/audit-here';
-import { fetchExport } from '@krillmanager/backup/source/fetch-export';
+import { auditAdapters } from '@krillmanager/audit/here/adapters';
+import { backupAdapters } from '@krillmanager/backup/adapters';
+import { backupJob } from '@krillmanager/backup/job';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,
@@ -33,22 +34,16 @@ import {
   requireRoot,
   resolveName,
   runCommand,
-  servedBelow,
   tcpReaches,
   thisHolder,
   timeInName,
   withWorkDirectory,
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
-import {
-  checkData,
-  exportAtQuietMoment,
-  findOtherParties,
-  openKrillData,
-} from '@krillmanager/krill-data';
+import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
 import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/peers/agents-client';
 import { listAgreedFiles } from '@krillmanager/storage/compare/agreed-files';
-import { clusterCopies } from '@krillmanager/storage/compare/copy-routes';
+import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { tryServing } from '@krillmanager/trial/try-serving';
@@ -81,7 +76,6 @@ function openParts(machine: Machine) {
     ...machine,
     agents: httpAgents(),
     facts: (release: string) => collectFacts(machine, release),
-    served: servedBelow(paths.publish),
     brickState: () => brickState(paths.brick),
 
     stdout: process.stdout as Stream,
@@ -137,12 +131,13 @@ function openParts(machine: Machine) {
       data: join(paths.volume, onVolume.krillData),
       served: join(paths.publish, 'rrdp'),
     }),
-    copies: clusterCopies(machine),
-    auditCas: auditHere(machine.containers),
+    bricks: clusterBricks(machine),
+    ...auditAdapters(machine.containers),
+    ...backupAdapters(machine),
+    backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
     krillData: openKrillData(paths.volume, machine.files, {
-      agreedFiles: () => listAgreedFiles(machine, httpAgents(), clusterCopies(machine).list),
+      agreedFiles: () => listAgreedFiles(machine, httpAgents(), clusterBricks(machine).list),
     }),
-    checkData,
     otherParties: (address: string) =>
       findOtherParties(`${paths.volume}/${onVolume.krillData}`, address),
     manifests: () => readManifests(`${paths.volume}/${onVolume.krillData}`),
@@ -154,16 +149,6 @@ function openParts(machine: Machine) {
       const { check, release } = await holdKrill(withinMs);
       return { requireHeld: () => check().throwIfAborted(), release };
     },
-    /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
-    backupSource: async (krill: Ip | null) => ({
-      krill: await fetchExport(machine, krill),
-      volume: paths.volume as string,
-    }),
-    /** The same, from this server's own copy of the volume. */
-    localBackupSource: async () => ({
-      krill: exportAtQuietMoment(join(paths.brick, onVolume.krillData)),
-      volume: paths.brick as string,
-    }),
 
     dryRunKrillsync,
     orderAcme: (say: (line: string) => void) =>

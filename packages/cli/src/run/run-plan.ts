@@ -1,6 +1,8 @@
 import type { Execution, Plan, StepEvent } from '@krillmanager/core';
 import { execute } from '@krillmanager/core';
 import { progressView } from '../render/progress.ts';
+import { saveRoas } from '../restore/save-roas.ts';
+import { saveBroughtSettings } from '../restore/save-settings.ts';
 import type { Context } from './context.ts';
 import type { ClusterLock } from './take-lock.ts';
 
@@ -28,7 +30,12 @@ export async function runPlan(
   });
   try {
     await execute(plan, {
-      ports: { ...machine, mount: lock.mount },
+      ports: {
+        ...machine,
+        mount: lock.mount,
+        saveRoas: (restored, tell) => saveRoas(machine, restored, tell),
+        saveConfiguration: (desired) => saveBroughtSettings(machine.local, desired),
+      },
       ...given,
       emit,
       interrupted: () => isInterrupted,

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { minuteMs, UserError, waitAWhile } from '@krillmanager/core';
+import { minuteMs, repairOfBricks, UserError, waitAWhile } from '@krillmanager/core';
 import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
 import type { HeldVolumeLock } from '@krillmanager/storage/volume/volume-lock';
 import type { CommandMachine } from './machine.ts';
@@ -51,8 +51,6 @@ export async function takeLock(command: string, machine: CommandMachine, { isLoc
 export const takeLocalLock = (command: string, machine: CommandMachine) =>
   take(machine.localLock(command), machine);
 
-/** An agent may begin it at any time, so commands wait for this holder. */
-export const repairOfBricks = 'repair of corrupt files in a brick';
 const repairsWithinMs = 10 * minuteMs;
 
 /** Other hosts see a new holder's name, and the end of a killed one, a moment later. */

@@ -47,7 +47,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     readKrill(context, settings, (source) => backUp('before', source)),
   );
   const { data } = copy;
-  const asked = { fromOwnCopy: false, cachedSinceMs: machine.clock.now() };
+  const asked = { fromOwnBrick: false, cachedSinceMs: machine.clock.now() };
   const before = await step('auditing the cluster', () => machine.auditCas(settings, asked));
   await step('converting the copy', () =>
     convertData(copy, work, { containers, release, settings }),

@@ -1,4 +1,5 @@
 import { type Answers, statusOfAll } from '../model/cluster-status.ts';
+import type { HeldUpdate } from '../model/held-update.ts';
 import type { Ip } from '../model/ip.ts';
 import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
 import { sessionAndSerial } from '../model/notification.ts';
@@ -121,3 +122,7 @@ async function hurryRsync({ session, serial }: RepositoryVersion, files: VolumeF
     return null;
   }
 }
+
+/** Ends the hold of this update on all nodes. Their krillsync reads the file once a second. */
+export const acceptUpdate = (files: Pick<VolumeFiles, 'write'>, held: HeldUpdate): Promise<void> =>
+  files.write(onVolume.accepted, JSON.stringify(held), readableToAll);

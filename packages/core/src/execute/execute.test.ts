@@ -1,7 +1,7 @@
 import { describe as about, expect, test } from '@jest/globals';
 import { UserError } from '../model/user-error.ts';
 import type { Step } from '../plan/step.ts';
-import type { Ports } from '../ports/ports.ts';
+import type { StepPorts } from '../ports/ports.ts';
 import { desired, h1, h2 } from '../testing/three-nodes.ts';
 import { execute, type StepEvent } from './execute.ts';
 
@@ -12,10 +12,10 @@ const wait: Step = { kind: 'member.await', node: h2, deadlineSeconds: 1 };
 
 interface Scene {
   readonly called: string[];
-  readonly ports: Ports;
+  readonly ports: StepPorts;
 }
 
-/** Ports that record their calls. Each call takes 10 ms. */
+/** StepPorts that record their calls. Each call takes 10 ms. */
 function scene(fail: (call: string) => unknown = () => undefined): Scene {
   const called: string[] = [];
   let ms = 0;
@@ -38,7 +38,7 @@ function scene(fail: (call: string) => unknown = () => undefined): Scene {
       },
     },
   };
-  return { called, ports: ports as unknown as Ports };
+  return { called, ports: ports as unknown as StepPorts };
 }
 
 async function run(

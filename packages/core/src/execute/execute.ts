@@ -2,7 +2,7 @@ import type { Desired } from '../model/cluster.ts';
 import { messageOf, UserError } from '../model/user-error.ts';
 import type { Plan, Step } from '../plan/step.ts';
 import { describe, handlerOf } from '../plan/steps/handlers.ts';
-import type { Ports } from '../ports/ports.ts';
+import type { StepPorts } from '../ports/ports.ts';
 import { onChange } from './until.ts';
 
 interface StepNumber {
@@ -20,7 +20,7 @@ export type StepEvent =
   | ({ readonly event: 'failed'; readonly message: string; readonly tookMs: number } & StepNumber);
 
 export interface Execution {
-  readonly ports: Ports;
+  readonly ports: StepPorts;
   readonly desired: Desired;
   readonly emit: (event: StepEvent) => void;
   readonly warn?: (step: Step, what: string) => void;

@@ -125,7 +125,13 @@ export interface KrillTrial {
 /** How far a run of `restore` came. */
 export interface RestoreRecord {
   readonly id: string;
-  readonly done: 'data.stage' | 'data.replace' | 'session.await' | 'parents.rejoin' | 'data.return';
+  readonly done:
+    | 'data.stage'
+    | 'data.replace'
+    | 'configuration.save'
+    | 'session.await'
+    | 'parents.rejoin'
+    | 'data.return';
   /** When the copy began, milliseconds since the epoch. */
   readonly stagedAtMs: number;
   /** Where the replaced data is on the volume; null if there is none. */

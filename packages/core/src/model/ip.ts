@@ -1,10 +1,5 @@
 import { z } from 'zod';
-
-/**
- * Every platform has this global, but core does not import any platform's types. Its host names have
- * the form of RFC 5952, section 4, without the mixed notation of section 5.
- */
-declare const URL: new (url: string) => { readonly hostname: string };
+import { canonicalAddress } from './prefixes.ts';
 
 /** An IPv4 or IPv6 address in its canonical text form, without a prefix length or a zone. */
 export type Ip = string & z.$brand<'Ip'>;
@@ -25,8 +20,7 @@ export const isNetwork = (text: string): boolean => network.safeParse(text).succ
 /** @throws Error if the text is not an address. */
 export function parseIp(text: string): Ip {
   if (!isIp(text)) throw new Error(`"${text}" is not an IP address`);
-  if (!text.includes(':')) return text as Ip;
-  return new URL(`http://[${unbracketed(text)}]`).hostname.slice(1, -1) as Ip;
+  return canonicalAddress(unbracketed(text)) as Ip;
 }
 
 /**
@@ -92,34 +86,6 @@ export const bracketed = (ip: Ip): string => (ip.includes(':') ? `[${ip}]` : ip)
 
 /** An IPv4 network such as "10.0.0.0/24", or one address. */
 export type Ipv4Network = string;
-
-const numberOf = (address: string): number =>
-  address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
-
-const prefixOf = (network: Ipv4Network): number => Number(network.split('/')[1] ?? 32);
-
-function rangeOf(network: Ipv4Network): readonly [first: number, last: number] {
-  const size = 2 ** (32 - prefixOf(network));
-  const [address = ''] = network.split('/');
-  const first = Math.floor(numberOf(address) / size) * size;
-  return [first, first + size - 1];
-}
-
-/** False if one of them is IPv6. */
-export function overlaps(one: Ipv4Network, other: Ipv4Network): boolean {
-  if (one.includes(':') || other.includes(':')) return false;
-  const [[first, last], [otherFirst, otherLast]] = [rangeOf(one), rangeOf(other)];
-  return first <= otherLast && otherFirst <= last;
-}
-
-/** The smallest network that contains the address. The kernel routes by it. */
-export const smallestWith = <T extends { readonly network: Ipv4Network }>(
-  routes: readonly T[],
-  address: string,
-): T | undefined =>
-  routes
-    .filter(({ network }) => overlaps(network, address))
-    .toSorted((a, b) => prefixOf(b.network) - prefixOf(a.network))[0];
 
 /** The address of this node in the cluster's list; null if none is listed. */
 export const ownAddress = (nodes: readonly Ip[], addresses: readonly Ip[]): Ip | null =>

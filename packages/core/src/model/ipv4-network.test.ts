@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { overlaps, smallestWith } from './ip.ts';
+import { overlaps, smallestWith } from './prefixes.ts';
 
 describe('two networks overlap', () => {
   test.each([

@@ -1,3 +1,7 @@
+/**
+ * Every platform has this global, but core does not import any platform's types. Its host names have
+ * the form of RFC 5952, section 4, without the mixed notation of section 5.
+ */
 declare const URL: new (url: string) => { readonly hostname: string };
 
 /** IPv6 as in RFC 5952. */
@@ -38,10 +42,10 @@ const blocksOf = (resources: string): readonly string[] =>
 
 /** @param resources as Krill lists them: "192.0.2.0/24, 10.0.0.0-10.0.2.255, AS1-AS9" */
 export function withinResources(resources: string): (block: string) => boolean {
-  const ranges = blocksOf(resources).map(rangeOf);
+  const held = blocksOf(resources).map(resourceRange);
   return (block) => {
-    const { first, last } = rangeOf(block);
-    return ranges.some((range) => range.first <= first && last <= range.last);
+    const { bits, first, last } = resourceRange(block);
+    return held.some((each) => each.bits === bits && each.first <= first && last <= each.last);
   };
 }
 
@@ -54,10 +58,28 @@ export const resourcesText = ({ asn, ipv4, ipv6 }: ResourceSet): string =>
 export const containsResources = (outer: ResourceSet, inner: ResourceSet): boolean =>
   blocksOf(resourcesText(inner)).every(withinResources(resourcesText(outer)));
 
-const blockBits = (end: string): string =>
-  end.startsWith('AS') ? `A${Number(end.slice(2)).toString(2).padStart(32, '0')}` : prefixBits(end);
-
-function rangeOf(block: string) {
-  const [from = '', to = from] = block.split('-').map(blockBits);
-  return { first: from.padEnd(129, '0'), last: to.padEnd(129, '1') };
+/** The numbers of a prefix, a range of addresses or a range of AS numbers, which have 0 `bits`. */
+export function resourceRange(block: string) {
+  const [from = '', to = from] = block.split('-');
+  if (from.startsWith('AS'))
+    return { bits: 0, first: BigInt(from.slice(2)), last: BigInt(to.slice(2)) };
+  const bits = from.includes(':') ? 128 : 32;
+  const filled = (end: string, bit: string) =>
+    BigInt(`0b${prefixBits(end).slice(1).padEnd(bits, bit)}`);
+  return { bits, first: filled(from, '0'), last: filled(to, '1') };
 }
+
+/** Whether one prefix or address contains the other. */
+export function overlaps(one: string, other: string): boolean {
+  const [a, b] = [prefixBits(one), prefixBits(other)];
+  return a.startsWith(b) || b.startsWith(a);
+}
+
+/** The smallest network that contains the address. The kernel routes by it. */
+export const smallestWith = <T extends { readonly network: string }>(
+  routes: readonly T[],
+  address: string,
+): T | undefined =>
+  routes
+    .filter(({ network }) => overlaps(network, address))
+    .toSorted((a, b) => prefixBits(b.network).length - prefixBits(a.network).length)[0];

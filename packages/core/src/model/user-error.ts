@@ -23,6 +23,9 @@ export class UserError extends Error {
 export const usageError = (message: string, hint: string, cause?: unknown): UserError =>
   new UserError(message, { hint, exitCode: 2, cause });
 
+export const notAMember = (hint = 'run "krillmanager init" first'): UserError =>
+  new UserError('this server is not a member of a cluster', { hint });
+
 /** A check that fails returns its findings. This is one of them. */
 export const finding = (message: string, details: UserErrorDetails): UserError[] => [
   new UserError(message, details),

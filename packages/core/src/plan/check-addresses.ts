@@ -1,6 +1,7 @@
 import type { Desired, Observed } from '../model/cluster.ts';
-import { type Ip, smallestWith } from '../model/ip.ts';
+import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
+import { smallestWith } from '../model/prefixes.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { isPeer } from '../ports/storage-pool.ts';
 import { leavingNodes } from './plan-members.ts';

@@ -1,5 +1,6 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
-import { familyOf, type Ip, type Ipv4Network, overlaps } from '../model/ip.ts';
+import { familyOf, type Ip, type Ipv4Network } from '../model/ip.ts';
+import { overlaps } from '../model/prefixes.ts';
 import { leavingNodes } from './plan-members.ts';
 import type { Step } from './step.ts';
 

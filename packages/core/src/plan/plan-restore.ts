@@ -41,9 +41,15 @@ function planRestore(
   const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
   const steps: Step[] = [];
   if (done === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
-  if (done === null) steps.push({ kind: 'data.stage', id, from });
+  if (done === null)
+    steps.push({ kind: 'roas.save', restored: from.data }, { kind: 'data.stage', id, from });
   if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
+  // If the command is killed after this, `init` knows that its file is outdated.
+  if (!isReplaced && hasSettings) steps.push({ kind: 'configuration.keep' });
   steps.push(...start.steps);
+  // Only now it is clear that the settings stay.
+  if (hasSettings && (!isReplaced || done === 'data.replace'))
+    steps.push({ kind: 'configuration.save', id });
   // Soon after its start, Krill revokes a key that it does not know. So this comes first.
   if (cas.length > 0 && done !== 'parents.rejoin' && done !== 'session.await') {
     steps.push({ kind: 'parents.rejoin', id, cas, destructive: true });
@@ -53,12 +59,13 @@ function planRestore(
 }
 
 /** After a restore whose Krill does not start: the data that it has replaced. */
-export const formerDataOnly = (id: string): CommandScope => ({
+export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope => ({
   plan: (observed, desired) => {
     if (observed.contents?.restore?.done === 'data.return')
       return planRunning(observed, desired, { krill: true });
     const { steps } = planRunning(replaced(observed), desired, { krill: true });
-    return { version: 1, steps: [{ kind: 'data.return', id }, ...steps] };
+    const keep: readonly Step[] = hadSettings ? [{ kind: 'configuration.keep' }] : [];
+    return { version: 1, steps: [{ kind: 'data.return', id }, ...keep, ...steps] };
   },
   check: () => [],
   asks: ['docker'],

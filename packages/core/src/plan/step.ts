@@ -1,6 +1,6 @@
 import type { Desired } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
-import type { Ports } from '../ports/ports.ts';
+import type { StepPorts } from '../ports/ports.ts';
 import type { ClusterStep } from './steps/cluster.ts';
 import type { DataStep } from './steps/data.ts';
 import type { JoinStep } from './steps/join.ts';
@@ -33,7 +33,7 @@ export interface Plan {
 }
 
 export interface StepContext {
-  readonly ports: Ports;
+  readonly ports: StepPorts;
   readonly desired: Desired;
   /** Shows a line to the operator if it differs from the last one. */
   readonly progress: (what: string | undefined) => void;

@@ -96,7 +96,7 @@ export interface Ports {
   readonly isAcmeDue: () => Promise<boolean>;
   /** The agents go on trying, so a failure is no error. @returns why there is none, or null */
   readonly orderAcme: (say: (line: string) => void) => Promise<string | null>;
-  readonly copies: {
+  readonly bricks: {
     /** Takes a file out of a node's brick and keeps it. The other bricks then replace it. */
     readonly replaceFile: (node: Ip, path: string, right: string) => Promise<void>;
   };
@@ -106,4 +106,14 @@ export interface Ports {
   /** 32 random bytes in hex. */
   readonly randomToken: () => Secret;
   readonly seal: SealText;
+}
+
+/** What only steps use. */
+export interface StepPorts extends Ports {
+  /** Saves the ROAs that this data is about to replace. It never throws. */
+  readonly saveRoas: (restored: string, say: (line: string) => void) => Promise<void>;
+  /** Writes the operator's files on this server. */
+  readonly saveConfiguration: (
+    desired: Pick<Desired, 'configuration' | 'krillSecrets'>,
+  ) => Promise<void>;
 }

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
@@ -37,14 +38,18 @@ export const resolveName = (name: string): Promise<readonly string[]> =>
   ]);
 
 /** This server's address on its route to another one; undefined if there is no route. */
-export function addressTowards(peer: Ip): Promise<Ip | undefined> {
-  return new Promise((resolve) => {
-    const socket = createSocket(peer.includes(':') ? 'udp6' : 'udp4');
-    socket.connect(9, peer, (error?: Error) => {
-      resolve(error === undefined ? parseIp(socket.address().address) : undefined);
-      socket.close();
-    });
-  });
+export async function addressTowards(peer: Ip): Promise<Ip | undefined> {
+  // Connecting a UDP socket sends no packet.
+  const socket = createSocket(peer.includes(':') ? 'udp6' : 'udp4');
+  try {
+    socket.connect(9, peer);
+    await once(socket, 'connect', { signal: AbortSignal.timeout(1000) });
+    return parseIp(socket.address().address);
+  } catch {
+    return undefined;
+  } finally {
+    socket.close();
+  }
 }
 
 /** Jumbo frames. Loopback has more. */

@@ -1,6 +1,5 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type ContainerSpec,
@@ -30,7 +29,7 @@ interface Upgrading {
  * @throws UserError with Krill's own words if it cannot read the data
  */
 export async function convertData(
-  { data, krillVersion }: Pick<OpenedBackup, 'data' | 'krillVersion'>,
+  { data, krillVersion }: { readonly data: string; readonly krillVersion: string | null },
   work: string,
   { release, settings, containers }: Upgrading,
 ): Promise<void> {

@@ -1,6 +1,6 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import { clusterPort, type Ip, messageOf, ownAddress } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
 import type { LogQuery, LogStream } from '../log-entry.ts';
 import { type LogPorts, localLog } from './local-log.ts';
@@ -19,7 +19,7 @@ export interface NodeLog {
  * an agent. The others come over the cluster port, with the certificate of this node's agent.
  */
 export async function clusterLogs(
-  machine: LogPorts & Pick<Machine, 'local' | 'addresses'>,
+  machine: LogPorts & AskingMachine,
   query: LogQuery,
   gone: AbortSignal,
 ): Promise<readonly NodeLog[]> {

@@ -6,14 +6,13 @@ import {
   hourMs,
   type LogSettings,
   mebibyte,
-  messageOf,
   type ProxySettings,
   paths,
   recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
-import { below, hostFiles, localStore, orWhenMissing, rclone } from '@krillmanager/host';
+import { below, hostFiles, orWhenMissing, rclone } from '@krillmanager/host';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
@@ -105,17 +104,3 @@ async function copyMessages(
 
 const deleteMessages = (messages: string, days: number): Promise<unknown> =>
   rclone(['delete', `--min-age=${days}d`, messages]);
-
-/** The process that the agent starts. It prints why it failed. Returns its exit code. */
-export async function uploadNow(print: (text: string) => void): Promise<number> {
-  const { settings } = await localStore(hostFiles()).recall();
-  const remote = settings?.log.remote;
-  if (settings === null || remote === undefined) return 0;
-  try {
-    await uploadLogs({ ...settings.log, remote, proxy: settings.proxy });
-    return 0;
-  } catch (error) {
-    print(messageOf(error));
-    return 1;
-  }
-}

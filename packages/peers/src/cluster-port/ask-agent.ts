@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import type { Machine } from '@krillmanager/agent/machine/machine';
+import type { HostFiles } from '@krillmanager/core';
 import { clusterPort, type Ip, ownAddress, UserError } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { type Dial, dial } from './cluster-port.ts';
@@ -34,7 +34,10 @@ export function askAgent(
   });
 }
 
-export type AskingMachine = Pick<Machine, 'local' | 'addresses'>;
+export interface AskingMachine {
+  readonly local: HostFiles;
+  readonly addresses: () => readonly Ip[];
+}
 
 /** The same for a command, which asks with the certificate of this node's agent. */
 export async function askNode(

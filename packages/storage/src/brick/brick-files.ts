@@ -12,7 +12,7 @@ import { linkOf, recordsOf } from './brick-layout.ts';
 const listFiles = `find . -path ./.glusterfs -prune -o -type f -print0 |
   xargs -0r sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
 
-/** The id and the hash of each file of this server's copy, as text for `parseListing`. */
+/** The id and the hash of each file of this server's brick, as text for `parseListing`. */
 export function listBrick(brick: string = paths.brick): Readable {
   return Readable.from(
     (async function* () {
@@ -44,7 +44,7 @@ export async function parseListing(text: Readable): Promise<Listing> {
 }
 
 /**
- * Takes one file out of this server's copy, so that GlusterFS brings it back from the others. The wrong
+ * Takes one file out of this server's brick, so that GlusterFS brings it back from the others. The wrong
  * one stays in `.glusterfs/krillmanager-damaged`.
  * @param right what the others have, from their listing
  */

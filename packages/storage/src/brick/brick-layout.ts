@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 
-/** GlusterFS does not replicate this directory, and it goes with the copy. */
+/** GlusterFS does not replicate this directory, and it goes with the brick. */
 export const recordsOf = (brick: string): string => join(brick, '.glusterfs');
 
 /** The second name of each file, by its id. */
 export const linkOf = (brick: string, gfid: string): string =>
   join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
 
-/** Lists files by their ids: those with an open write, or those that another copy lacks. */
+/** Lists files by their ids: those with an open write, or those that another brick lacks. */
 export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
   join(recordsOf(brick), 'indices', name);

@@ -15,11 +15,11 @@ import { listDirtyDirectories, refusedFiles, removeWithoutGfid } from './failed-
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
-/** A file may be marked for one more copy without a change of the index. */
+/** A file may be marked for one more brick without a change of the index. */
 const knownForMs = 30_000;
 const many = 1000;
 
-/** This server's copy of the volume. It needs neither glusterd nor the mount. */
+/** This server's brick. It needs neither glusterd nor the mount. */
 export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
   const completeFile = join(recordsOf(brick), 'krillmanager-complete');
   const index = indexOf(brick, 'xattrop');
@@ -53,7 +53,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
   };
 
   return {
-    /** Null if this server has no copy. */
+    /** Null if this server has no brick. */
     report: async (): Promise<BrickReport | null> => {
       if ((await brickState(brick)) !== 'used') return null;
       return {
@@ -62,7 +62,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
       };
     },
     /**
-     * One copy alone may have a file: it was being made at a power cut, or a heal has left its former
+     * One brick alone may have a file: it was being made at a power cut, or a heal has left its former
      * name. GlusterFS counts it as unhealed, but gives it to the others only after a lookup.
      */
     lookUpUnhealed: async (): Promise<void> => {
@@ -80,7 +80,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
 /** While more files wait, GlusterFS is still at work. */
 const few = 200;
 
-/** The files that this copy's indexes list, by their paths below the brick. None if they are many. */
+/** The files that this brick's indexes list, by their paths below the brick. None if they are many. */
 export async function lastUnhealedFiles(brick: string): Promise<readonly string[]> {
   const indexes = [indexOf(brick, 'dirty'), indexOf(brick, 'xattrop')];
   const marked = (await Promise.all(indexes.map((dir) => orWhenMissing([], readdir(dir))))).flat();
@@ -95,7 +95,7 @@ export async function lastUnhealedFiles(brick: string): Promise<readonly string[
   return stdout.split('\0').filter((path) => path !== '');
 }
 
-/** Each attribute counts the changes of one file that one other copy lacks. */
+/** Each attribute counts the changes of one file that one other brick lacks. */
 async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
   if (files.length === 0) return new Set();
   const read = [
@@ -113,7 +113,7 @@ async function markedBricks(files: readonly string[]): Promise<ReadonlySet<strin
   return new Set(stdout.match(/(?<=^trusted\.afr\.)\S+-client-\d+(?==0x0*[1-9a-f])/gm));
 }
 
-/** A mark may be that of a copy that was removed. */
+/** A mark may be that of a brick that was removed. */
 async function nodesOf(ids: ReadonlySet<string>, definitions: string): Promise<readonly Ip[]> {
   const all = ids.size === 0 ? [] : [...(await readBrickIds(definitions))];
   return all.flatMap(([ip, id]) => (ids.has(id) ? [ip] : [])).toSorted();
@@ -132,3 +132,5 @@ export async function readBrickIds(
   }
   return ids;
 }
+
+export type OwnBrick = ReturnType<typeof ownBrick>;

@@ -31,3 +31,5 @@ export function synchronousDirectories(top: string) {
     },
   };
 }
+
+export type SynchronousDirectories = ReturnType<typeof synchronousDirectories>;

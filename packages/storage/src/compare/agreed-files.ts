@@ -1,5 +1,4 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import type { Agents, ClusterSettings } from '@krillmanager/core';
+import type { Agents, ClusterSettings, HostFiles } from '@krillmanager/core';
 import { type Ip, type Listing, statusOfAll, UserError } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 
@@ -19,7 +18,7 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
 
 /** The files that are equal on all bricks. @throws unless all bricks are complete, and answer */
 export async function listAgreedFiles(
-  { local }: Pick<Machine, 'local'>,
+  { local }: { readonly local: HostFiles },
   agents: Agents,
   list: (node: Ip) => Promise<Listing>,
 ): Promise<Listing> {

@@ -1,7 +1,7 @@
 import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@krillmanager/core';
 import { findDifferences } from '@krillmanager/core';
 import { findHolders } from './agreed-files.ts';
-import type { clusterCopies } from './copy-routes.ts';
+import type { clusterBricks } from './brick-routes.ts';
 import { findGfidMismatches, resolveSplitBrain } from './resolve-split-brain.ts';
 
 /** A change reaches all bricks within this time. */
@@ -19,10 +19,10 @@ export interface Repair {
   readonly isSplit: boolean;
 }
 
-interface Ports {
+export interface BrickPorts {
   readonly agents: Agents;
   readonly clock: Clock;
-  readonly copies: ReturnType<typeof clusterCopies>;
+  readonly bricks: ReturnType<typeof clusterBricks>;
 }
 
 interface Examined {
@@ -33,14 +33,14 @@ interface Examined {
 
 /** Reads each brick from its own disk, and finds the files that differ, with their repairs. */
 export async function examineBricks(
-  { agents, copies, clock }: Ports,
+  { agents, bricks, clock }: BrickPorts,
   settings: ClusterSettings,
   say: (line: string) => void,
 ): Promise<Examined> {
   const { holders, aheadOf } = await findHolders(agents, settings);
   const nodes = [...aheadOf.keys()];
   const list = async (): Promise<Listings> =>
-    new Map(await Promise.all(nodes.map(async (ip) => [ip, await copies.list(ip)] as const)));
+    new Map(await Promise.all(nodes.map(async (ip) => [ip, await bricks.list(ip)] as const)));
   const withData = (all: Listings): Listings =>
     new Map([...all].filter(([ip]) => holders.includes(ip)));
   say(`Reading the bricks on ${nodes.join(', ')} …`);
@@ -55,7 +55,7 @@ export async function examineBricks(
 
   // Two reverted bricks agree with each other, and must not outvote the one that heals them.
   const isNewest = (ip: Ip): boolean => (aheadOf.get(ip)?.length ?? 0) > nodes.length / 2;
-  const split = new Set(await copies.refused(findGfidMismatches(first, second)));
+  const split = new Set(await bricks.refused(findGfidMismatches(first, second)));
   const found = differences(second).filter(({ path }) => !split.has(path));
   const repairs = found.flatMap(({ path, odd, right }): Repair[] =>
     odd === null || right === null || isNewest(odd)

@@ -155,7 +155,7 @@ export const forgetPool = (files: Pick<HostFiles, 'remove'>, run: Run = runComma
 
 /**
  * glusterd's peers know a lost server by its UUID. They refuse another UUID at its address, and
- * cannot remove the server while it has a copy of the volume.
+ * cannot remove the server while it has a brick.
  * @param self the address of the lost server, which this server has now
  */
 export async function takePlace(
@@ -179,8 +179,8 @@ export async function takePlace(
   // If this server restarts while a peer accepts it, that peer never counts it as a member.
   const isMember = async () => (await recorded(files, 'vols')).length > 0 && (await isAccepted());
   await waitAWhile(isMember, { clock: systemClock, withinMs: acceptedWithinMs, everyMs: 500 });
-  // glusterd looks for the copy's directory only when it reads the volume from its own records.
-  // Before that, it refuses to fill the copy.
+  // glusterd looks for the brick's directory only when it reads the volume from its own records.
+  // Before that, it refuses to fill the brick.
   await whileStopped(run, async () => undefined);
 }
 

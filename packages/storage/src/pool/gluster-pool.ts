@@ -59,7 +59,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
   const restartBricks = (name: string) =>
     change(`starting the bricks of the volume ${name}`, ['volume', 'start', name, 'force']);
 
-  /** @param replica the new number of copies */
+  /** @param replica the new number of bricks */
   const changeBricks =
     (verb: string, command: string, preposition: string) =>
     (name: string, replica: number, bricks: readonly Brick[]): Promise<void> => {
@@ -113,7 +113,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       await change(`starting the volume ${name}`, ['volume', 'start', name]);
     },
     addBricks: changeBricks('adding', 'add-brick', 'to'),
-    // `force` moves no data: the other copies have all of it.
+    // `force` moves no data: the other bricks have all of it.
     removeBricks: changeBricks('removing', 'remove-brick', 'from'),
     replaceBrick: (name, lost, brick) => {
       const [from, to] = [formatBrick(lost), formatBrick(brick)];
@@ -147,7 +147,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       const count = await runXml(run, [...heal, 'statistics', 'heal-count'], questionSeconds);
       const counted = parseHealCount(count.stdout);
       if (counted !== null && counted > fewToHeal) return counted;
-      // GlusterFS refuses the next question for a volume with one copy.
+      // GlusterFS refuses the next question for a volume with one brick.
       if (counted === null && (await volume(name))?.replica === 1) return 0;
       const body = await askGluster(run, {
         what: `asking for the files of ${name} that need healing`,

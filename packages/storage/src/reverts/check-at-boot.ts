@@ -1,8 +1,9 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
+import type { Units } from '@krillmanager/core';
 import { clusterPort, ownAddress, waitAWhile } from '@krillmanager/core';
 import { localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
+import type { RevertPorts } from './revert-watch.ts';
 import { revertWatch } from './revert-watch.ts';
 
 /** If no other node runs, they may be booting, too. dockerd, and so serving, waits meanwhile. */
@@ -17,7 +18,7 @@ const everyMs = 250;
  * reverted brick. The agent starts later, so this answers on its port meanwhile.
  */
 export async function checkBrickAtBoot(
-  machine: Machine,
+  machine: RevertPorts & { readonly units: Units },
   say: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;

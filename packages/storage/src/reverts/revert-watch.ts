@@ -1,7 +1,6 @@
 import { rename } from 'node:fs/promises';
 import { json } from 'node:stream/consumers';
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import type { Ip } from '@krillmanager/core';
+import type { Clock, Ip } from '@krillmanager/core';
 import {
   field,
   minuteMs,
@@ -15,10 +14,12 @@ import {
   schemaOf,
 } from '@krillmanager/core';
 import { localStore, orWhenMissing, runCommand, timeInName } from '@krillmanager/host';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { recordsOf } from '../brick/brick-layout.ts';
 import { markForHeal } from '../brick/mark-for-heal.ts';
+import type { OwnBrick } from '../brick/own-brick.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import type { Meeting, StampAnswer, Stamps } from './judge-stamps.ts';
@@ -39,8 +40,13 @@ const answerSchema = recordOf<StampAnswer>(() => ({
   isAhead: field.flag,
 }));
 
+export interface RevertPorts extends AskingMachine {
+  readonly brick: Pick<OwnBrick, 'report'>;
+  readonly clock: Clock;
+}
+
 /** GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones. */
-export function revertWatch(machine: Machine, isBooting: boolean, say: (line: string) => void) {
+export function revertWatch(machine: RevertPorts, isBooting: boolean, say: (line: string) => void) {
   const { local, brick, clock } = machine;
   let queue: Promise<unknown> = Promise.resolve();
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
@@ -144,7 +150,7 @@ export function revertWatch(machine: Machine, isBooting: boolean, say: (line: st
 }
 
 /** Only this brick has the changes that came after the others' snapshot. */
-async function saveOutvoted({ local, clock }: Machine): Promise<void> {
+async function saveOutvoted({ local, clock }: RevertPorts): Promise<void> {
   // A second copy could be of a brick that the others have begun to overwrite.
   if ((await local.list(paths.outvoted)).length > 0) return;
   const partial = `${paths.outvoted}.partial`;

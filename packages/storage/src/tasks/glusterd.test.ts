@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type NodeFacts, parseIp } from '@krillmanager/core';
-import type { View } from '../../../agent/src/reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { restartGlusterd } from './glusterd.ts';
 
@@ -30,7 +30,7 @@ function keeperOf(given: object) {
     for (const end = now + seconds * 1000; now < end; now += 1000) {
       const memory = { settings: { nodes, drained: state.drained } };
       keeper.shared.storage.isIdle = state.idle;
-      await keeper.look({ memory, addresses: [nodes[0]] } as unknown as View);
+      await keeper.look({ memory, addresses: [nodes[0]] } as unknown as NodeView);
     }
   };
   return { state, online, done, pass, keeper };

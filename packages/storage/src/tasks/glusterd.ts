@@ -1,5 +1,3 @@
-import { isDrained, selfOf, settingsOf } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   hostName,
   type Ip,
@@ -9,16 +7,17 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { backOff, failsAs } from '@krillmanager/tasks';
+import { backOff, failsAs, isDrained, selfOf, settingsOf } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
-type GlusterdPorts = Pick<TaskPorts, 'glusterd' | 'pool' | 'agents' | 'shared' | 'say'>;
+type GlusterdPorts = Pick<StorageTaskPorts, 'glusterd' | 'pool' | 'agents' | 'shared' | 'say'>;
 
-/** glusterd takes some seconds to start a copy, and `init` to move one. */
+/** glusterd takes some seconds to start a brick, and `init` to move one. */
 const idleMs = 15_000;
 
 /**
- * Starts a glusterd that has failed, and a copy whose process has ended. systemd would wait a minute,
- * give up after six starts, and never notice the copy. A glusterd that was stopped stays stopped.
+ * Starts a glusterd that has failed, and a brick whose process has ended. systemd would wait a minute,
+ * give up after six starts, and never notice the brick. A glusterd that was stopped stays stopped.
  */
 export function restartGlusterd(ports: GlusterdPorts): Task {
   const { glusterd, pool, shared, say } = ports;

@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals';
+import type { BrickCounts } from '@krillmanager/tasks';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { keepHealing } from './healing.ts';
-import type { VolumeCopies } from './poll-storage.ts';
 
 const pending = (healPending: number | null, online = 3) => ({ count: 3, online, healPending });
 
 /** Looks four times a minute. */
-async function after(minutes: number, copiesAt: (look: number) => VolumeCopies | null) {
+async function after(minutes: number, copiesAt: (look: number) => BrickCounts | null) {
   let [look, starts] = [0, 0];
   const startHealing = async () => ++starts === 1;
   const keeper = tryTasks(keepHealing, { pool: { startHealing } });
   for (; look <= minutes * 4; look += 1) {
-    keeper.shared.storage.copies = copiesAt(look);
+    keeper.shared.storage.bricks = copiesAt(look);
     await keeper.after(15_000);
   }
   return { starts, told: keeper.faults.map(({ code }) => code) };
@@ -29,7 +29,7 @@ test('a heal that stands still is named after 15 minutes', async () => {
   expect((await after(15, () => pending(2))).told).toEqual(['copies-not-healing']);
 });
 
-test.each<[string, (look: number) => VolumeCopies | null, number]>([
+test.each<[string, (look: number) => BrickCounts | null, number]>([
   ['writes come and go', (look) => pending(look % 3 === 1 ? 5 : 2), 1],
   ['a question fails now and then', (look) => (look % 5 === 4 ? null : pending(2)), 1],
   ['the number is never known', () => pending(null), 1],

@@ -1,6 +1,6 @@
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { fault, isFresh, membersOnly, minuteMs, patienceMs, volumeName } from '@krillmanager/core';
 import type { Findings, Task } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
 /** A write of Krill changes the number for a moment. That is no progress. */
 const returnsWithinMs = 2 * minuteMs;
@@ -17,14 +17,14 @@ export function keepHealing({
   monotonicMs,
   shared,
   say,
-}: Pick<TaskPorts, 'pool' | 'monotonicMs' | 'shared' | 'say'>): Task {
+}: Pick<StorageTaskPorts, 'pool' | 'monotonicMs' | 'shared' | 'say'>): Task {
   let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
 
   const run = async (): Promise<Findings> => {
-    const [found, nowMs] = [shared.storage.copies, monotonicMs()];
+    const [found, nowMs] = [shared.storage.bricks, monotonicMs()];
     const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnsWithinMs);
     if (isOver || found?.healPending === 0) standstill = null;
-    // A copy that is down is a fault of its own.
+    // A brick that is down is a fault of its own.
     if (found !== null && found.online === found.count && found.healPending !== 0) {
       standstill ??= { entries: found.healPending, sinceMs: nowMs, seenMs: nowMs };
       if (standstill.entries === found.healPending) standstill.seenMs = nowMs;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { capabilitiesOf, dataPatches } from '@krillmanager/core';
-import type { View } from '../../../agent/src/reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { syncKrillWrites } from './krill-writes.ts';
 
 test.each([
@@ -19,6 +19,6 @@ test.each([
       clear: async () => void made.push('clear'),
     },
   });
-  await task.run({ memory: { settings: { release: applied } } } as View);
+  await task.run({ memory: { settings: { release: applied } } } as NodeView);
   expect(made).toEqual(changes);
 });

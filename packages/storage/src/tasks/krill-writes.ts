@@ -1,13 +1,13 @@
-import { hasSettings, settingsOf, type View } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { dayMs, hourMs, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
-type Ports = Pick<TaskPorts, 'krillCan' | 'krillOnBrick' | 'release'>;
+type Ports = Pick<StorageTaskPorts, 'krillCan' | 'krillOnBrick' | 'release'>;
 
 /** An unpatched Krill never calls fsync. So the kernel syncs its writes on each brick (docs/adr/0031). */
 export function syncKrillWrites({ krillCan, krillOnBrick, release }: Ports): Task {
-  const wanted = async (view: View): Promise<'set' | 'clear' | null> => {
+  const wanted = async (view: NodeView): Promise<'set' | 'clear' | null> => {
     if (!(await krillCan()).syncsWrites) return 'set';
     // During an upgrade, the Krill of the former release still runs.
     return settingsOf(view).release === release() ? 'clear' : null;

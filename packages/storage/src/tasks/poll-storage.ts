@@ -1,6 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import type { View } from '@krillmanager/agent/reconcile/view';
-import { selfOf } from '@krillmanager/agent/reconcile/view';
 import {
   type Brick,
   field,
@@ -16,34 +13,30 @@ import {
   type VolumeState,
   volumeName,
 } from '@krillmanager/core';
+import type { BrickCounts, NodeView } from '@krillmanager/tasks';
+import { selfOf } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
-export type StoragePorts = Pick<Machine, 'files' | 'clock' | 'brick' | 'pool'>;
+export type StoragePorts = Pick<StorageTaskPorts, 'files' | 'clock' | 'brick' | 'pool'>;
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;
 /** An older report is ignored, because its author no longer polls. */
 const reportValidMs = 3 * storagePollMs;
 
-export interface VolumeCopies {
-  readonly count: number;
-  readonly online: number;
-  /** Files that a copy still lacks; null if that is not known. */
-  readonly healPending: number | null;
-}
-
 /** The state of the volume, as far as this node knows. */
 interface StorageSeen {
   readonly health: StorageHealth;
   /** Every brick is online. */
   readonly allRun: boolean;
-  /** Every copy is online and complete. */
+  /** Every brick is online and complete. */
   readonly whole: boolean;
-  /** glusterd says that this node's copy does not run, although it was complete. */
+  /** glusterd says that this node's brick does not run, although it was complete. */
   readonly isIdle: boolean;
   readonly volume: VolumeState | null;
-  /** The copies of the volume, if this agent asked glusterd for all. */
-  readonly copies: VolumeCopies | null;
-  /** Entries that the copies are known to lack. They are found while the copies are filled. */
+  /** The bricks, if this agent asked glusterd for all. */
+  readonly bricks: BrickCounts | null;
+  /** Entries that the bricks are known to lack. They are found while the bricks are filled. */
   readonly lacking: number;
   /** Servers that this server's glusterd rejects as peers, and they reject it. */
   readonly rejected: readonly Ip[];
@@ -57,7 +50,7 @@ interface StorageSeen {
  */
 export async function pollStorage(
   ports: StoragePorts,
-  view: View,
+  view: NodeView,
   polls: boolean,
 ): Promise<StorageSeen> {
   const { files, clock } = ports;
@@ -67,7 +60,7 @@ export async function pollStorage(
   const stored = answering && !polls ? await read() : null;
   const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
   const brick = await ports.brick.report();
-  // A report may be older than this copy. So only a question of its own proves it complete.
+  // A report may be older than this brick. So only a question of its own proves it complete.
   const known = isRecent && (brick?.complete !== false || !isHolder(stored, view)) ? stored : null;
   const report = known ?? (await askGlusterd(ports, answering));
   if (report === null) {
@@ -77,7 +70,7 @@ export async function pollStorage(
       whole: false,
       isIdle: false,
       volume: null,
-      copies: null,
+      bricks: null,
       lacking: 0,
       rejected: [],
       unwritten: null,
@@ -93,11 +86,11 @@ export async function pollStorage(
   const whole = allRun && healPending === 0;
   const isFilled = brick?.complete === false && whole && isHolder(report, view);
   if (isFilled) await ports.brick.markComplete();
-  // A lookup gives nothing to a copy that is down. The next poll tries it again.
+  // A lookup gives nothing to a brick that is down. The next poll tries it again.
   if (answering && allRun && healPending) void ports.brick.lookUpUnhealed().catch(() => undefined);
   const isComplete = isFilled || brick?.complete === true;
   const health = healthOf(report, view, isComplete);
-  // The question starts a process. So a node whose copy runs leaves it to the agent that polls.
+  // The question starts a process. So a node whose brick runs leaves it to the agent that polls.
   const rejected = known !== null && health !== 'down' ? [] : await rejectedPeers(ports.pool);
   return {
     // glusterd does not start the copy of a server that all others reject.
@@ -110,8 +103,8 @@ export async function pollStorage(
       isHolder(report, view) &&
       !online.some(isOf(view)),
     volume,
-    copies: tells ? { count: volume.bricks.length, online: online.length, healPending } : null,
-    // Each complete copy counts them.
+    bricks: tells ? { count: volume.bricks.length, online: online.length, healPending } : null,
+    // Each complete brick counts them.
     lacking: Math.ceil((healPending ?? 0) / Math.max(1, online.length - 1)),
     rejected,
     unwritten,
@@ -135,15 +128,16 @@ const rejectedPeers = async (pool: StoragePorts['pool']): Promise<readonly Ip[]>
     .map(nodeOf)
     .filter((ip) => ip !== null);
 
-const isOf = (view: View) => {
+const isOf = (view: NodeView) => {
   const self = selfOf(view);
   return (brick: Brick): boolean => self !== null && brick.host === hostName(self);
 };
 
-const isHolder = ({ volume }: StorageReport, view: View): boolean => volume.bricks.some(isOf(view));
+const isHolder = ({ volume }: StorageReport, view: NodeView): boolean =>
+  volume.bricks.some(isOf(view));
 
-function healthOf(report: StorageReport, view: View, isComplete: boolean): StorageHealth {
-  // A node that does not know its own address in the list cannot tell whether it has a copy.
+function healthOf(report: StorageReport, view: NodeView, isComplete: boolean): StorageHealth {
+  // A node that does not know its own address in the list cannot tell whether it has a brick.
   if (selfOf(view) === null) return 'absent';
   if (!view.mount.mounted || !view.mount.answering) return 'down';
   if (!isHolder(report, view)) return 'client';

@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
 import { tuneGlusterd } from '../glusterd/glusterd-options.ts';
+import type { StorageTaskPorts } from './ports.ts';
 
 type PreparationPorts = Pick<
-  TaskPorts,
+  StorageTaskPorts,
   'local' | 'units' | 'storageTls' | 'syncGlusterdWrites' | 'shared'
 >;
 

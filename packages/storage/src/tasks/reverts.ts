@@ -1,16 +1,15 @@
-import { seenWithinMs } from '@krillmanager/agent/cluster/peer-table';
-import { hasSettings, settingsOf } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import type { Fault } from '@krillmanager/core';
 import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { hasSettings, seenWithinMs, settingsOf } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
 export const revertTasks = ({
   checkReverts,
   served,
   local,
   link,
-}: Pick<TaskPorts, 'checkReverts' | 'served' | 'local' | 'link'>): readonly Task[] => [
+}: Pick<StorageTaskPorts, 'checkReverts' | 'served' | 'local' | 'link'>): readonly Task[] => [
   {
     name: 'brick-stamps',
     roles: membersOnly,

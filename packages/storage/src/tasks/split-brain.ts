@@ -1,13 +1,13 @@
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { count, fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
 
 /** Looks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
 export const watchSplitBrain = ({
   brick,
   shared,
   say,
-}: Pick<TaskPorts, 'brick' | 'shared' | 'say'>): Task => ({
+}: Pick<StorageTaskPorts, 'brick' | 'shared' | 'say'>): Task => ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.

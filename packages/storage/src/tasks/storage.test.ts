@@ -1,20 +1,20 @@
 import { expect, jest, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
+import type { NodeView } from '@krillmanager/tasks';
 import type { NodePorts } from '../../../agent/src/reconcile/node-ports.ts';
-import type { View } from '../../../agent/src/reconcile/view.ts';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { storagePollMs } from './poll-storage.ts';
 import { storageTasks } from './storage.ts';
 
-const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as View;
+const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as NodeView;
 const lookUpUnhealed = jest.fn(async () => undefined);
 const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
 
 function storageWatch({ volume: files, ...ports }: NodePorts) {
   let isPoller = false;
-  const tried = tryTasks(storageTasks, { ...ports, files, link: { polls: () => isPoller } });
-  const lookAs = (view: View, polls: boolean) => {
+  const tried = tryTasks(storageTasks, { ...ports, files, isChosen: () => isPoller });
+  const lookAs = (view: NodeView, polls: boolean) => {
     isPoller = polls;
     return tried.look(view);
   };
@@ -89,7 +89,7 @@ test('a node that has just joined is not called without a copy for long', async 
   const seen: string[] = [];
   for (const settings of [null, { nodes: [self] }]) {
     const mount = { mounted: true, answering: true, sinceMs: 0 };
-    watch.lookAs({ mount, addresses: [self], memory: { settings } } as unknown as View, false);
+    watch.lookAs({ mount, addresses: [self], memory: { settings } } as unknown as NodeView, false);
     await settled();
     seen.push(watch.shared.storage.health);
     now += storagePollMs / 6;
@@ -117,7 +117,7 @@ test('a full volume is reported, and its copies still count as up', async () => 
     mount: { mounted: true, answering: true, sinceMs: 0 },
     addresses: [self],
     memory: { settings: { nodes: [self] } },
-  } as unknown as View;
+  } as unknown as NodeView;
   const watch = storageWatch(ports);
   const seen: unknown[] = [];
   for (full of [false, true, true, true, false]) {
@@ -153,7 +153,7 @@ test.each([
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   watch.lookAs(
-    { mount, addresses: [self], memory: { settings: { nodes } } } as unknown as View,
+    { mount, addresses: [self], memory: { settings: { nodes } } } as unknown as NodeView,
     true,
   );
   await settled();
@@ -181,7 +181,7 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   const memory = { settings: { nodes: [self] } };
-  watch.lookAs({ mount, addresses: [self], memory } as unknown as View, false);
+  watch.lookAs({ mount, addresses: [self], memory } as unknown as NodeView, false);
   await settled();
   expect([watch.shared.storage.health, problemIn(watch)]).toEqual(['ok', null]);
 });
@@ -203,7 +203,7 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
   const view = { mount, addresses: [self], memory: { settings: { nodes: [self] } } };
   const notes: unknown[] = [];
   for (healPending of [12, 0]) {
-    watch.lookAs(view as unknown as View, false);
+    watch.lookAs(view as unknown as NodeView, false);
     await settled();
     notes.push(watch.notes[0] ?? null);
     now += storagePollMs;
@@ -243,7 +243,7 @@ test.each([
     const watch = storageWatch(ports);
     const mount = { mounted: true, answering: true };
     await watch.lookAs(
-      { mount, addresses: [nodes[0]], memory: { settings: { nodes } } } as unknown as View,
+      { mount, addresses: [nodes[0]], memory: { settings: { nodes } } } as unknown as NodeView,
       false,
     );
     expect([complete, watch.shared.storage.health]).toEqual([

@@ -1,6 +1,3 @@
-import { volumeFault } from '@krillmanager/agent/reconcile/explain-error';
-import type { View } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   count,
   type Fault,
@@ -10,9 +7,11 @@ import {
   membersOnly,
   minuteMs,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { volumeFault } from '@krillmanager/tasks';
 import type { StoragePorts } from './poll-storage.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';
+import type { StorageTaskPorts } from './ports.ts';
 
 const rejection = (peers: readonly Ip[]): Fault =>
   fault(
@@ -37,9 +36,9 @@ const faultyMs = storagePollMs / 6;
 
 /** Polls the state of the volume. */
 export function storageTasks(
-  ports: StoragePorts & Pick<TaskPorts, 'link' | 'shared' | 'say'>,
+  ports: StoragePorts & Pick<StorageTaskPorts, 'isChosen' | 'shared' | 'say'>,
 ): readonly Task[] {
-  const { link, shared, say } = ports;
+  const { isChosen, shared, say } = ports;
   let isSettled = false;
   let wasUnwritten = false;
   let admitted: readonly string[] = [];
@@ -51,10 +50,10 @@ export function storageTasks(
     deadlineMs: 15 * minuteMs,
     retryMs: faultyMs,
     run: async (view) => {
-      const seen = await pollStorage(ports, view, link.polls(view));
-      const { health, copies, isIdle, allRun, volume, unwritten, rejected } = seen;
+      const seen = await pollStorage(ports, view, isChosen('lowest-address', view));
+      const { health, bricks, isIdle, allRun, volume, unwritten, rejected } = seen;
       if (health !== shared.storage.health) say(`storage: ${health}`);
-      shared.storage = { health, copies, isIdle, allRun, copyCount: volume?.bricks.length };
+      shared.storage = { health, bricks, isIdle, allRun, replicaCount: volume?.bricks.length };
       admitted = volume?.options['auth.allow']?.split(',') ?? [];
       isSettled = seen.whole && (health === 'ok' || health === 'client');
       const faults = [
@@ -66,9 +65,9 @@ export function storageTasks(
       return { faults, notes: health === 'healing' ? [healingText(seen.lacking)] : [] };
     },
     explain: ({ times }) => {
-      // If glusterd is busy once, the brick does not count as down. After that, `copy-down` tells it.
+      // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.
       const health = times > 1 ? 'down' : shared.storage.health;
-      shared.storage = { ...shared.storage, health, copies: null, isIdle: false };
+      shared.storage = { ...shared.storage, health, bricks: null, isIdle: false };
       return {};
     },
   };
@@ -87,7 +86,7 @@ export function storageTasks(
  * The first step of `init` admits a new server to the volume, and its last one shuts a removed one out.
  * glusterd's answer may be half a minute old, so the record on the volume has to agree.
  */
-function unfinishedInit({ volume }: View, admitted: readonly string[]): readonly Fault[] {
+function unfinishedInit({ volume }: NodeView, admitted: readonly string[]): readonly Fault[] {
   const nodes = volume?.settings?.nodes;
   const others = (volume?.admitted ?? []).filter(
     (ip) => admitted.includes(ip) && !nodes?.includes(ip),

@@ -69,7 +69,7 @@ const answerDeadlineMs = 3000;
 const grepAnswers = [1, 2];
 
 /**
- * The copies to which the client of a mounted volume is connected, as its own files below `.meta`
+ * The bricks to which the client of a mounted volume is connected, as its own files below `.meta`
  * show: each as "HOST:PATH", sorted. No brick is asked. Empty if the client does not answer in
  * time.
  */
@@ -91,7 +91,7 @@ const readClients = `cd "$1" && exec grep -sE '^connected = 1$|^[^ []+$' \\
 
 const said = /\/([^/]+-client-\d+)\/(?:options\/)?(private|remote-host|remote-subvolume):(.+)$/;
 
-/** Reads "FILE:LINE" for each client of the graph: whether it is connected, and to which copy. */
+/** Reads "FILE:LINE" for each client of the graph: whether it is connected, and to which brick. */
 export function parseClients(text: string): readonly string[] {
   const clients = new Map<string, Readonly<Record<string, string>>>();
   for (const line of text.split('\n')) {

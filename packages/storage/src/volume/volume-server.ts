@@ -1,16 +1,6 @@
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import {
-  familyOf,
-  hostName,
-  type Ip,
-  type IpFamily,
-  isIp,
-  parseIp,
-  UserError,
-} from '@krillmanager/core';
-import { runCommand, within } from '@krillmanager/host';
+import { familyOf, hostName, type Ip, type IpFamily, UserError } from '@krillmanager/core';
+import { addressTowards, runCommand } from '@krillmanager/host';
 
 interface VolumeServer {
   /** A name that the local resolver knows, or an address. */
@@ -20,14 +10,12 @@ interface VolumeServer {
 }
 
 const loopback: VolumeServer = { host: '127.0.0.1', family: 'ipv4' };
-const routeDeadlineMs = 1000;
-const glusterdPort = 24_007;
 
 /**
  * The glusterd that the volume's client contacts: this machine's own, by the address that the other
  * servers know. If the client loses it, it tries the others, but keeps its first local address.
  * From 127.0.0.1 it can reach no other server (EINVAL, for ever). Such a client would never learn
- * of added or removed copies, and would continue to write to the old ones.
+ * of added or removed bricks, and would continue to write to the old ones.
  * @param named nodes with a km- host name in /etc/hosts
  * @returns a name of this machine; 127.0.0.1 while there is no other node
  */
@@ -38,24 +26,9 @@ export async function volumeServer(
   const peers = named.filter((ip) => !own.includes(ip));
   for (const peer of peers) {
     const ip = await addressTowards(peer);
-    if (ip !== null && named.includes(ip)) return { host: hostName(ip), family: familyOf(ip) };
+    if (ip !== undefined && named.includes(ip)) return { host: hostName(ip), family: familyOf(ip) };
   }
   return loopback;
-}
-
-/** This machine's address on the route to another one; null without a route. No packet is sent. */
-async function addressTowards(peer: Ip): Promise<Ip | null> {
-  const socket = createSocket(familyOf(peer) === 'ipv4' ? 'udp4' : 'udp6');
-  try {
-    socket.connect(glusterdPort, peer);
-    if ((await within(routeDeadlineMs, once(socket, 'connect'))) === null) return null;
-    const { address } = socket.address();
-    return isIp(address) ? parseIp(address) : null;
-  } catch {
-    return null;
-  } finally {
-    socket.close();
-  }
 }
 
 /** The same as in the unit itself, because a drop-in replaces all options. */

@@ -1,17 +1,13 @@
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, hourMs, mebibyte, messageOf, minuteMs } from '@krillmanager/core';
+import { type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
-import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
-import { stringify } from 'smol-toml';
-import { unless } from '../abortable.ts';
-import { awaitAnswer, keepTrustAnchor } from '../initialise.ts';
-import { krillKeys } from '../krill-configuration.ts';
-import { startKrill } from '../krill-process.ts';
+import { keepTrustAnchor } from '../initialise.ts';
+import type { KrillKeys } from '../krill-secrets.ts';
 import { exerciseKrill } from './exercise-krill.ts';
+import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
 export interface Rehearsal {
   /** Why this data cannot work; null if it does. */
@@ -39,60 +35,31 @@ export async function rehearseKrill(
   { data, trustAnchor, work }: typeof rehearsalPlaces,
   exercises = false,
 ): Promise<Rehearsal> {
-  const places = { data, socket: join(work, 'sock'), pid: join(work, 'pid') };
   // Another version of Krill may refuse the operator's keys. Signers and logins are out of reach.
   const tried = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
     ([key]) => !/^auth_|signers?$|^rrdp_delta_interval/.test(key),
   );
   const own = { settings: Object.fromEntries(tried), bgp: false };
   const plain = { ...settings, krill: { ...settings.krill, ...own } };
-  const {
-    benchmark: _b,
-    rfc8181_log_dir: _p,
-    rfc6492_log_dir: _q,
-    ...keys
-  } = krillKeys(plain, {
-    places,
-    adminToken: 'unused',
-    secrets: {},
-    secondsBetweenSerials: 0,
-  });
-  const configuration = join(work, 'krill.conf');
-  const alone = { ip: '127.0.0.1', port: 0, https_mode: 'disable', log_level: 'warn' };
-  await writeFile(configuration, stringify({ ...keys, ...alone }));
+  const keys: KrillKeys = { ...scratchKeys(plain, { data, work }), log_level: 'warn' };
   await adoptRepository(data, AbortSignal.timeout(hourMs), join(data, 'repo'));
   let lastError: string | undefined;
   const onLine = (line: string): void => {
     lastError = /\[ERROR\] (.+)/.exec(line)?.[1] ?? (/panicked/.test(line) ? line : lastError);
   };
-  const krill = startKrill(configuration, { onLine });
-  const over = new AbortController();
-  // The last lines may still be in the pipe.
-  void krill.ended.then(async ({ how }) => {
-    await pause(200);
-    over.abort(new Error(`it exits: ${lastError ?? how}`));
-  });
-  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(hourMs)]);
-  const tryAll = async (): Promise<Rehearsal> => {
-    const api = krillApi(overSocket(places.socket, 10 * minuteMs, 512 * mebibyte));
-    await awaitAnswer(api.health, wanted);
+  const tryAll = async (api: KrillApi, wanted: AbortSignal): Promise<Rehearsal> => {
     const address = String(keys['service_uri']);
     const { publishing, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'testbed')
       await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
     if (!exercises) return { refusal: null, warnings };
-    const withRoa = await exerciseKrill({ places, api }, settings, publishing, wanted);
+    const withRoa = await exerciseKrill({ places: { data }, api }, settings, publishing, wanted);
     return { refusal: null, warnings, withRoa };
   };
-  try {
-    return await unless(wanted, tryAll());
-  } catch (error) {
-    await Promise.race([krill.ended.then(() => pause(300)), pause(1000)]);
-    return { refusal: messageOf(over.signal.reason ?? error), warnings: [] };
-  } finally {
-    krill.kill();
-    await krill.ended;
-  }
+  const outcome = await withScratchKrill({ keys, work, withinMs: hourMs, onLine }, tryAll);
+  if ('value' in outcome) return outcome.value;
+  const { failure, exit } = outcome;
+  return { refusal: exit === null ? failure : `it exits: ${lastError ?? exit}`, warnings: [] };
 }
 
 async function tryCas(cas: readonly string[], api: KrillApi, address: string) {

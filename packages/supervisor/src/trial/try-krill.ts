@@ -1,16 +1,11 @@
-import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
-import { type KrillTrial, messageOf } from '@krillmanager/core';
+import type { KrillTrial } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
-import { krillApi, overSocket } from '@krillmanager/krill-api';
-import { stringify } from 'smol-toml';
-import { unless } from '../abortable.ts';
-import { awaitAnswer } from '../initialise.ts';
-import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
-import { startKrill } from '../krill-process.ts';
+import { krillEnvironment } from '../krill-configuration.ts';
 import { type KrillKeys, parseKrillSecrets, secretValues } from '../krill-secrets.ts';
+import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
 /**
  * `onVolume.trialSigners` as the container of a trial sees it. The image must not have this
@@ -56,28 +51,24 @@ const countSigners = async (data: string): Promise<number> =>
     .length;
 
 async function runKrill({ settings }: KrillTrial, secrets: KrillKeys, work: string) {
-  const places = { data: join(work, 'data'), socket: join(work, 'sock'), pid: join(work, 'pid') };
-  const keys = krillKeys(settings, {
-    places,
-    adminToken: 'unused',
-    secrets,
-    secondsBetweenSerials: 0,
-  });
-  const configuration = join(work, 'krill.conf');
-  await writeFile(configuration, stringify(forTrial(keys)), { mode: 0o600 });
+  const keys = scratchKeys(settings, { data: join(work, 'data'), work }, secrets);
   const log: string[] = [];
-  const environment = krillEnvironment(settings);
-  const krill = startKrill(configuration, { environment, onLine: (line) => log.push(line) });
-  const over = new AbortController();
-  void krill.ended.then(({ how }) => over.abort(new Error(`it has exited: ${how}`)));
-  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(trialMs)]);
-  const failure = await unless(wanted, makeKey(places.socket, wanted)).then(() => null, messageOf);
-  krill.kill();
-  await krill.ended;
-  // The last lines may still be in the pipe.
-  await pause(200);
+  const outcome = await withScratchKrill(
+    {
+      keys: forTrial(keys),
+      work,
+      withinMs: trialMs,
+      environment: krillEnvironment(settings),
+      onLine: (line) => log.push(line),
+    },
+    // Krill connects to all its signers when it first needs a key.
+    (api) => api.addCa('trial'),
+  );
   const errors = log.flatMap((line) => errorIn(line) ?? []);
-  if (failure !== null) return errors.at(-1) ?? failure;
+  if ('failure' in outcome)
+    return (
+      errors.at(-1) ?? (outcome.exit === null ? outcome.failure : `it has exited: ${outcome.exit}`)
+    );
   const unready = signersOf(keys).find(
     ({ name }) => !log.some((line) => line.includes(`Signer '${name}' is ready for use`)),
   );
@@ -91,33 +82,21 @@ const signersOf = ({ signers }: KrillKeys): readonly KrillKeys[] =>
 
 const ownSigner = { name: 'signer of this trial', type: 'OpenSSL' };
 
-/** It asks no server but its signers, and no client can reach it. */
-function forTrial({ testbed: _t, benchmark: _b, ...keys }: KrillKeys): KrillKeys {
-  const { rfc8181_log_dir: _p, rfc6492_log_dir: _q, ...others } = keys;
+/** It asks no server but its signers. */
+function forTrial({ testbed: _t, ...keys }: KrillKeys): KrillKeys {
   const signers = signersOf(keys);
   const names = signers.map(({ name }) => name);
   // The CA's key must not stay in an HSM. If the operator's choice is wrong, Krill has to say so.
   const isChosen = names.includes(keys['default_signer'] ?? (names.length === 1 && names[0]));
   const software = signers.find(({ type }) => /^openssl$/i.test(String(type)));
   return {
-    ...others,
+    ...keys,
     ...(isChosen && {
       signers: software ? signers : [...signers, ownSigner],
       default_signer: (software ?? ownSigner)['name'],
     }),
-    ip: '127.0.0.1',
-    port: 0,
-    https_mode: 'disable',
     log_level: 'info',
-    bgp_riswhois_enabled: false,
   };
-}
-
-/** Krill connects to all its signers when it first needs a key. */
-async function makeKey(socketPath: string, wanted: AbortSignal): Promise<void> {
-  const api = krillApi(overSocket(socketPath, trialMs));
-  await awaitAnswer(api.health, wanted);
-  await api.addCa('trial');
 }
 
 /** Without the name of the temporary file, which the operator does not know. */

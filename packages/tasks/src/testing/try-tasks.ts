@@ -1,19 +1,32 @@
 import { dayMs } from '@krillmanager/core';
-import { settled } from '../../../agent/src/reconcile/testing/settled-node.ts';
-import { newShared } from '../../../agent/src/tasks/shared.ts';
-import type { TaskPorts } from '../../../agent/src/tasks/task-ports.ts';
+import { nodeChooser } from '../choose-node.ts';
+import { answerJob, type Job, jobRunner } from '../job.ts';
+import type { NodeView } from '../node-view.ts';
 import { scheduler } from '../scheduler.ts';
+import { newShared } from '../shared.ts';
 import type { Findings, Task } from '../task.ts';
+import type { TaskPorts } from '../task-ports.ts';
+import { settledView } from './settled-view.ts';
 
-type Some<Ports> = { readonly [Key in keyof Ports]?: Partial<Ports[Key]> };
+export type Some<Ports> = { readonly [Key in keyof Ports]?: Partial<Ports[Key]> };
+
+/** A runner that calls this function in place of the job's own. */
+export const jobDoes = <Input, Output>(
+  job: Job<Input, Output>,
+  run: (input: Input) => Promise<Output>,
+) =>
+  jobRunner(async ({ name }, request) => {
+    if (name !== job.name) throw new Error(`the test does not expect the job "${name}"`);
+    return answerJob({ ...job, run }, request, undefined);
+  });
 
 /**
  * Runs tasks in the real scheduler, on a settled node whose time passes only on request.
  * @param given the ports that the tasks use. With a `clock`, the test moves the time itself
  */
-export function tryTasks(
-  make: (ports: TaskPorts) => Task | readonly Task[],
-  given: Some<TaskPorts> = {},
+export function tryTasks<Ports, View extends NodeView>(
+  make: (ports: Ports) => Task<View> | readonly Task<View>[],
+  given: NoInfer<Some<Ports & TaskPorts>> = {},
 ) {
   const time = { nowMs: dayMs };
   const log: string[] = [];
@@ -23,17 +36,20 @@ export function tryTasks(
     shared: newShared(),
     say: (line: string) => log.push(line),
     warn: (line: string) => log.push(line),
+    link: { seen: () => ({ majority: true, nodes: {} }) },
+    isChosen: (...asked: Parameters<typeof isChosen>) => isChosen(...asked),
     ...given,
-  } as TaskPorts;
+  } as unknown as Ports & TaskPorts;
+  const isChosen: TaskPorts['isChosen'] = nodeChooser(ports.link, ports.monotonicMs);
   const { look, findings, metrics } = scheduler([make(ports)].flat(), ports);
   const tried = {
     time,
     log,
     ports,
     metrics,
-    shared: ports.shared,
-    /** One look of the agent. @param view how the node differs from `settled` */
-    look: (view: object = {}) => look({ ...settled, ...view }),
+    shared: ports.shared as (Ports & TaskPorts)['shared'],
+    /** One look of the agent. @param view how the node differs from `settledView` */
+    look: (view: object = {}) => look({ ...settledView, ...view } as View),
     /** The same, after this time. */
     after: async (ms: number, view: object = {}): Promise<Required<Findings>> => {
       time.nowMs += ms;

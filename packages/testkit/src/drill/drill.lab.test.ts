@@ -45,7 +45,7 @@ test(
 // The drill does not make these faults, or does not look at these promises.
 
 test('while the volume hangs, the agent answers, is ready, and its heartbeats go on', async () => {
-  const status = await cluster.wellAgain();
+  const status = await cluster.awaitHealthy();
   const host = hosts.find((each) => cluster.ip(each) !== status.krill.node) ?? 'h1';
   const client = '$(pgrep --full "[p]rocess-name fuse")';
   const stop = () => lab.tryExec(host, ['sh', '-c', `kill -STOP ${client}`]);
@@ -60,18 +60,18 @@ test('while the volume hangs, the agent answers, is ready, and its heartbeats go
   expect(hung.medianMs).toBeLessThan(100);
   // This limit detects a blocked event loop, but tolerates the noise of a busy machine.
   expect(hung.maxMs).toBeLessThan(1500);
-  await cluster.wellAgain('h1', 4 * minuteMs);
+  await cluster.awaitHealthy('h1', 4 * minuteMs);
 });
 
 test('drain moves Krill away, and undrain takes the server back', async () => {
-  const krill = cluster.hostOf((await cluster.wellAgain()).krill.node ?? '');
+  const krill = cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
   await lab.exec(krill, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
   expect((await cluster.status(krill)).krill.node).not.toBe(cluster.ip(krill));
   await lab.exec(krill, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
 });
 
 test('bricks refuse writes one after the other, as on full disks: the split-brain ends by itself', async () => {
-  const isWhole = async () => (await cluster.wellAgain()).copiesWhole;
+  const isWhole = async () => (await cluster.awaitHealthy()).copiesWhole;
   await eventually(isWhole, Boolean, 2 * minuteMs);
   const onVolume = (script: string) => lab.sh('h1', `cd ${paths.volume}/split; ${script}`);
   const onBrick = (host: LabHost, script: string) =>
@@ -113,7 +113,7 @@ test('a restore shares only sound files with the former data, and these can be r
   const file = (number: number) => `cas/benchmark-1/command-${number}.json`;
   const corrupt = (number: number) =>
     lab.sh('h2', `dd if=/dev/zero of=${krill}/data/${file(number)} bs=64 count=1 conv=notrunc`);
-  const isWhole = async () => (await cluster.wellAgain()).copiesWhole;
+  const isWhole = async () => (await cluster.awaitHealthy()).copiesWhole;
   await eventually(isWhole, Boolean, 2 * minuteMs);
   const saved = await payloads();
   await lab.sh('h1', 'krillmanager backup /root/shared.tgz');
@@ -176,7 +176,7 @@ test('two servers are lost for good: recover goes on with every ROA', async () =
   await lab.kill(...hosts);
   await lab.boot('h1');
   await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { deadlineMs: 8 * minuteMs });
-  expect((await cluster.wellAgain()).nodes).toMatchObject([{ ip: cluster.ip('h1') }]);
+  expect((await cluster.awaitHealthy()).nodes).toMatchObject([{ ip: cluster.ip('h1') }]);
   const wanted = [...before, '10.0.0.0/24 => AS64998'].toSorted().join();
   await eventually(payloads, (found) => found.join() === wanted, minuteMs);
 });

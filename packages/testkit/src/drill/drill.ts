@@ -4,7 +4,7 @@ import type { LabHost } from '../lab.ts';
 import { addMirror } from '../proof/add-mirror.ts';
 import type { Cluster } from '../proof/cluster.ts';
 import { eventually } from '../proof/until.ts';
-import { awaitWell } from './await-well.ts';
+import { awaitRecovery } from './await-recovery.ts';
 import { ChangeTimer, type TimedNode } from './change-timer.ts';
 import { checkHistory } from './check-history.ts';
 import { type Waits, waitsIn } from './check-progress.ts';
@@ -118,7 +118,7 @@ export class Drill {
     try {
       await (lasting ? this.#strikeLasting(lasting, witness) : this.#strike(faults, witness));
       const mendedMs = Date.now();
-      const problems = await awaitWell(this.#cluster, this.#hosts, faults, (host, line) => {
+      const problems = await awaitRecovery(this.#cluster, this.#hosts, faults, (host, line) => {
         cures.push(line);
         return this.#command(host, /init|accept/.test(line) ? `${line} --yes` : line, true);
       });

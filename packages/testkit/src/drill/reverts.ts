@@ -23,7 +23,7 @@ const revert = (name: string, strikes: number | 'all', more: Partial<Fault>): Fa
     const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
     const restart = async (): Promise<void> => {
       await lab.up(hosts.length);
-      await cluster.wellAgain('h1', 8 * minuteMs);
+      await cluster.awaitHealthy('h1', 8 * minuteMs);
       await change();
     };
     if (!hasSnapshot(struck, history)) {

@@ -88,13 +88,13 @@ test('a healthy cluster has no alert, not even a pending one', async () => {
 const secondsSince = (beganMs: number): number => Math.ceil((Date.now() - beganMs) / 1000);
 
 async function alertsEnd(): Promise<void> {
-  await cluster.wellAgain('h1', 4 * minute);
+  await cluster.awaitHealthy('h1', 4 * minute);
   await eventually(() => prometheus.fired(15), isEmpty, 3 * minute);
 }
 
 /** Strikes the host that runs Krill. @returns what ends the fault */
 async function strike(fault: Fault) {
-  const krill = cluster.hostOf((await cluster.wellAgain('h1', 4 * minute)).krill.node ?? '');
+  const krill = cluster.hostOf((await cluster.awaitHealthy('h1', 4 * minute)).krill.node ?? '');
   const mend = await fault.strike({
     cluster,
     krill,

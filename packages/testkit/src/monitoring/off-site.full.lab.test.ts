@@ -72,7 +72,7 @@ test('each request reaches the remote once, after a power cut', async () => {
 });
 
 test('a backup is copied there, encrypted', async () => {
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   const { copy, sha256 } = JSON.parse(await lab.sh('h1', 'krillmanager backup --json'));
   expect(await lab.sh('h1', `rclone cat ${copy} | sha256sum`)).toContain(sha256);
   const beginnings = `find ${store}/backups -type f -exec head -qc 6 {} +`;
@@ -109,7 +109,7 @@ test('a new server with the same rclone.conf restores it', async () => {
   await cluster.initWith([]);
   const restore = `rclone copy ${copy} /root; krillmanager restore --yes /root/backup-*.tgz`;
   await lab.sh('h1', restore, { deadlineMs: 5 * minuteMs });
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   await cluster.trust('h1');
   const { vrps } = await cluster.validate('h1', 'rpki-client', 'rrdp');
   expect(vrps).toContain('10.0.0.0/24 => AS64999');

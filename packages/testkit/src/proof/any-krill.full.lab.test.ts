@@ -102,7 +102,7 @@ test('a power cut of all nodes loses no ROA that it has just accepted', async ()
   );
   await lab.kill(...hosts);
   await lab.up(hosts.length);
-  await cluster.wellAgain('h1', 5 * minuteMs);
+  await cluster.awaitHealthy('h1', 5 * minuteMs);
   await awaitVrps((origins) => origins.includes(asn));
 });
 
@@ -115,7 +115,7 @@ test('after a revert of all nodes, the validator drops what Krill has forgotten'
   await lab.up(hosts.length);
   await addRoa();
   await awaitVrps((origins) => !origins.some((each) => forgotten.includes(each)));
-  await cluster.wellAgain('h1', 5 * minuteMs);
+  await cluster.awaitHealthy('h1', 5 * minuteMs);
 });
 
 test('a backup is restored', async () => {

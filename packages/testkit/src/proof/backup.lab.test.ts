@@ -68,7 +68,7 @@ test('a backup under load comes back, and validators follow with their caches', 
     expect(vrps).toEqual(expect.arrayContaining([...before]));
     party.remove();
   }
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
 });
 
 test('each backup that was taken under load is complete', async () => {
@@ -79,7 +79,7 @@ test('each backup that was taken under load is complete', async () => {
     const shown = await cluster.krillc('h1', 'roas', 'list', '--ca', 'benchmark-0');
     expect(shown.trim().split('\n')).toHaveLength(vrps.length - first + smallTestbed.roas);
   }
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
 });
 
 test('a plain Krill with other paths moves in, and krillmanager can start after a stop', async () => {
@@ -96,7 +96,7 @@ test('a plain Krill with other paths moves in, and krillmanager can start after 
   expect(objects).toBeGreaterThan(first);
   await restore('/root/plain.tar.xz');
   expect(await lab.sh('h1', 'krillmanager config show')).toContain('timing_publish_next_hours: 72');
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
   const { vrps } = await cluster.validate('h1', 'rpki-client', 'rrdp');
   expect(vrps.length).toBeGreaterThanOrEqual(first);
 });

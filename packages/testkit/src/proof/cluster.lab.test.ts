@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 afterAll(() => lab.down());
 
-const everybodyIsWell = () => cluster.wellAgain();
+const allAreHealthy = () => cluster.awaitHealthy();
 
 describe('what Krill was told', () => {
   // The quickstart has checked each host. Routinator has to be compiled, so `clients` has it.
@@ -116,7 +116,7 @@ test('access logs outlive the containers, and leave out the agent', async () => 
     `curl -sk -o /dev/null https://rrdp.lab/before; rsync rsync://rsync.lab/repo/
      docker rm -f krillmanager-nginx krillmanager-rsyncd`,
   );
-  await everybodyIsWell();
+  await allAreHealthy();
   const requests = (await cluster.logged('h2', 'nginx', since)).join('\n');
   expect(requests).toContain('"GET /before ');
   expect(requests).not.toContain('krillmanager-agent');

@@ -111,7 +111,7 @@ export class Cluster {
   ): Promise<StatusJson> {
     await this.prepare(hosts, configuration);
     await this.initWith(hosts.slice(1));
-    const status = await this.wellAgain('h1', 5 * minuteMs);
+    const status = await this.awaitHealthy('h1', 5 * minuteMs);
     await this.trust('h1');
     return status;
   }
@@ -142,7 +142,7 @@ export class Cluster {
    * Resolves once the host reports no problem. Otherwise it fails with the problems and the hanging
    * processes.
    */
-  async wellAgain(host: LabHost = 'h1', withinMs = 180_000): Promise<StatusJson> {
+  async awaitHealthy(host: LabHost = 'h1', withinMs = 180_000): Promise<StatusJson> {
     const isWell = ({ ok }: StatusJson): boolean => ok;
     try {
       return await eventually(() => this.status(host), isWell, withinMs, complaintsOf);

@@ -41,9 +41,9 @@ describe('a cluster of Debian 13 hosts', () => {
 
   test('is well again after a reboot and a power cut', async () => {
     await lab.reboot('h2');
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     await lab.kill('h3');
     await lab.boot('h3');
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
   });
 });

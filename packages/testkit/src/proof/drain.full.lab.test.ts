@@ -55,14 +55,14 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
     await lab.exec(krills, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
   });
   await answers(krills, '/ready', '200');
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   const first = smallTestbed.cas * smallTestbed.roas;
   await expectRoas(cluster, hosts, { session, first, added: await adding.stop() });
 });
 
 // The simulated cluster has a drain that dies, too.
 testIfFull('drain and undrain that are killed can be run again', async () => {
-  const { krill } = await cluster.wellAgain();
+  const { krill } = await cluster.awaitHealthy();
   const host = cluster.hostOf(krill.node ?? '');
   await answers(host, '/cluster', '200', 5 * minuteMs);
   for (const [command, ready] of Object.entries({ drain: '503', undrain: '200' })) {
@@ -73,7 +73,7 @@ testIfFull('drain and undrain that are killed can be run again', async () => {
     });
     await answers(host, '/ready', ready);
   }
-  expect((await cluster.wellAgain()).krill.node).not.toBe(krill.node);
+  expect((await cluster.awaitHealthy()).krill.node).not.toBe(krill.node);
 });
 
 test('a second server is refused while one is drained', async () => {

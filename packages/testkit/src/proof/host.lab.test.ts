@@ -7,8 +7,8 @@ import { minuteMs } from '@krillmanager/core';
 import { inLabHost, Lab } from '../lab.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-host', net: '10.59.0', net6: 'fd59::' });
-const source = (path: string) =>
-  JSON.stringify(inLabHost(fileURLToPath(new URL(`../../../${path}`, import.meta.url))));
+const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const source = (path: string) => JSON.stringify(inLabHost(here(`../../../${path}`)));
 const address = `${lab.place.net}.1`;
 const volume = '/var/lib/krillmanager/volume';
 const unit = 'var-lib-krillmanager-volume.mount';
@@ -20,6 +20,7 @@ const asTheAgent = ['setpriv', '--bounding-set=-sys_ptrace'];
 async function inHost<T>(code: string): Promise<T> {
   const program = `
     import * as host from ${source('host/src/index.ts')};
+    import { runOpenClusterPorts } from ${source('cli/src/open-cluster-ports.ts')};
     import { volumeFiles } from ${source('storage/src/volume/volume-files.ts')};
     import { volumeMount } from ${source('storage/src/volume/volume-mount.ts')};
     import { setTimeout as sleep } from 'node:timers/promises';
@@ -47,7 +48,7 @@ jest.setTimeout(minuteMs);
 beforeAll(async () => {
   await lab.down();
   await lab.up(1);
-  await lab.push('h1', here(`../../../templates/units/${unit}`), `/etc/systemd/system/${unit}`);
+  await lab.push('h1', here(`../../../../templates/units/${unit}`), `/etc/systemd/system/${unit}`);
   await lab.sh(
     'h1',
     `systemctl daemon-reload; mkdir -p /srv/krillmanager
@@ -270,7 +271,11 @@ describe("the agent's unit", () => {
          '${inLabHost(process.execPath)}' '${flags}' > krillmanager
        chmod +x krillmanager`,
     );
-    await lab.push('h1', here(`../../../templates/units/${agent}`), `/etc/systemd/system/${agent}`);
+    await lab.push(
+      'h1',
+      here(`../../../../templates/units/${agent}`),
+      `/etc/systemd/system/${agent}`,
+    );
     await lab.sh(
       'h1',
       `mkdir -p /run/systemd/system/${agent}.d
@@ -294,7 +299,7 @@ describe('open-cluster-ports', () => {
     inHost<{ code: number; said: string }>(`let said = '';
       const write = (text) => { said += text; };
       const output = { stdout: write, stderr: write };
-      return { code: await host.runOpenClusterPorts(${JSON.stringify(argv)}, output), said };`);
+      return { code: await runOpenClusterPorts(${JSON.stringify(argv)}, output), said };`);
 
   test('opens to the world, loudly; for peers only, it keeps others out; and again', async () => {
     expect(await command()).toMatchObject({ code: 0, said: expect.stringContaining('WORLD') });

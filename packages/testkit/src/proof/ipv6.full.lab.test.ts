@@ -39,7 +39,7 @@ describe('over IPv6 alone', () => {
   test('all is well, and every copy of the volume is there', async () => {
     // The agents check the storage only every few seconds.
     const status = await eventually(
-      () => cluster.wellAgain('h2', 60_000),
+      () => cluster.awaitHealthy('h2', 60_000),
       ({ nodes }) => nodes.every(({ storage }) => storage === 'ok'),
       60_000,
     );
@@ -65,7 +65,7 @@ describe('over IPv6 alone', () => {
     );
     expect(server).not.toContain('[fd63::2]:24007');
     await lab.sh('h2', 'systemctl unmask --runtime glusterd && systemctl start glusterd');
-    await cluster.wellAgain('h2', 120_000);
+    await cluster.awaitHealthy('h2', 120_000);
   });
 
   test('every validator gets the content from every node, over both transports', async () => {

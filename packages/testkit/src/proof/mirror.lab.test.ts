@@ -40,7 +40,7 @@ test('init makes a mirror, although one origin is dead, and then has nothing to 
   const said = await addMirror(cluster, mirror, [`${place.net}.9`, cluster.ip(node)]);
   expect(said).toContain('The mirror is ready');
   expect(await onMirror('krillmanager init --dry-run')).toBe('nothing to do\n');
-  expect(await cluster.wellAgain(mirror)).toMatchObject({
+  expect(await cluster.awaitHealthy(mirror)).toMatchObject({
     nodes: [{ role: 'mirror', serial: await serialOn(node) }],
     services: ['nginx', 'rsyncd', 'krillsync'].map((name) => ({ name, running: 1 })),
   });
@@ -157,7 +157,7 @@ test('it serves after a power cut while its origin is away, and follows a long, 
   expect(await serialOn(mirror)).toBe(serial);
   expect(await onMirror('krillmanager init 2>&1')).toContain('! no origin gives the notification');
   await lab.join(node);
-  await cluster.wellAgain(node);
+  await cluster.awaitHealthy(node);
   const connect = `curl -so /dev/null -w '%{time_connect}' http://${cluster.ip(node)}:9655/live`;
   expect(Number(await onMirror(connect))).toBeGreaterThan(0.14);
   await publish();
@@ -205,7 +205,7 @@ describe('a former cluster of one server, as the mirror of another publication s
     expect(stderr).toContain('still has the volume');
     await lab.sh(node, `${/"(gluster [^"]+)"/.exec(stderr)?.[1]}; rm -r ${paths.brick}`);
     expect(await init(members)).toEqual(expect.objectContaining({ code: 0 }));
-    expect((await cluster.wellAgain(node)).uris.rrdp).toBe(origin.uri);
+    expect((await cluster.awaitHealthy(node)).uris.rrdp).toBe(origin.uri);
     const get = (what: string) => lab.sh(node, `curl -fsSki --connect-to ::127.0.0.1: '${what}'`);
     const notification = await get(origin.uri);
     expect(notification).toMatch(/max-age=60,.*x-site: one/is);

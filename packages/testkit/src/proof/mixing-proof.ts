@@ -11,7 +11,7 @@ import { whileAsking } from './undisturbed.ts';
 import { eventually } from './until.ts';
 
 /** An action on a host. */
-type Deed = (host: LabHost) => Promise<unknown>;
+type Operation = (host: LabHost) => Promise<unknown>;
 
 /** Clients take the notification from one node and the files from others, also if one has a fault. */
 export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): void {
@@ -39,7 +39,7 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
 
   // Krill publishes nothing while it moves, so its own node is never chosen.
   async function nodeWithoutKrill(): Promise<LabHost> {
-    const { krill, nodes } = await cluster.wellAgain();
+    const { krill, nodes } = await cluster.awaitHealthy();
     const free = nodes.filter(({ ip, role }) => ip !== krill.node && role === 'slave');
     return cluster.hostOf(free[0]?.ip ?? '');
   }
@@ -69,12 +69,12 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
     nft 'add rule inet apart input iifname != lo tcp dport { 24007, 49152-49251 } drop'`;
 
     // The drill has faults like these two. So they are tested only with --full.
-    const others: readonly (readonly [string, Deed, Deed])[] = [
+    const others: readonly (readonly [string, Operation, Operation])[] = [
       ['is slow', (host) => lab.sh(host, slow), (host) => lab.sh(host, fast)],
       ['is cut off from everybody', (host) => lab.cut(host), (host) => lab.join(host)],
     ];
 
-    test.each<readonly [string, Deed, Deed]>([
+    test.each<readonly [string, Operation, Operation]>([
       [
         'is cut off from the volume',
         (host) => lab.sh(host, drop),
@@ -86,7 +86,7 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
       async (_what, begin, end) => {
         const host = await nodeWithoutKrill();
         await mix(counts.mixedRoundsInTrouble, host, () => begin(host)).finally(() => end(host));
-        await cluster.wellAgain();
+        await cluster.awaitHealthy();
       },
       15 * minuteMs,
     );
@@ -135,7 +135,7 @@ export function describeMixing(cluster: Cluster, hosts: readonly LabHost[]): voi
       } finally {
         await Promise.all(others.map((host) => lab.join(host)));
       }
-      await cluster.wellAgain();
+      await cluster.awaitHealthy();
     });
   });
 }

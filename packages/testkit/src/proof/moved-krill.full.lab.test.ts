@@ -29,7 +29,7 @@ afterAll(() => lab.down());
 
 /** Krill has the ROAs, they are served, and so is a change. */
 async function isPublished(): Promise<void> {
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
   const roas = await cluster.krillc('h1', 'roas', 'list', '--ca', 'example');
   expect(roas.match(/ => 64496/g)).toHaveLength(3);
   const served = '/var/lib/krillmanager/publish/rsync/current';
@@ -102,7 +102,7 @@ test('an older Krill is refused, and nothing changes', async () => {
     code: 1,
     stderr: expect.stringContaining('cannot take over the data of Krill 0.8.2'),
   });
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
 });
 
 test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and loses nothing', async () => {
@@ -119,7 +119,7 @@ test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and los
   );
   await moveIn('/root/krill.tgz', { isLive: false, hasFile: true, name: 'krill.lab' });
 
-  const { uris } = await cluster.wellAgain();
+  const { uris } = await cluster.awaitHealthy();
   expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');
   expect(await cluster.adminToken()).toBe(token);
   await cluster.trust('h1');

@@ -41,7 +41,7 @@ describe('another list of nodes', () => {
         expect(vrps).toEqual(published);
       }
     }
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     const storage = async () => (await cluster.status('h1')).nodes.map((node) => node.storage);
     const arePolled = (all: readonly string[]): boolean => !all.includes('absent');
     const polled = await eventually(storage, arePolled, minuteMs);
@@ -61,7 +61,7 @@ describe('another list of nodes', () => {
     async () => {
       const before = await krillTask();
       await cluster.initWith(['h3', 'h4', 'h5'], '--yes');
-      await cluster.wellAgain();
+      await cluster.awaitHealthy();
       // Krill does not restart unless its own node is removed.
       const after = await krillTask();
       expect(after).toBe(before.endsWith(' h2') ? after : before);

@@ -2,23 +2,23 @@ import type { LabHost } from '../lab.ts';
 import type { Cluster } from './cluster.ts';
 import { eventually } from './until.ts';
 
-type Deed = (cluster: Cluster, hosts: readonly LabHost[]) => Promise<unknown>;
+type Operation = (cluster: Cluster, hosts: readonly LabHost[]) => Promise<unknown>;
 
 /** A part of the cluster that stops on all nodes, and starts again. */
 export interface Outage {
   readonly name: string;
-  readonly begin: Deed;
-  readonly end: Deed;
+  readonly begin: Operation;
+  readonly end: Operation;
 }
 
 const patienceMs = 180_000;
 
-const everywhere = (script: string): Deed => {
+const everywhere = (script: string): Operation => {
   return ({ lab }, hosts) => Promise.all(hosts.map((host) => lab.sh(host, script)));
 };
 
 const swarmPorts = ['tcp --dport 2377', 'tcp --dport 7946', 'udp --dport 7946'];
-const filter = (verb: 'I' | 'D'): Deed =>
+const filter = (verb: 'I' | 'D'): Operation =>
   everywhere(
     swarmPorts.map((port) => `iptables -${verb} INPUT -i eth0 -p ${port} -j DROP`).join('\n'),
   );

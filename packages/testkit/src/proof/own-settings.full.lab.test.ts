@@ -71,7 +71,7 @@ async function apply(keys: Record<string, unknown>): Promise<void> {
   expect(await lab.sh('h2', 'krillmanager init --dry-run')).toBe('nothing to do\n');
 }
 
-const krillHost = async () => cluster.hostOf((await cluster.wellAgain()).krill.node ?? '');
+const krillHost = async () => cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
 const krillsContainer = async () =>
   lab.sh(await krillHost(), 'docker ps -q --filter name=krillmanager-krill\\\\.');
 
@@ -172,7 +172,7 @@ describe('a new cluster with settings of its own', () => {
   test('tells an uptime service and cron if a service of another node is missing', async () => {
     const health = async () => (await fetch(`http://${cluster.ip('h1')}:9655/health`)).status;
     const quiet = () => lab.tryExec('h1', ['krillmanager', 'status', '--quiet']);
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     expect([await health(), await quiet()]).toMatchObject([
       200,
       { code: 0, stdout: '', stderr: '' },
@@ -318,7 +318,7 @@ describe('as the manual says', () => {
     await lab.sh('h1', 'mv /opt/gone /opt/hsm');
     // The agent looks at its start, and then once a minute.
     if (!isFull) await lab.sh('h1', 'systemctl restart krillmanager-agent');
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
   });
 
   /** Records each call's variables, and the only record of its zone. */

@@ -107,7 +107,7 @@ describe('a certificate of a public authority', () => {
   });
 
   test('is renewed on demand, and replaced by one of the cluster, and no request fails', async () => {
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     const forced = await whileAsking(cluster, hosts, () =>
       lab.exec('h3', ['krillmanager', 'renew', '--force']),
     );

@@ -74,7 +74,7 @@ async function runPlaybook(): Promise<readonly number[]> {
 
 test('Ansible forms a cluster, and a second run changes nothing', async () => {
   expect(await runPlaybook()).toEqual([6, 5, 5]);
-  expect((await cluster.wellAgain()).nodes).toHaveLength(3);
+  expect((await cluster.awaitHealthy()).nodes).toHaveLength(3);
   expect(await runPlaybook()).toEqual([0, 0, 0]);
   await cluster.trust('h1');
 });
@@ -152,7 +152,7 @@ test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
 
   await run(end);
   await vrps((found) => found.includes(own) && !found.join().includes('AS64500'));
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
 });
 
 test('a key is rolled, and the ROA stays valid', async () => {

@@ -68,7 +68,7 @@ test('two of four servers go on with every ROA, and their clients notice nothing
   expect(foreseen).toMatchObject({ version: 1, epoch: 2, lost: ['10.82.0.2', '10.82.0.3'] });
   await expectUndisturbed('recover', cluster, left, recovered);
   // h4 had no copy before, and was a worker. It has followed by itself.
-  const status = await cluster.wellAgain('h4');
+  const status = await cluster.awaitHealthy('h4');
   expect(status.cluster.epoch).toBe(2);
   expect(status.nodes).toHaveLength(left.length);
   await bricksComplete('h4');
@@ -84,7 +84,7 @@ test('old servers that boot together stop serving, and say why', async () => {
     const { stdout } = await lab.tryExec(host, ['krillmanager', 'status']);
     expect(stdout).toContain('the cluster went on without this server');
   }
-  expect((await cluster.wellAgain('h1')).nodes).toHaveLength(left.length);
+  expect((await cluster.awaitHealthy('h1')).nodes).toHaveLength(left.length);
 });
 
 test('two new servers make it four again', async () => {
@@ -100,7 +100,7 @@ test('two new servers make it four again', async () => {
     );
   }
   await cluster.initWith([...lost, 'h4'], '--yes');
-  await cluster.wellAgain('h1', 5 * minuteMs);
+  await cluster.awaitHealthy('h1', 5 * minuteMs);
   await expectRoas(cluster, [...left, ...lost], { first, added });
 });
 
@@ -114,6 +114,6 @@ testIfFull('a recover that is killed in three of its steps can be run again', as
     }
     expect(await recover('--yes')).toMatchObject({ code: 0 });
   });
-  expect((await cluster.wellAgain('h1')).cluster.epoch).toBe(3);
+  expect((await cluster.awaitHealthy('h1')).cluster.epoch).toBe(3);
   await expectRoas(cluster, ['h1'], { first, added });
 });

@@ -112,7 +112,7 @@ test('a backup comes back while ROAs are added, and validators follow in their n
     expect({ party: party.name, vrps: followed, log }).toEqual({ party: party.name, vrps, log });
     party.remove();
   }
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
 });
 
 /** Those of ended processes: they contain private keys. The agent's audit may have one in use. */
@@ -137,7 +137,7 @@ test.each(kills)('a restore that is killed while it $when can be run again', asy
   await backUp('h1', file);
   await killCommand(lab, 'h1', restoreArgv(file), moment);
   await restore('h1', file);
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   await published('h3');
   expect(await workDirectories('h1')).toBe('');
 });
@@ -146,7 +146,7 @@ test('a backup that is killed leaves no archive, and can be run again', async ()
   const file = '/root/half.tgz';
   await killCommand(lab, 'h2', ['krillmanager', 'backup', file], { said: 'Copying', seconds: 0.2 });
   await lab.sh('h2', `test ! -e ${file}`);
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   expect(await backUp('h2', file)).toBeGreaterThan(0);
   expect(await workDirectories('h2')).toBe('');
 });
@@ -167,6 +167,6 @@ test('on new servers, clients go on with the token, authority and anchor that th
   await cluster.trust('h1');
   for (const [file, content] of known) expect(readFileSync(file)).toEqual(content);
   expect(await cluster.adminToken()).toBe(token);
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   for (const host of hosts) expect(await published(host)).toEqual(before);
 });

@@ -43,7 +43,7 @@ export function describeRotatedLogs(cluster: Cluster, hosts: readonly LabHost[])
       // A start by the agent is not counted.
       const restarts = "docker inspect -f '{{.RestartCount}}' krillmanager-nginx";
       expect(Number(await lab.sh('h3', restarts))).toBeGreaterThan(0);
-      await cluster.wellAgain();
+      await cluster.awaitHealthy();
     });
   });
 }

@@ -31,7 +31,7 @@ jest.setTimeout(30 * minuteMs);
 beforeAll(async () => {
   await cluster.form(hosts);
   await putRegistry(lab, registry);
-  await cluster.wellAgain('h1', patienceMs);
+  await cluster.awaitHealthy('h1', patienceMs);
 }, 60 * minuteMs);
 
 afterAll(() => lab.down());

@@ -76,7 +76,7 @@ describe('before a server is a node', () => {
 describe('a new cluster', () => {
   beforeAll(async () => {
     await cluster.init(withSecret);
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
   });
 
   test('leaves the packet filter alone where open-cluster-ports has not run', async () => {
@@ -167,11 +167,11 @@ describe('a new cluster', () => {
     await eventually(kept, (left) => left.length === 0, 5 * minuteMs);
     const ask = `curl -sk -o /dev/null -w '%{http_code}' -H @- https://krill.lab/api/v1/authorized`;
     const asked = (given: string) => lab.sh('h2', ask, { stdin: `Authorization: Bearer ${given}` });
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     expect([await asked(token), await asked(await cluster.adminToken())]).toEqual(['403', '200']);
     // New connections use the new keys.
     await lab.reboot('h2');
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     // systemd drops a unit if its order has a cycle.
     await lab.sh(
       'h2',

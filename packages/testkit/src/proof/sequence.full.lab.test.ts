@@ -38,7 +38,7 @@ async function become(master: LabHost, others: readonly LabHost[]): Promise<void
 }
 
 async function allIsWell(hosts: readonly LabHost[]): Promise<void> {
-  const status = await cluster.wellAgain(hosts[0], 5 * minuteMs);
+  const status = await cluster.awaitHealthy(hosts[0], 5 * minuteMs);
   expect(status.nodes.map(({ ip }) => cluster.hostOf(ip)).toSorted()).toEqual(hosts);
 }
 
@@ -112,7 +112,7 @@ describe('nodes come and go', () => {
 
   test('the slave on which Krill runs goes; Krill has been moved first', async () => {
     await moveKrillOffTheMaster();
-    const { nodes, krill } = await cluster.wellAgain();
+    const { nodes, krill } = await cluster.awaitHealthy();
     removed = cluster.hostOf(krill.node ?? '');
     expect(removed).not.toBe('h1');
     const staying = nodes

@@ -22,7 +22,7 @@ export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): vo
     console.log(`${what}: ${requests} requests, ${failures.length} failed`);
     expect(failures).toEqual([]);
     expect(requests).toBeGreaterThan(50);
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
   }
 
   /** Stops the parts one after the other, and starts them again in the opposite order. */
@@ -93,6 +93,6 @@ export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): vo
     await pause(1000);
     await lab.exec('h1', ['krillmanager', 'restart', 'rsyncd'], { deadlineMs: patienceMs });
     expect((await transfer).code).toBe(0);
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
   });
 }

@@ -28,7 +28,7 @@ export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): v
     });
 
     test("a failover: another server takes a change after Krill's has lost its power", async () => {
-      const dead = cluster.hostOf((await cluster.wellAgain()).krill.node ?? '');
+      const dead = cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
       const others = hosts.filter((host) => host !== dead);
       const krillc = (...argv: string[]) => cluster.krillc(others[0] ?? 'h1', ...argv);
       await expectUndisturbed('failover', cluster, others, async () => {
@@ -43,7 +43,7 @@ export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): v
     test('a power cut of all servers, after which a new session begins', async () => {
       await lab.kill(...hosts);
       await lab.up(hosts.length);
-      await cluster.wellAgain('h1', 4 * minuteMs);
+      await cluster.awaitHealthy('h1', 4 * minuteMs);
       const isNew = (now?: string) => now !== undefined && now !== session;
       for (const host of hosts) await eventually(() => sessionAt(cluster, host), isNew, minuteMs);
       await expectVrps(hosts, added);
@@ -53,7 +53,7 @@ export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): v
       const restore = ['krillmanager', 'restore', '--yes', '/root/saved.tgz'];
       await lab.exec('h1', restore, { deadlineMs: 4 * minuteMs });
       await expectVrps(hosts);
-      await cluster.wellAgain();
+      await cluster.awaitHealthy();
     });
   });
 }

@@ -36,7 +36,7 @@ describe("a CA that publishes in a third party's repository", () => {
   });
 
   test('is all that status counts: no rsyncd, no krillsync, no content', async () => {
-    const status = await cluster.wellAgain('h3', 120_000);
+    const status = await cluster.awaitHealthy('h3', 120_000);
     expect(status.services).toEqual([
       { name: 'krill', running: 1, desired: 1 },
       { name: 'nginx', running: 3, desired: 3 },
@@ -69,6 +69,6 @@ describe("a CA that publishes in a third party's repository", () => {
     );
     expect(await lab.sh('h2', 'curl -s http://127.0.0.1:9655/ready')).toContain('"ready":true');
     await scaleKrill(cluster, 1);
-    await cluster.wellAgain('h1', 120_000);
+    await cluster.awaitHealthy('h1', 120_000);
   });
 });

@@ -33,7 +33,7 @@ async function undisturbed(work: () => Promise<unknown>, stopsVolume = false): P
   expect(requests).toBeGreaterThan(50);
   expect(added.length).toBeGreaterThan(1);
   await adding.repeatUnanswered();
-  await cluster.wellAgain();
+  await cluster.awaitHealthy();
   await expectRoas(cluster, hosts, { ...same, first: smallTestbed.cas * smallTestbed.roas, added });
 }
 

@@ -47,7 +47,7 @@ export function clusterToUpgrade(place: LabPlace) {
     await expectUndisturbed('upgrade', cluster, hosts, work).finally(adding.stop);
     const added = await adding.stop();
     expect(added).not.toEqual([]);
-    await cluster.wellAgain();
+    await cluster.awaitHealthy();
     await expectRoas(cluster, hosts, { session, first, added });
   }
 

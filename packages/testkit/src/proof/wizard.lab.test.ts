@@ -62,7 +62,7 @@ test('the wizard takes a fresh server to a running Krill', async () => {
   shown.press('enter');
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
-  expect((await cluster.wellAgain('h1')).krill.node).toBe(cluster.ip('h1'));
+  expect((await cluster.awaitHealthy('h1')).krill.node).toBe(cluster.ip('h1'));
   expect(await lab.exec('h1', [...initWithoutBgp, '--dry-run'])).toContain('nothing to do');
   expect(await cluster.krillConf('h1')).toContain('bgp_riswhois_enabled = false');
 });
@@ -81,11 +81,11 @@ test('edit applies a changed text, and keeps the file before', async () => {
   });
   expect(await lab.exec('h1', ['cat', file])).toContain('# a small server');
   expect(await lab.sh('h1', `cat ${file}.*`)).not.toContain('maxConnections');
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
 });
 
 test('the package does not go while the server is a member', async () => {
   const { code, stderr } = await lab.tryExec('h1', ['dpkg', '--remove', 'krillmanager']);
   expect([code, stderr]).toEqual([1, expect.stringContaining('member of a cluster')]);
-  await cluster.wellAgain('h1');
+  await cluster.awaitHealthy('h1');
 });

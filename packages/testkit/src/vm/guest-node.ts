@@ -26,7 +26,7 @@ const ports = {
   shared: newShared(),
 };
 await doubtClock(ports);
-const tasks = scheduler([checkClock(ports)], { ...ports, warn: say });
+const tasks = scheduler([checkClock(ports)], { ...ports, isChosen: () => true, warn: say });
 setInterval(() => tasks.look({ role: 'member' } as View), lookEveryMs);
 
 process.exit(

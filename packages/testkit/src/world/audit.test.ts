@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { runAudit } from '@krillmanager/audit/jobs/audit';
+import { runAudit } from '@krillmanager/audit/run-audit';
 import { type CaAudit, type Ip, minuteMs } from '@krillmanager/core';
 import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
 import { addresses, formedWorld } from './crash-scenarios.ts';

@@ -17,7 +17,7 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
   const seen = new Set<string>();
   const note = (call: string) => void seen.add(`${call} [${[...world.locks.keys()]}]`);
   let lookups = 0;
-  const copies = {
+  const bricks = {
     list: async (ip: Ip) => {
       note('list');
       return new Map([[path, ip === h2 ? 'other wrong' : 'id right']]);
@@ -30,7 +30,7 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
     write: ({ event }: StepEvent) => void seen.add(`log ${event}`),
   });
   const { stdout } = await krillmanager(world, h1, 'compare-copies --json', {
-    replace: () => ({ copies, openLog }),
+    replace: () => ({ bricks, openLog }),
   });
   return { result: JSON.parse(stdout), seen: [...seen] };
 }

@@ -1,3 +1,4 @@
+import type { CaAudit, HoldReview } from '@krillmanager/core';
 import {
   type ClusterSettings,
   krillUid,
@@ -27,6 +28,10 @@ interface Process {
 export class FakeKrill {
   /** How often it was initialised. */
   initialised = 0;
+  /** What validators make of its CAs. */
+  audited: readonly CaAudit[] = [];
+  /** Its last serial that removes so much that krillsync holds it. */
+  removal: { readonly serial: number; readonly review: HoldReview } | null = null;
   #process: Process | null = null;
 
   /** Simulates its container on a node where the tree is mounted. */
@@ -38,7 +43,7 @@ export class FakeKrill {
     const since = this.#process.initialisingSinceMs;
     if (since === null) this.#start(tree, { of, initialisingSinceMs: nowMs });
     else if (nowMs >= since + initialisationMs) this.#complete(tree, of);
-    publish(tree);
+    publish(tree, this.removal?.serial ?? 1);
   }
 
   #start(tree: VolumeTree, begun: Process): void {
@@ -78,10 +83,10 @@ export class FakeKrill {
 const content = 'pubd_objects/0/snapshot.json';
 
 /** Writes the notification of the session that its data records. */
-function publish(tree: VolumeTree): void {
+function publish(tree: VolumeTree, serial: number): void {
   const stored = tree.json<ReturnType<typeof repository>>(`${onVolume.krillData}/${content}`);
   if (stored === null) return;
-  const notification = `<notification session_id="${stored.rrdp.session}" serial="1">`;
+  const notification = `<notification session_id="${stored.rrdp.session}" serial="${serial}">`;
   tree.put(`${onVolume.krillData}/repo/rrdp/notification.xml`, notification, access);
 }
 

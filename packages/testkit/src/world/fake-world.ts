@@ -15,6 +15,7 @@ import { fakeCertificates } from './fake-certificates.ts';
 import type { FakeRelease } from './fake-installation.ts';
 import { FakeKrill } from './fake-krill.ts';
 import { VolumeTrees } from './fake-mount.ts';
+import { simulatedJobs } from './simulated-jobs.ts';
 import { SimulatedNode } from './simulated-node.ts';
 
 /** An idle agent looks again after 10 s. */
@@ -50,9 +51,17 @@ export class FakeWorld {
         return machine.host.up && agentActive ? peerReport : null;
       };
       const volumeLock = (command: string) => this.lock('volume', ip, command);
-      return { units, certificates, agents, askPeer, volumeLock };
+      return { units, certificates, agents, askPeer, volumeLock, jobs: simulatedJobs(this, ip) };
     };
-    const around = { cluster, trees: new VolumeTrees(), release, releases, agents, taskPortsAt };
+    const around = {
+      krill: this.krill,
+      cluster,
+      trees: new VolumeTrees(),
+      release,
+      releases,
+      agents,
+      taskPortsAt,
+    };
     this.nodes = cluster.machines.map((machine) => new SimulatedNode(machine, around));
   }
 
@@ -95,7 +104,7 @@ export class FakeWorld {
     | 'becomeMirror'
     | 'isAcmeDue'
     | 'orderAcme'
-    | 'copies'
+    | 'bricks'
     | 'local'
     | 'krillData'
     | 'holdKrill'

@@ -101,8 +101,9 @@ test.each(['risdumps', 'api', 'riswhois'])('bgp_%s_enabled = false stays off', a
 test('settings and data are one plan, in which Krill starts once', async () => {
   const { json } = await migrate(await formedWorld(1), admin, '--dry-run --json');
   expect(json.steps.map(({ kind }: { kind: string }) => kind)).toEqual([
-    ...['krill.try', 'data.stage', 'data.replace', 'settings.publish', 'krill.secrets'],
-    ...['krill.prepare', 'service.apply', 'krill.await', 'session.await'],
+    ...['krill.try', 'roas.save', 'data.stage', 'data.replace', 'configuration.keep'],
+    ...['settings.publish', 'krill.secrets', 'krill.prepare', 'service.apply', 'krill.await'],
+    ...['configuration.save', 'session.await'],
   ]);
 });
 

@@ -73,7 +73,7 @@ test('its dry run has the plan and the change, and changes nothing', async () =>
   const { json } = await krillmanager(world, h1, `restore --dry-run --json ${file}`);
   expect(json).toMatchObject({ objects: 1, added: 0, removed: 1, madeAt: expect.any(String) });
   expect(json.steps.map(({ kind }: { kind: string }) => kind)).toEqual([
-    ...['data.stage', 'data.replace'],
+    ...['roas.save', 'data.stage', 'data.replace'],
     ...['krill.prepare', 'service.apply', 'krill.await', 'session.await'],
   ]);
   await expect(krillmanager(world, h1, `restore ${file}`)).rejects.toMatchObject({

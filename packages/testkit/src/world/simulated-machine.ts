@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
+import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import type { CommandMachine } from '@krillmanager/cli';
 import type { Role } from '@krillmanager/core';
 import {
@@ -135,8 +136,15 @@ export function simulatedMachine(
       return 'made';
     },
 
-    reviewHold: () => Promise.reject(new Error('the simulated cluster holds no update')),
-    auditCas: async () => ({ cas: [], keys: [], validatorMs: 0 }),
+    makeBackup,
+    bricks: {
+      list: async (other) => world.at(other).listBrick(),
+      refused: async () => [],
+      replaceFile: async (other, path) => void world.at(other).corruptFiles.delete(path),
+    },
+    auditCas: async () => ({ cas: [...world.krill.audited], keys: [], validatorMs: 0 }),
+    reviewHeld: async () => world.krill.removal?.review ?? refuse(),
+    probeSelf: async () => ({ problem: null }),
     isAcmeDue: async () => false,
     orderAcme: async () => 'the simulated cluster has no ACME server',
     rejoinParents: async () => undefined,
@@ -194,11 +202,8 @@ const notSimulated = {
   obtainCertificate: refuse,
   readLog: refuse,
   memoryOf: refuse,
-  uploadLogs: refuse,
-  compareCopies: refuse,
-  audit: refuse,
+  jobs: { run: refuse },
   roaSources: refuse,
-  copies: { list: refuse, refused: refuse, replaceFile: refuse },
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

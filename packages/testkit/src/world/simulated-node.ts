@@ -21,7 +21,7 @@ import { nodeFacts } from '@krillmanager/agent/machine/node-facts';
 import { rejoinPool } from '@krillmanager/agent/machine/recruitment';
 import type { Store } from '@krillmanager/agent/machine/store';
 import { mirrorMount } from '@krillmanager/agent/machine/store';
-import type { Role } from '@krillmanager/core';
+import type { HeldUpdate, Listing, Role } from '@krillmanager/core';
 import {
   type Agents,
   type ContainerState,
@@ -50,6 +50,7 @@ import { type PoolWorld, uuidOf } from '../fakes/pool-world.ts';
 import { FakeHostFiles } from './fake-host-files.ts';
 import { FakeHostNames } from './fake-host-names.ts';
 import { FakeInstallation, type FakeRelease } from './fake-installation.ts';
+import type { FakeKrill } from './fake-krill.ts';
 import { FakeMount, type VolumeTrees } from './fake-mount.ts';
 import { simulatedTaskPorts } from './simulated-tasks.ts';
 import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
@@ -61,6 +62,7 @@ const nothing = { session: null, serial: null, certificateProblem: null } as con
 export interface Surroundings {
   readonly cluster: FakeCluster;
   readonly trees: VolumeTrees;
+  readonly krill: Pick<FakeKrill, 'removal'>;
   /** The one that all nodes have at first. */
   readonly release: FakeRelease;
   readonly releases: ReadonlyMap<string, FakeRelease>;
@@ -68,7 +70,7 @@ export interface Surroundings {
   /** What the tasks of a node get from the world. */
   readonly taskPortsAt: (
     ip: Ip,
-  ) => Pick<TaskPorts, 'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer'>;
+  ) => Pick<TaskPorts, 'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer' | 'jobs'>;
 }
 
 /** A machine with our package. It runs the agent's own code with fake daemons. */
@@ -82,11 +84,14 @@ export class SimulatedNode {
   /** Whether NGINX goes on with its former files when it is to load new ones. */
   refusesFiles = false;
   addresses: readonly Ip[];
+  /** The files that have wrong bytes in this server's brick. */
+  readonly corruptFiles = new Set<string>();
   freeBytes = 20 * 2 ** 30;
   readonly installation: FakeInstallation;
   readonly #releases: Surroundings['releases'];
   readonly #pools: PoolWorld;
   readonly #trees: VolumeTrees;
+  readonly #krill: Surroundings['krill'];
   readonly #ports: NodePorts;
   #tick: Tick | null = null;
   /** The agent's log. A warning begins with "!". */
@@ -100,6 +105,7 @@ export class SimulatedNode {
   #isComplete = false;
   #keys = 0;
   #published: RepositoryVersion | null = null;
+  #held: HeldUpdate | null = null;
   #attempts: Attempts;
   #failures = 0;
   #restsUntilMs = 0;
@@ -108,7 +114,7 @@ export class SimulatedNode {
 
   constructor(
     machine: FakeMachine,
-    { cluster, trees, release, releases, agents, taskPortsAt }: Surroundings,
+    { cluster, trees, krill, release, releases, agents, taskPortsAt }: Surroundings,
   ) {
     this.#taskPortsAt = taskPortsAt;
     const { host, ip } = machine;
@@ -121,6 +127,7 @@ export class SimulatedNode {
     this.#releases = releases;
     this.#pools = cluster.pools;
     this.#trees = trees;
+    this.#krill = krill;
     this.mount = new FakeMount(host, cluster.pools, trees);
     host.archives.set(archive, Object.values(release.images));
     host.names = this.names;
@@ -212,13 +219,19 @@ export class SimulatedNode {
     return volume === undefined ? null : this.#trees.of(volume);
   }
 
+  /** Hashes would cost time, and only equality counts. */
+  listBrick(): Listing {
+    const names = [...(this.ownTree?.files.keys() ?? [])];
+    return new Map(names.map((path) => [path, `id ${this.corruptFiles.has(path)}`]));
+  }
+
   /** What its krillsync has written. */
   get served(): ServedFiles {
     return {
       rrdp: async () => this.#published,
       rsync: async () => this.#published,
       lacksTree: async () => false,
-      held: async () => null,
+      held: async () => this.#held,
       health: async () => ({}),
     };
   }
@@ -259,13 +272,13 @@ export class SimulatedNode {
     return startTasks(
       simulatedTaskPorts({
         log,
-        published: () => this.#published,
         machine: {
           ...machine,
           ...this.storeOf(this.role),
           ...this.#taskPortsAt(machine.ip),
           ...{ local, glusterd, brick, storageTls },
           clock: machine.host.clock,
+          served: this.served,
           shared: this.#shared,
           status: () => this.status(),
           release: () => installation.present.release,
@@ -392,7 +405,7 @@ export class SimulatedNode {
       content: this.#content(containers ?? []),
       krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),
       krillRefusal: null,
-      held: null,
+      held: this.#held,
       doing: describeTick(last),
     });
     tasks.learn(status);
@@ -423,7 +436,7 @@ export class SimulatedNode {
 
   /**
    * Simulates krillsync. It copies the publication from the volume to the local disk, where it
-   * stays.
+   * stays. It holds a large removal until that is accepted.
    */
   async #synchronise(): Promise<void> {
     const source = `${onVolume.krillData}/repo/rrdp/notification.xml`;
@@ -431,7 +444,13 @@ export class SimulatedNode {
     if (!running.some(({ name }) => name === 'krillsync')) return;
     const notification =
       this.role === 'mirror' ? { content: this.origin } : this.mount.tree?.files.get(source);
-    if (notification !== undefined) this.#published = sessionAndSerial(notification.content);
+    if (notification === undefined) return;
+    const offered = sessionAndSerial(notification.content);
+    const accepted = this.mount.tree?.json<HeldUpdate>(onVolume.accepted)?.serial ?? 0;
+    if (offered?.serial === this.#krill.removal?.serial && offered && accepted < offered.serial) {
+      const since = new Date(this.machine.host.clock.now()).toISOString();
+      this.#held ??= { ...offered, of: 100, removed: 90, points: [], since };
+    } else [this.#published, this.#held] = [offered, null];
   }
 
   #brick(): NodeFacts['brick'] {

@@ -1,17 +1,5 @@
 import type { Probes, TaskPorts } from '@krillmanager/agent/logic';
-import { auditState } from '@krillmanager/audit/jobs/audit-state';
-import type { RepositoryVersion } from '@krillmanager/core';
-import {
-  auditFindings,
-  capabilitiesOf,
-  dataPatches,
-  noAudit,
-  onVolume,
-  readableToAll,
-  rootOnly,
-} from '@krillmanager/core';
-import { timeInName } from '@krillmanager/host';
-import { recordComparison } from '@krillmanager/storage/compare/comparison-record';
+import { capabilitiesOf, dataPatches } from '@krillmanager/core';
 import { isFakePair } from './fake-certificates.ts';
 
 /** The part of a simulated server that its tasks see. */
@@ -38,8 +26,9 @@ export interface TaskHost {
     | 'release'
     | 'installationOf'
     | 'diskFacts'
+    | 'served'
+    | 'jobs'
   >;
-  readonly published: () => RepositoryVersion | null;
   /** The agent's log. */
   readonly log: string[];
 }
@@ -48,10 +37,9 @@ const refuse = (): never => {
   throw new Error('the simulated cluster does not have this: test it in the lab');
 };
 
-/** The ports of the agent's tasks. Programs that they start leave their records, and do no more. */
-export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskPorts {
-  const { files, local, clock, release } = machine;
-  const ended = { exitCode: 0, stdout: '', stderr: '' };
+/** The ports of the agent's tasks. */
+export function simulatedTaskPorts({ machine, log }: TaskHost): Omit<TaskPorts, 'isChosen'> {
+  const { clock } = machine;
   const probes: Omit<Probes, keyof typeof machine> = {
     resolve: async () => ['192.0.2.1'],
     reaches: async () => true,
@@ -76,15 +64,7 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     requests: { look: async () => undefined, metrics: () => [] },
     firewall: { apply: async () => undefined, isLoaded: async () => true },
     accountsOf: async () => '',
-    probeSelf: async () => ({ problem: null }),
     refreshParents: async () => undefined,
-    served: {
-      rrdp: async () => published(),
-      rsync: async () => published(),
-      lacksTree: async () => false,
-      held: async () => null,
-      health: async () => ({}),
-    },
   };
   return {
     ...machine,
@@ -96,33 +76,10 @@ export function simulatedTaskPorts({ machine, published, log }: TaskHost): TaskP
     link: {
       follow: async () => [],
       health: () => null,
-      polls: ({ swarm }) => swarm?.leader === true,
       seen: () => ({ majority: true, nodes: {} }),
       sharesTime: () => true,
     },
-    backUp: async (directory) => {
-      const file = `${directory}/backup-${timeInName(new Date(clock.now()))}.tgz`;
-      await local.write(file, 'a backup', rootOnly);
-      return 'made';
-    },
-    compareCopies: async () => {
-      await recordComparison(local, { atMs: clock.now() });
-      return ended;
-    },
-    audit: async () => {
-      const state = await auditState(release(), probes.served);
-      const record = {
-        ...noAudit,
-        ...auditFindings([], '', noAudit, clock.now()),
-        state,
-        triedAtMs: clock.now(),
-      };
-      await files.write(onVolume.audit, JSON.stringify(record), readableToAll);
-      return ended;
-    },
-    uploadLogs: async () => null,
     memoryOf: async () => ({ usedBytes: 0, limitBytes: 1 }),
     obtainCertificate: async () => 'later',
-    reviewHold: refuse,
   };
 }

@@ -1,24 +1,22 @@
-import { volumeFault } from '@krillmanager/agent/reconcile/explain-error';
-import { publishedSettings, type View } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import { allRoles, type Fault, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
-import type { Findings, Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import type { Findings, NodeView, Task } from '@krillmanager/tasks';
+import { failsAs, publishedSettings, volumeFault } from '@krillmanager/tasks';
 import { readAcmeState } from '../acme/acme-state.ts';
 import { describeFailure, NotReady, tryNow } from '../acme/order-certificate.ts';
+import type { TlsTaskPorts } from './ports.ts';
 
 type OrderPorts = Pick<
-  TaskPorts,
+  TlsTaskPorts,
   'files' | 'obtainCertificate' | 'resolve' | 'monotonicMs' | 'link' | 'shared' | 'say'
 >;
 
 const everyMs = 30_000;
-/** Before the first certificate. A look asks all nodes, so it must not follow each call of `status`. */
+/** Before the first certificate. Each run queries all nodes, so it must not follow each call of `status`. */
 const firstMs = 5000;
 
 const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
 
-/** An authority limits failed orders, and some names have other addresses at each question. */
+/** An ACME server limits failed orders, and some names have other addresses at each question. */
 const mostMoves = 4;
 
 /**
@@ -49,10 +47,10 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
     roles: allRoles,
     // A new certificate may come from `init`, and operators want to see when it is renewed.
     everyMs: () => (shared.renewAtMs === null ? firstMs : everyMs),
-    isNeeded: (view: View) => publishedSettings(view)?.tls.mode === 'acme',
+    isNeeded: (view: NodeView) => publishedSettings(view)?.tls.mode === 'acme',
   };
 
-  const order = async (view: View): Promise<Findings> => {
+  const order = async (view: NodeView): Promise<Findings> => {
     // With a wrong clock, a certificate seems due or invalid.
     if (!link.sharesTime(view)) return {};
     const nowMs = monotonicMs();
@@ -79,7 +77,7 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
   };
   const explain = failsAs('certificate-not-issued', '', tryNow);
   return [
-    { ...common, name: 'acme', onlyLeader: true, deadlineMs: 2 * hourMs, run: order, explain },
+    { ...common, name: 'acme', runsOn: 'leader', deadlineMs: 2 * hourMs, run: order, explain },
     { ...common, name: 'acme-renewal', deadlineMs: 5 * minuteMs, run: readRenewal },
   ];
 }

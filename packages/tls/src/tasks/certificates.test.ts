@@ -10,7 +10,7 @@ import {
   onVolume,
   type VolumeFiles,
 } from '@krillmanager/core';
-import type { View } from '../../../agent/src/reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
@@ -19,6 +19,7 @@ import { isPair } from '../certificates/compare-certificates.ts';
 import { opensslCertificates } from '../certificates/openssl-certificates.ts';
 import { renewCertificates } from './certificates.ts';
 import { followOwnCertificate } from './own-certificate.ts';
+import type { TlsTaskPorts } from './ports.ts';
 
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];
 const [krill = '', rrdp = '', rsync = ''] = names;
@@ -98,12 +99,15 @@ async function keep(
     link: { sharesTime: () => sharesTime },
     say: (line: string) => said.push(line),
   };
-  const keeper = tryTasks((all) => [renewCertificates(all), followOwnCertificate(all)], ports);
+  const keeper = tryTasks(
+    (all: TlsTaskPorts) => [renewCertificates(all), followOwnCertificate(all)],
+    ports,
+  );
   await keeper.look({
     volume: { settings: { tls, domains }, member: {} },
     swarm: { leader },
     mount: { mounted: true, answering: true, sinceMs: 0 },
-  } as unknown as View);
+  } as unknown as NodeView);
   source = keeper.status.certificateSource ?? null;
   return problemIn(keeper);
 }

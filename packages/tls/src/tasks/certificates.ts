@@ -1,5 +1,3 @@
-import { publishedSettings } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   allRoles,
   type ClusterSettings,
@@ -13,9 +11,10 @@ import {
   renewAuthority,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import { failsAs, publishedSettings } from '@krillmanager/tasks';
+import type { TlsTaskPorts } from './ports.ts';
 
-type RenewerPorts = RenewalPorts & Pick<TaskPorts, 'volumeLock' | 'link' | 'say'>;
+type RenewerPorts = RenewalPorts & Pick<TlsTaskPorts, 'volumeLock' | 'link' | 'say'>;
 
 /** Renews the certificates of the cluster's own TLS CA. */
 export function renewCertificates(ports: RenewerPorts): Task {
@@ -29,7 +28,7 @@ export function renewCertificates(ports: RenewerPorts): Task {
     roles: allRoles,
     everyMs: 30_000,
     deadlineMs: 5 * minuteMs,
-    onlyLeader: true,
+    runsOn: 'leader',
     isNeeded: (view) => publishedSettings(view) !== null,
     retryMs: 30_000,
     run: async (view) => {
@@ -61,7 +60,7 @@ export function renewCertificates(ports: RenewerPorts): Task {
 const notOurTime = (what: string): string =>
   `${what} is due to be renewed. This waits until this server reaches most nodes and their clocks agree with its own`;
 
-type RenewalPorts = Pick<TaskPorts, 'files' | 'certificates' | 'clock' | 'isPair'>;
+type RenewalPorts = Pick<TlsTaskPorts, 'files' | 'certificates' | 'clock' | 'isPair'>;
 
 interface Renewal {
   readonly what: string;

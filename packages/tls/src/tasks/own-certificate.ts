@@ -1,14 +1,12 @@
 import { access } from 'node:fs/promises';
-import type { View } from '@krillmanager/agent/reconcile/view';
-import { publishedSettings } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import type { CertificateSource, ClusterSettings, PairFiles, Ports } from '@krillmanager/core';
 import { allRoles, minuteMs, onVolume, publishCertificate, UserError } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
-import type { Findings, Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import type { Findings, NodeView, Task } from '@krillmanager/tasks';
+import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import { compareCertificates, isPair } from '../certificates/compare-certificates.ts';
 import { readPair } from '../certificates/read-pair.ts';
+import type { TlsTaskPorts } from './ports.ts';
 
 const refused = failsAs(
   'certificate-files-refused',
@@ -21,7 +19,7 @@ export const followOwnCertificate = ({
   files,
   certificates,
   say,
-}: Pick<TaskPorts, 'files' | 'certificates' | 'say'>): Task => ({
+}: Pick<TlsTaskPorts, 'files' | 'certificates' | 'say'>): Task => ({
   name: 'own-certificate',
   roles: allRoles,
   everyMs: 30_000,
@@ -44,7 +42,7 @@ export const followOwnCertificate = ({
   explain: (failure, view) => ({ ...refused(failure), ...sourceIs(view, { present: true }) }),
 });
 
-function sourceIs(view: View, source: Omit<CertificateSource, 'file'>): Findings {
+function sourceIs(view: NodeView, source: Omit<CertificateSource, 'file'>): Findings {
   const tls = publishedSettings(view)?.tls;
   return tls?.mode === 'own'
     ? { status: { certificateSource: { file: tls.certificate, ...source } } }

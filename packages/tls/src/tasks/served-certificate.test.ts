@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
-import { settled } from '../../../agent/src/reconcile/testing/settled-node.ts';
-import type { View } from '../../../agent/src/reconcile/view.ts';
+import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { settledView } from '../../../tasks/src/testing/settled-view.ts';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import type { judgeServer } from '../certificates/judge-pair.ts';
 import { checkServedCertificate } from './served-certificate.ts';
@@ -10,11 +10,11 @@ import { checkServedCertificate } from './served-certificate.ts';
 /** A node that serves. */
 const own = { mode: 'own', certificate: '/c.pem', key: '/k.pem' } as const;
 
-const serving = (tls: ClusterSettings['tls'] = own, loaded = 'f1'): View => {
-  const { memory } = settled;
+const serving = (tls: ClusterSettings['tls'] = own, loaded = 'f1'): NodeView => {
+  const { memory } = settledView;
   const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rrdp.lab' };
   const settings = { ...memory.settings, tls, domains } as ClusterSettings;
-  return { ...settled, memory: { ...memory, settings, loaded } };
+  return { ...settledView, memory: { ...memory, settings, loaded } };
 };
 
 type Verdict = Awaited<ReturnType<typeof judgeServer>>;

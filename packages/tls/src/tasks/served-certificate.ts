@@ -1,5 +1,3 @@
-import { hasSettings, isRunning, settingsOf } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   allRoles,
   type ClusterSettings,
@@ -9,8 +7,10 @@ import {
   paths,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { hasSettings, isRunning, settingsOf } from '@krillmanager/tasks';
 import { isSignedBy } from '../certificates/certificate-names.ts';
-import { type judgeServer } from '../certificates/judge-pair.ts';
+import type { judgeServer } from '../certificates/judge-pair.ts';
+import type { TlsTaskPorts } from './ports.ts';
 
 /** The interval while the certificate is valid. New files in NGINX are checked at once. */
 const everyMs = 300_000;
@@ -29,7 +29,7 @@ const untrusted = (flaw: string): Fault =>
 export function checkServedCertificate({
   local,
   judgeServer: judge,
-}: Pick<TaskPorts, 'local' | 'judgeServer'>): Task {
+}: Pick<TlsTaskPorts, 'local' | 'judgeServer'>): Task {
   let wasFaulty = false;
 
   const ask = async ({ tls, domains, ports }: ClusterSettings): Promise<Verdict> => {

@@ -1,7 +1,6 @@
 import { faultsOf, type Metric, type NodeStatus, single } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
-import type { VolumeCopies } from '@krillmanager/storage/tasks/poll-storage';
-import type { SeenByHeartbeats } from '../../cluster/cluster-link.ts';
+import type { BrickCounts, SeenByHeartbeats } from '@krillmanager/tasks';
 import { secondsOf } from './metrics-text.ts';
 import type { ServiceUsage } from './service-usage.ts';
 
@@ -16,7 +15,7 @@ export interface NodeFindings {
   readonly connections: { readonly open: number | undefined; readonly most: number } | null;
   readonly others: SeenByHeartbeats['nodes'];
   /** Null except on the agent that asks glusterd for all. */
-  readonly copies: VolumeCopies | null;
+  readonly copies: BrickCounts | null;
   readonly usage: readonly ServiceUsage[];
   readonly manifestWarningSeconds?: number | undefined;
   readonly backupEverySeconds: number | undefined;

@@ -1,12 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, type NodeStatus, servingNames, summarise } from '@krillmanager/core';
-import {
-  container,
-  running,
-  settings,
-  settled,
-  unmounted,
-} from '../../reconcile/testing/settled-node.ts';
+import { container, running, settings } from '../../../../tasks/src/testing/settled-view.ts';
+import { settled, unmounted } from '../../reconcile/testing/settled-node.ts';
 import type { View } from '../../reconcile/view.ts';
 import { nodeStatus } from '../../status/node-status.ts';
 import { ageingOf } from '../../status/read-ageing.ts';

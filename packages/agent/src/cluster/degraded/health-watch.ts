@@ -22,8 +22,8 @@ import {
   shutOutRules,
   unacknowledgedPeers,
 } from '@krillmanager/host';
+import type { NodeView } from '@krillmanager/tasks';
 import type { Machine } from '../../machine/machine.ts';
-import type { View } from '../../reconcile/view.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { exchangeReports } from './exchange-reports.ts';
 import { healthMetrics } from './health-metrics.ts';
@@ -143,7 +143,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
 
   return {
     /** Takes the news of each look of the loop. */
-    follow: async (present: ClusterSettings, { swarm }: View): Promise<void> => {
+    follow: async (present: ClusterSettings, { swarm }: NodeView): Promise<void> => {
       settings = present;
       // A manager keeps its vote while Docker is slow to answer.
       if (swarm !== null) isManager = swarm.state === 'active' && swarm.manager;

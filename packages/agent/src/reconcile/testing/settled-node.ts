@@ -1,66 +1,35 @@
-import { type ContainerSpec, parseIp, specHash, usualSettings } from '@krillmanager/core';
+import {
+  cluster,
+  h1,
+  h2,
+  serving,
+  settledView,
+  volumeRecords,
+} from '../../../../tasks/src/testing/settled-view.ts';
 import type { View } from '../view.ts';
-
-export const h1 = parseIp('10.55.0.1');
-export const h2 = parseIp('10.55.0.2');
-export const cluster = { id: 'c1', epoch: 1 };
-export const settings = { ...usualSettings, nodes: [h1, h2] } as unknown as NonNullable<
-  View['memory']['settings']
->;
-export const container = (name: string): ContainerSpec => ({ name, image: name }) as ContainerSpec;
-export const [krillsync, nginx] = [container('krillsync'), container('nginx')];
-export const serving = {
-  hash: 's1',
-  spec: { files: [], follows: [], containers: [krillsync, nginx] },
-};
-export const running = (spec: ContainerSpec) => ({
-  name: spec.name,
-  id: spec.name,
-  specHash: specHash(spec),
-  running: true,
-  health: 'healthy' as const,
-  startedAtMs: 2000,
-  illness: null,
-  restarts: 0,
-});
 
 /** A slave that has joined and serves. Each row of a table changes something. */
 export const settled: View = {
+  ...settledView,
   nowMs: 200_000,
-  memory: { cluster, settings, serving, loaded: 'f1', left: null },
-  addresses: [h2],
   named: [h1, h2],
   recruit: null,
   removed: false,
   family: 'ipv4',
   storageTls: null,
-  role: 'member',
   recruitedOver: null,
   pool: null,
-  mount: { mounted: true, answering: true, sinceMs: 1000 },
   volume: {
+    ...volumeRecords,
     readAtMs: 199_000,
     cluster,
-    settings,
     join: null,
-    member: { ip: h2, swarmNodeId: 'n2' },
     askedAtMs: null,
     wanted: serving,
-    admitted: [],
     evicted: false,
     trust: null,
     offered: null,
   },
-  swarm: {
-    state: 'active',
-    nodeId: 'n2',
-    clusterId: 'w',
-    manager: false,
-    leader: false,
-    address: h2,
-    problem: null,
-  },
-  containers: [running(krillsync), running(nginx)],
   missingImages: [],
   volumeProblem: null,
   files: { changes: [], missing: [], hash: 'f1' },

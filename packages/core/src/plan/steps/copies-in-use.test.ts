@@ -1,7 +1,7 @@
 import { describe as about, expect, test } from '@jest/globals';
 import { onChange } from '../../execute/until.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
-import type { Ports } from '../../ports/ports.ts';
+import type { StepPorts } from '../../ports/ports.ts';
 import { formatBrick } from '../../ports/storage-pool.ts';
 import { desired, h1, h2, nodes } from '../../testing/three-nodes.ts';
 import { handlerOf } from './handlers.ts';
@@ -36,7 +36,7 @@ async function wait(says: Says, pending = 0) {
         ms += passed;
       },
     },
-  } as unknown as Ports;
+  } as unknown as StepPorts;
   const step = { kind: 'volume.heal', volume: 'v', bricks: 3, nodes } as const;
   const progress = onChange((what) => void told.push(what));
   const applied = handlerOf(step).apply(step, { ports, desired, progress });

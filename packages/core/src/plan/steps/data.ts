@@ -1,11 +1,11 @@
-import { awaitPublished, awaitServed } from '../../execute/await-clients.ts';
+import { acceptUpdate, awaitPublished, awaitServed } from '../../execute/await-clients.ts';
 import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
-import { readableToAll, rootOnly, type VolumeFiles } from '../../ports/files.ts';
+import { rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { readRecord } from '../../records/read-record.ts';
 import type { ReissueOrder } from '../../records/reissue-records.ts';
@@ -18,6 +18,9 @@ import { krillsSecret, moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }
+  /** @param restored the data directory that replaces Krill's */
+  | { kind: 'roas.save'; restored: string }
+  | { kind: 'configuration.save'; id: string }
   | { kind: 'data.stage'; id: string; from: UnpackedData }
   | { kind: 'data.replace'; id: string; from: UnpackedData; destructive: true }
   | { kind: 'session.await'; id: string }
@@ -42,6 +45,17 @@ export const dataHandlers: Handlers<DataStep> = {
         everyMs: 5000,
         what: 'the end of another backup',
       });
+    },
+  },
+  'roas.save': {
+    describe: () => 'save the present ROAs in a file',
+    apply: ({ restored }, { ports, warn, progress }) => ports.saveRoas(restored, warn ?? progress),
+  },
+  'configuration.save': {
+    describe: () => "write the settings of the krill.conf to this server's configuration",
+    apply: async ({ id }, { ports: { saveConfiguration, files }, desired }) => {
+      await saveConfiguration(desired);
+      await record(files, { ...(await recorded(files, id)), done: 'configuration.save' });
     },
   },
   'data.stage': {
@@ -152,7 +166,7 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
       const holding = [...answers].filter(([, { held }]) => held?.session === version.session);
       const held = heldTogether(new Map(holding));
       if (held === null) return;
-      await ports.files.write(onVolume.accepted, JSON.stringify(held.update), readableToAll);
+      await acceptUpdate(ports.files, held.update);
     },
   });
 }

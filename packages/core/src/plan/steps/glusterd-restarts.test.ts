@@ -1,6 +1,6 @@
 import { describe as about, expect, test } from '@jest/globals';
 import { onChange } from '../../execute/until.ts';
-import type { Ports } from '../../ports/ports.ts';
+import type { StepPorts } from '../../ports/ports.ts';
 import { desired, formed, h2 } from '../../testing/three-nodes.ts';
 import type { Step } from '../step.ts';
 import { handlerOf } from './handlers.ts';
@@ -30,7 +30,7 @@ async function wait(step: Step, fromMs: number) {
         ms += passed;
       },
     },
-  } as unknown as Ports;
+  } as unknown as StepPorts;
   const progress = onChange((what) => void told.push(what));
   const applied = handlerOf(step).apply(step, { ports, desired, progress });
   return { told, error: await applied.catch((error: unknown) => error) };

@@ -230,6 +230,11 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     'let the Swarm start Krill on 10.55.0.2 again: its availability is not "active"',
   ],
   'backup.make': [{ kind: 'backup.make', directory: '/b' }, 'make a backup in /b'],
+  'roas.save': [{ kind: 'roas.save', restored: '/d' }, 'save the present ROAs in a file'],
+  'configuration.save': [
+    { kind: 'configuration.save', id: 'r' },
+    "write the settings of the krill.conf to this server's configuration",
+  ],
   'data.stage': [
     { kind: 'data.stage', id: 'r', from },
     "copy the data to the volume, beside Krill's own",

@@ -2,7 +2,7 @@ import { describe as about, expect, test } from '@jest/globals';
 import type { NodeStatus } from '../../model/node-status.ts';
 import type { ReleaseChange } from '../../model/release-change.ts';
 import { onVolume } from '../../paths.ts';
-import type { Ports } from '../../ports/ports.ts';
+import type { StepPorts } from '../../ports/ports.ts';
 import { desired, h2, statusOf } from '../../testing/three-nodes.ts';
 import { handlerOf } from './handlers.ts';
 
@@ -45,7 +45,7 @@ async function apply(says: Says) {
         ms += passed;
       },
     },
-  } as unknown as Ports;
+  } as unknown as StepPorts;
   const step = { kind: 'release.change', node: h2, order } as const;
   const context = { ports, desired, progress: () => undefined };
   const error = await handlerOf(step)

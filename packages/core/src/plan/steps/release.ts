@@ -1,4 +1,4 @@
-import { observeSpare } from '../../execute/observe-spare.ts';
+import { observeDrainSafety } from '../../execute/observe-drain-safety.ts';
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
@@ -77,7 +77,7 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
 /** The agent of a server is away for a moment, and a faulty release may do more harm. */
 async function awaitSpare(node: Ip, { ports, desired, progress }: StepContext): Promise<void> {
   const isSpare = async (): Promise<boolean> => {
-    const { problems } = checkSpare(node, await observeSpare(ports, desired));
+    const { problems } = checkSpare(node, await observeDrainSafety(ports, desired));
     progress(problems[0]?.message);
     return problems.length === 0;
   };

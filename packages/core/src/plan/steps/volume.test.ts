@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Ports } from '../../ports/ports.ts';
+import type { StepPorts } from '../../ports/ports.ts';
 import type { Brick } from '../../ports/storage-pool.ts';
 import { desired } from '../../testing/three-nodes.ts';
 import { handlerOf } from './handlers.ts';
@@ -12,7 +12,7 @@ function refusedReset(online: readonly Brick[]): Promise<unknown> {
     resetBrick: () => Promise.reject(new Error('refused')),
     onlineBricks: async () => online,
   };
-  const ports = { pool, clock: { now: () => 0 } } as unknown as Ports;
+  const ports = { pool, clock: { now: () => 0 } } as unknown as StepPorts;
   return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
 }
 

@@ -40,7 +40,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   'brick.repair': {
     describe: ({ node, path }) =>
       `replace ${path} on ${node} from the other bricks, and keep the corrupt file`,
-    apply: ({ node, path, right }, { ports }) => ports.copies.replaceFile(node, path, right),
+    apply: ({ node, path, right }, { ports }) => ports.bricks.replaceFile(node, path, right),
   },
   'volume.create': {
     describe: ({ volume }) =>

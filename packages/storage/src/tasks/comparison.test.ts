@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { dayMs, fault, hourMs, minuteMs, parseIp } from '@krillmanager/core';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import { comparisonTasks } from './compare-bricks.ts';
+import { compareBricksJob } from '../job.ts';
+import { comparisonTasks } from './comparison.ts';
 
 function keeperOf(result = {}) {
   const files = new Map();
@@ -12,20 +13,20 @@ function keeperOf(result = {}) {
   } as never;
   let now = dayMs;
   const comparedAfter: number[] = [];
-  const compareCopies = async () => {
+  const compare = async () => {
     comparedAfter.push(now - dayMs);
     await recordComparison(local, { atMs: now, ...result });
-    return { stderr: '' };
+    return { files: 1, repaired: [], differing: [] };
   };
   let polls = false;
   const keeper = tryTasks(comparisonTasks, {
     local,
     clock: { now: () => now },
-    compareCopies,
+    jobs: jobDoes(compareBricksJob, compare),
     brick: { report: async () => null },
-    link: { polls: () => polls },
+    isChosen: () => polls,
   });
-  keeper.shared.storage.copyCount = 3;
+  keeper.shared.storage.replicaCount = 3;
   const pass = async (ms: number, isChosen: boolean, stepMs = minuteMs) => {
     polls = isChosen;
     for (const end = now + ms; now < end; now += stepMs) await keeper.look();
@@ -36,7 +37,7 @@ function keeperOf(result = {}) {
 test.each([
   [true, [dayMs, 2 * dayMs]],
   [false, []],
-])('only the chosen agent compares the copies, once a day (chosen: %s)', async (isChosen, at) => {
+])('only the chosen agent compares the bricks, once a day (chosen: %s)', async (isChosen, at) => {
   const { comparedAfter, pass } = keeperOf();
   await pass(2.5 * dayMs, isChosen);
   expect(comparedAfter).toEqual(at);
@@ -44,7 +45,7 @@ test.each([
 
 test('a revert is compared at once, even if its heal ends between two looks', async () => {
   const { keeper, comparedAfter, pass, local } = keeperOf();
-  keeper.shared.storage.copies = { healPending: 0 } as never;
+  keeper.shared.storage.bricks = { healPending: 0 } as never;
   await pass(dayMs + hourMs, true);
   await recordComparison(local, { atMs: 0, awaitsHeal: true });
   await pass(10 * minuteMs, true);
@@ -58,7 +59,7 @@ test('a symptom lets any agent compare soon, and then less and less often', asyn
   expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
 });
 
-test('a mended file is a note, and one without a majority is a fault', async () => {
+test('a repaired file is a note, and one without a majority is a fault', async () => {
   const mended = [{ node: parseIp('10.55.0.2'), path: 'a' }];
   const { keeper, pass } = keeperOf({ mended, differing: ['krill/data/b'] });
   await pass(dayMs + 2 * minuteMs, true);

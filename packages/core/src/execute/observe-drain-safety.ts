@@ -9,7 +9,7 @@ export interface SpareCluster extends Pick<Desired, 'nodes' | 'managers'> {
 }
 
 /** Asks all agents and this server's glusterd what {@link SpareView} needs; changes nothing. */
-export async function observeSpare(
+export async function observeDrainSafety(
   { agents, pool }: Pick<Ports, 'agents' | 'pool'>,
   { nodes, managers, settings }: SpareCluster,
 ): Promise<SpareView> {

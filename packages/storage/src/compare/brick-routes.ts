@@ -7,7 +7,7 @@ import { listBrick, parseListing, replaceFromOthers } from '../brick/brick-files
 import { refusedFiles } from '../brick/failed-writes.ts';
 
 /** On the cluster port, for `krillmanager compare-copies` on another node. */
-export const copyRoutes: Readonly<Record<string, Route>> = {
+export const brickRoutes: Readonly<Record<string, Route>> = {
   '/brick-files': async (_query, to, gone) => {
     to.writeHead(200).flushHeaders();
     await pipeline(listBrick(), to, { signal: gone });
@@ -18,8 +18,8 @@ export const copyRoutes: Readonly<Record<string, Route>> = {
   },
 };
 
-/** The copies of the volume on all nodes, each read from its own disk. */
-export function clusterCopies(machine: AskingMachine) {
+/** The bricks of all nodes, each read from its own disk. */
+export function clusterBricks(machine: AskingMachine) {
   const isHere = (node: Ip): boolean => machine.addresses().includes(node);
   const ask = async (node: Ip, path: string) => {
     const answer = await askNode(machine, node, path, 60_000);

@@ -1,6 +1,3 @@
-import type { View } from '@krillmanager/agent/reconcile/view';
-import { hasSettings } from '@krillmanager/agent/reconcile/view';
-import type { TaskPorts } from '@krillmanager/agent/tasks/task-ports';
 import {
   count,
   dayMs,
@@ -12,12 +9,14 @@ import {
   membersOnly,
   minuteMs,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { backOff, failsAfter } from '@krillmanager/tasks';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { backOff, failsAfter, hasSettings } from '@krillmanager/tasks';
 import type { Comparison } from '../compare/comparison-record.ts';
 import { readComparison, recordComparison } from '../compare/comparison-record.ts';
+import { compareBricksJob } from '../job.ts';
+import type { StorageTaskPorts } from './ports.ts';
 
-/** A damaged copy may cause these. They do not have to wait for the next day. */
+/** A damaged brick may cause these. They do not have to wait for the next day. */
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
   'volume-unreadable',
@@ -35,23 +34,26 @@ const symptoms: readonly FaultCode[] = [
 export function comparisonTasks({
   local,
   clock,
-  compareCopies,
+  jobs,
   brick,
-  link,
   shared,
-}: Pick<
-  TaskPorts,
-  'local' | 'clock' | 'compareCopies' | 'brick' | 'link' | 'shared'
->): readonly Task[] {
+}: Pick<StorageTaskPorts, 'local' | 'clock' | 'jobs' | 'brick' | 'shared'>): readonly Task[] {
   let last: Comparison | null = null;
-  const hasReplicas = (view: View): boolean =>
-    hasSettings(view) && (shared.storage.copyCount ?? 0) > 1;
+  const hasReplicas = (view: NodeView): boolean =>
+    hasSettings(view) && (shared.storage.replicaCount ?? 0) > 1;
   const hasSymptom = (): boolean =>
     shared.faults.some(({ code }) => symptoms.some((each) => each === code));
 
   const awaitsHeal = async (): Promise<boolean> =>
     last?.awaitsHeal === true &&
-    (shared.storage.copies?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
+    (shared.storage.bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
+
+  const compare = async (): Promise<undefined> => {
+    await jobs.run(compareBricksJob, undefined);
+    last = await readComparison(local);
+  };
+  // It fails while a brick is down, which is a fault of its own, or drained.
+  const explain = failsAfter(7 * dayMs, 'comparison');
 
   const report: Task = {
     name: 'comparison-result',
@@ -63,11 +65,11 @@ export function comparisonTasks({
       last = await readComparison(local);
       // The bricks of a new cluster are equal.
       if (last === null) await recordComparison(local, { atMs: clock.now() });
-      const { atMs = 0, mended = [], differing = [] } = last ?? {};
-      const isNews = mended.length > 0 && isFresh(clock.now() - atMs, dayMs);
+      const { atMs = 0, mended: repaired = [], differing = [] } = last ?? {};
+      const isNews = repaired.length > 0 && isFresh(clock.now() - atMs, dayMs);
       return {
         faults: differing.length > 0 ? [differs(differing)] : [],
-        notes: isNews ? [repairNote(mended)] : [],
+        notes: isNews ? [repairNote(repaired)] : [],
       };
     },
   };
@@ -75,24 +77,15 @@ export function comparisonTasks({
   const daily: Task = {
     name: 'comparison',
     roles: membersOnly,
+    runsOn: 'lowest-address',
     everyMs: () => (last?.awaitsHeal ? 0 : dayMs),
     deadlineMs: 2 * hourMs,
     isNeeded: async (view) =>
-      hasReplicas(view) &&
-      last !== null &&
-      link.polls(view) &&
-      !hasSymptom() &&
-      !(await awaitsHeal()),
+      hasReplicas(view) && last !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
-    run: async () => {
-      const beforeMs = last?.atMs;
-      const { stderr } = await compareCopies();
-      last = await readComparison(local);
-      if (last?.atMs === beforeMs) throw new Error(/✗ (.*)/.exec(stderr)?.[1] ?? stderr.trim());
-    },
-    // It fails while a brick is down, which is a fault of its own, or drained.
-    explain: failsAfter(7 * dayMs, 'comparison'),
+    run: compare,
+    explain,
   };
 
   const forSymptom: Task = {
@@ -103,14 +96,15 @@ export function comparisonTasks({
     isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded,
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
-    run: async () => void (await compareCopies()),
+    run: compare,
+    explain,
   };
   return [report, daily, forSymptom];
 }
 
-function repairNote(mended: NonNullable<Comparison['mended']>): string {
-  const nodes = [...new Set(mended.map(({ node }) => node))].join(', ');
-  return `the other replicas have replaced ${count(mended.length, 'file')} of the brick on ${nodes}: check the disk there`;
+function repairNote(repaired: NonNullable<Comparison['mended']>): string {
+  const nodes = [...new Set(repaired.map(({ node }) => node))].join(', ');
+  return `the other replicas have replaced ${count(repaired.length, 'file')} of the brick on ${nodes}: check the disk there`;
 }
 
 const differs = (differing: readonly string[]): Fault =>

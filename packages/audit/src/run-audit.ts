@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { rarely } from '@krillmanager/cli/render/write-text';
-import type { Context } from '@krillmanager/cli/run/context';
+import type { Ip } from '@krillmanager/core';
 import {
   type AuditRecord,
   auditEveryMs,
@@ -17,28 +16,29 @@ import {
   readRecord,
   restoreSchema,
   statusOfAll,
-  UserError,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/host';
+import { rarely, recallSettings } from '@krillmanager/host';
+import type { JobContext, TaskPorts } from '@krillmanager/tasks';
 import { auditState } from './audit-state.ts';
+import type { AuditAdapters } from './here/adapters.ts';
+
+export type AuditContext = JobContext<
+  Pick<TaskPorts, 'files' | 'local' | 'served' | 'clock' | 'agents'> &
+    AuditAdapters & {
+      readonly addresses: () => readonly Ip[];
+      readonly release: () => Promise<{ readonly release: string }>;
+    }
+>;
 
 /**
  * Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too.
  * @param isRegular nobody waits for it, so it takes the answers that other repositories have given lately
  */
-export async function runAudit(
-  { machine, say }: Pick<Context, 'machine' | 'say'>,
-  isRegular = false,
-) {
+export async function runAudit({ machine, say }: AuditContext, isRegular = false) {
   const { files, clock } = machine;
   // The cost decides when the next audit runs. `restore` has done much other work in this process.
   const usedBefore = process.cpuUsage();
-  const { settings } = await localStore(machine.local).recall();
-  if (settings === null) {
-    throw new UserError('this server is not a member of a cluster', {
-      hint: 'run "krillmanager init" first',
-    });
-  }
+  const settings = await recallSettings(machine.local);
   const [triedAtMs, state] = [
     clock.now(),
     await auditState((await machine.release()).release, machine.served),
@@ -66,7 +66,7 @@ export async function runAudit(
     const restore = await readRecord(files, onVolume.restore, restoreSchema).catch(() => null);
     const asked = {
       restoredAtMs: restore?.stagedAtMs ?? 0,
-      fromOwnCopy: await hasGoodCopy(settings, machine),
+      fromOwnBrick: await hasGoodBrick(settings, machine),
       progress: (done: number, of: number) => tell(`${done} of ${of} CAs are read`),
     };
     const audit = async () => {
@@ -98,7 +98,7 @@ const hasNews = (cas: readonly CaAudit[], { summary }: AuditRecord): boolean =>
     ({ ca, reason }) => !summary?.problems?.some((old) => old.ca === ca && old.reason === reason),
   );
 
-async function hasGoodCopy({ nodes, storage }: ClusterSettings, machine: Context['machine']) {
+async function hasGoodBrick({ nodes, storage }: ClusterSettings, machine: AuditContext['machine']) {
   const self = nodes.find((ip) => machine.addresses().includes(ip));
   if (self === undefined || self === storage.arbiter) return false;
   return copyState(self, await statusOfAll(nodes, machine.agents)) === 'good';

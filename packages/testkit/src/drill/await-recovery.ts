@@ -17,7 +17,7 @@ const cures =
  * @param cure runs a command that `status` has named for a while
  * @returns the problems that stay; none if the cluster is well
  */
-export async function awaitWell(
+export async function awaitRecovery(
   cluster: Cluster,
   hosts: readonly LabHost[],
   struck: readonly Fault[],

@@ -1,0 +1,11 @@
+import type { Task } from '@krillmanager/tasks';
+import { type Some, tryTasks as tryAnyTasks } from '../../../../tasks/src/testing/try-tasks.ts';
+import type { View } from '../../reconcile/view.ts';
+import { newShared } from '../shared.ts';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** `tryTasks` with the state that only the agent's own tasks share. */
+export const tryTasks = (
+  make: (ports: TaskPorts) => Task<View> | readonly Task<View>[],
+  given: Some<TaskPorts> = {},
+) => tryAnyTasks(make, { shared: newShared(), ...given });

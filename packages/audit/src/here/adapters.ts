@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import type { ClusterSettings, Containers, HoldReview } from '@krillmanager/core';
+import { notificationName, onVolume, paths, repositoryUris } from '@krillmanager/core';
+import { readSnapshotPath, servedBelow, withWorkDirectory } from '@krillmanager/host';
+import { probeSelf } from '../follow/probe-self.ts';
+import { reviewHold } from '../review-hold.ts';
+import { makeDirectory } from '../shell.ts';
+import { auditHere } from './audit-here.ts';
+import { followerContainer, rsyncContainer } from './containers.ts';
+
+/** What the audit's jobs read on a real server. */
+export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
+  auditCas: auditHere(containers),
+
+  /** Compares what this server serves with what Krill has published last. */
+  reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
+    withWorkDirectory(paths.state, async (work) => {
+      const data = join(paths.volume, onVolume.krillData);
+      return reviewHold({
+        served: await readSnapshotPath(join(paths.publish, 'rrdp')),
+        offered: await readSnapshotPath(join(data, 'repo/rrdp')),
+        data,
+        uri: repositoryUris(settings).rsync,
+        limits: settings.hold,
+        shell: asksParents ? rsyncContainer(containers, join(work, 'fetched')) : null,
+        nowMs: Date.now(),
+      });
+    }),
+
+  probeSelf: (settings: ClusterSettings) =>
+    withWorkDirectory(paths.run, (work) => {
+      const shell = rsyncContainer(containers, join(work, 'fetched'));
+      makeDirectory(shell);
+      return probeSelf(settings, {
+        address: '127.0.0.1',
+        served: () => servedBelow(paths.publish).rrdp(notificationName(settings)),
+        validator: followerContainer(containers, paths.probeCache),
+        rsync: shell.run,
+      });
+    }),
+});
+
+export type AuditAdapters = ReturnType<typeof auditAdapters>;

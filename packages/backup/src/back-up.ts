@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { hardwareSigners, paths, rootOnly, UserError } from '@krillmanager/core';
+import { rarely, recallMembership } from '@krillmanager/host';
+import type { JobContext } from '@krillmanager/tasks';
+import type { BackupAdapters } from './adapters.ts';
+import { outsideVolume } from './archive/archive-file.ts';
+import { backupName } from './archive/make-backup.ts';
+import { readKrill, type SourceMachine } from './source/read-krill.ts';
+
+export type BackupContext = JobContext<
+  SourceMachine & BackupAdapters & { readonly release: () => Promise<{ readonly release: string }> }
+>;
+
+/** Saves Krill's data, and all that this cluster cannot make again, in one archive. */
+export async function backUp(file: string, now: Date, context: BackupContext) {
+  const { machine, say } = context;
+  const { cluster, settings } = await recallMembership(machine.local);
+  const about = {
+    configuration: await machine.local.read(paths.configuration),
+    release: (await machine.release()).release,
+    cluster: cluster.id,
+    now,
+    check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
+    progress: rarely((line) => say(`  ${line}`)),
+  };
+  return readKrill(context, settings, (source) =>
+    machine.makeBackup(file, { ...source, ...about }),
+  );
+}
+
+/** The same under the usual name. */
+export async function backUpIn(directory: string, context: BackupContext) {
+  const { local, clock } = context.machine;
+  await local.directory(directory, { ...rootOnly, mode: 0o700 });
+  const now = new Date(clock.now());
+  try {
+    await backUp(outsideVolume(join(directory, backupName(now))), now, context);
+    return 'made';
+  } catch (error) {
+    if (error instanceof UserError && error.exitCode === 4) return 'busy';
+    throw error;
+  }
+}

@@ -1,0 +1,58 @@
+import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
+import { backupJob } from '@krillmanager/backup/job';
+import { messageOf, UserError, usageError } from '@krillmanager/core';
+import { uploadLogsJob } from '@krillmanager/logs/job';
+import { compareBricksJob } from '@krillmanager/storage/job';
+import { answerJob, type Job } from '@krillmanager/tasks';
+import { contextOf } from './run/context.ts';
+import type { CommandMachine } from './run/machine.ts';
+import { withSteps } from './run/run-steps.ts';
+
+const jobContext = (machine: CommandMachine) => withSteps(contextOf(machine, {}));
+
+const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
+  auditJob,
+  backupJob,
+  compareBricksJob,
+  probeSelfJob,
+  reviewHoldJob,
+  uploadLogsJob,
+];
+
+/** `krillmanager job NAME`. The simulated cluster calls it directly. @returns the answer */
+export function runJob(name: string, request: string, machine: CommandMachine): Promise<string> {
+  const job = allJobs.find((each) => each.name === name);
+  if (job === undefined) throw usageError(`there is no job "${name}"`, 'the agent starts jobs');
+  return answerJob(job, request, jobContext(machine));
+}
+
+/** The programs by which 1.1.0 starts these jobs, with their output. @returns the exit code */
+export async function runFormerProgram(
+  name: 'upload-logs' | 'review-hold' | 'regular-audit' | 'probe-self',
+  argv: readonly string[],
+  machine: CommandMachine,
+): Promise<number> {
+  const context = jobContext(machine);
+  const print = (text: string, code = 0): number => {
+    machine.stdout.write(text);
+    return code;
+  };
+  switch (name) {
+    case 'upload-logs':
+      return uploadLogsJob.run(undefined, context).then(
+        () => 0,
+        (error: unknown) => print(messageOf(error), 1),
+      );
+    case 'review-hold': {
+      const asksParents = argv.includes('--ask-parents');
+      return print(JSON.stringify(await reviewHoldJob.run({ asksParents }, context)));
+    }
+    case 'regular-audit': {
+      const { failure } = await auditJob.run(undefined, context);
+      if (failure !== null) throw new UserError(failure);
+      return 0;
+    }
+    case 'probe-self':
+      return print(JSON.stringify(await probeSelfJob.run(undefined, context)));
+  }
+}

@@ -1,0 +1,15 @@
+import { type Desired, type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import { saveConfiguration } from '../configuration/draft.ts';
+
+export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
+
+/** The operator's files get the settings of a krill.conf. A server without a configuration gets none. */
+export async function saveBroughtSettings(
+  local: HostFiles,
+  { configuration, krillSecrets }: Pick<Desired, 'configuration' | 'krillSecrets'>,
+): Promise<void> {
+  const name = paths.configuration;
+  if (krillSecrets) await local.write(secretsFile, krillSecrets.reveal(), rootOnly);
+  if (configuration && (await local.read(name)) !== null)
+    await saveConfiguration(local, { name, text: configuration.reveal() });
+}

@@ -1,0 +1,18 @@
+import { type HostFiles, hourMs } from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
+import type { Job, JobContext } from '@krillmanager/tasks';
+
+/** Copies what is new in the logs to `log.remote`. */
+export const uploadLogsJob: Job<undefined, void, JobContext<{ readonly local: HostFiles }>> = {
+  name: 'upload-logs',
+  // Long enough for the backlog after an outage of the remote.
+  deadlineMs: 12 * hourMs,
+  isBackground: true,
+  run: async (_, { machine }) => {
+    const { settings } = await localStore(machine.local).recall();
+    const remote = settings?.log.remote;
+    if (settings === null || remote === undefined) return;
+    const { uploadLogs } = await import('./upload/upload-logs.ts');
+    await uploadLogs({ ...settings.log, remote, proxy: settings.proxy });
+  },
+};

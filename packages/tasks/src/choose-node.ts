@@ -1,0 +1,40 @@
+import { hourMs, type Ip } from '@krillmanager/core';
+import { type Link, seenWithinMs } from './link.ts';
+import { leads, type NodeView, selfOf } from './node-view.ts';
+
+/**
+ * Which agents do work that is for the whole cluster. Each agent decides by itself. So two may be
+ * chosen for a moment, and the work has to tolerate that.
+ *
+ * - `leader`: the one on the Swarm's leader. A mirror is its own leader.
+ * - `lowest-address`: of the nodes that have the volume. This needs no Docker.
+ * - `first-two`: in the list of nodes. The next one takes over from a node that is down for an hour.
+ */
+export type RunsOn = 'leader' | 'lowest-address' | 'first-two';
+
+export type IsChosen = (runsOn: RunsOn, view: NodeView) => boolean;
+
+export function nodeChooser(link: Pick<Link, 'seen'>, monotonicMs: () => number): IsChosen {
+  const startedAtMs = monotonicMs();
+
+  const hasLowestAddress = (view: NodeView): boolean => {
+    const [self, others] = [selfOf(view), Object.entries(link.seen().nodes)];
+    // The heartbeats have not begun.
+    if (others.length === 0 && view.memory.settings?.nodes.length !== 1) return leads(view);
+    if (self === null || view.volume === null) return false;
+    return !others.some(([ip, node]) => ip < self && node?.volume && node.seenMs <= seenWithinMs);
+  };
+
+  const isUp = (ip: Ip): boolean => {
+    const node = link.seen().nodes[ip];
+    return node === undefined || (node?.seenMs ?? monotonicMs() - startedAtMs) < hourMs;
+  };
+
+  const isAmongFirstTwo = (view: NodeView): boolean => {
+    const [self, nodes] = [selfOf(view), view.memory.settings?.nodes ?? []];
+    return self !== null && nodes.slice(0, nodes.indexOf(self)).filter(isUp).length < 2;
+  };
+
+  const rules = { leader: leads, 'lowest-address': hasLowestAddress, 'first-two': isAmongFirstTwo };
+  return (runsOn, view) => rules[runsOn](view);
+}

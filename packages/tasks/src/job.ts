@@ -1,0 +1,72 @@
+import { messageOf, UserError } from '@krillmanager/core';
+import { ourselves, runCommand } from '@krillmanager/host';
+
+/**
+ * Work that needs more than a few MB. It runs in a process of its own, so that the agent stays small.
+ * Input and output pass as JSON. `cli/src/jobs.ts` lists all jobs.
+ */
+export interface Job<Input, Output, Context = never> {
+  /** The process is `krillmanager job NAME`. */
+  readonly name: string;
+  /** Then the process is killed. */
+  readonly deadlineMs: number;
+  /** Nobody waits for it, so it runs at a low priority. */
+  readonly isBackground?: true;
+  /** It imports its code only here, because the agent loads this definition. */
+  readonly run: (input: Input, context: Context) => Promise<Output>;
+}
+
+/** The context of a command fits. @template Machine the adapters that the job uses */
+export interface JobContext<Machine> {
+  readonly machine: Machine;
+  /** Progress, for a person who has started the work by a command. */
+  readonly say: (line: string) => void;
+}
+
+export interface Jobs {
+  /** @throws UserError with the message and the hint of the job's own error */
+  readonly run: <Input, Output>(job: Job<Input, Output>, input: Input) => Promise<Output>;
+}
+
+type Failure = Pick<UserError, 'message' | 'hint' | 'exitCode'>;
+type Answer = { readonly output?: unknown } | { readonly failure: Failure };
+
+/** @param call passes a request to `answerJob`, and returns its answer */
+export const jobRunner = (
+  call: (job: Job<never, unknown>, request: string) => Promise<string>,
+): Jobs => ({
+  run: async <Input, Output>(job: Job<Input, Output>, input: Input) => {
+    const answer: Answer = JSON.parse(await call(job, JSON.stringify({ input })));
+    if (!('failure' in answer)) return answer.output as Output;
+    const { message, hint, exitCode } = answer.failure;
+    throw new UserError(message, { exitCode, ...(hint !== undefined && { hint }) });
+  },
+});
+
+/** Runs each job in a child process of the same release. */
+export const childJobs = (): Jobs =>
+  jobRunner(async ({ name, deadlineMs, isBackground }, input) => {
+    const own = ourselves('job', name);
+    const argv = isBackground ? (['nice', ...own] as const) : own;
+    return (await runCommand(argv, { deadlineMs, input })).stdout;
+  });
+
+/** The job's side of a call. A failure is part of the answer. */
+export async function answerJob<Context>(
+  job: Job<never, unknown, Context>,
+  request: string,
+  context: Context,
+): Promise<string> {
+  const { input } = JSON.parse(request) as { readonly input: never };
+  const answer: Answer = await job.run(input, context).then(
+    (output) => ({ output }),
+    (error: unknown) => ({ failure: failureOf(error) }),
+  );
+  return JSON.stringify(answer);
+}
+
+const failureOf = (error: unknown): Failure => ({
+  message: messageOf(error),
+  hint: error instanceof UserError ? error.hint : undefined,
+  exitCode: error instanceof UserError ? error.exitCode : 1,
+});

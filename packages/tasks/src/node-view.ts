@@ -1,0 +1,59 @@
+import type {
+  ClusterSettings,
+  ContainerState,
+  Ip,
+  MemberRecord,
+  MountState,
+  Role,
+  SwarmMembership,
+} from '@krillmanager/core';
+import { ownAddress } from '@krillmanager/core';
+import type { Memory } from '@krillmanager/host';
+
+/** What the agent has last seen of its node. Null means that a part did not answer. */
+export interface NodeView {
+  readonly memory: Memory;
+  /** On a mirror, `volume` is a local directory. */
+  readonly role: Role;
+  readonly addresses: readonly Ip[];
+  readonly mount: MountState;
+  readonly volume: VolumeRecords | null;
+  readonly swarm: SwarmMembership | null;
+  readonly containers: readonly ContainerState[] | null;
+}
+
+export interface VolumeRecords {
+  readonly settings: ClusterSettings | null;
+  readonly member: MemberRecord | null;
+  /** The addresses that may reach the volume: nodes, and servers that are joining. */
+  readonly admitted: readonly Ip[];
+}
+
+/** `krillmanager drain` was given for this node. It holds without the volume, too. */
+export const isDrained = ({ memory, addresses }: Pick<NodeView, 'memory' | 'addresses'>): boolean =>
+  memory.settings?.drained?.some((ip) => addresses.includes(ip)) === true;
+
+/** The settings on the volume; null unless the server is a member with its record, or a mirror. */
+export const publishedSettings = ({ volume, role }: NodeView): ClusterSettings | null =>
+  role === 'mirror' || volume?.member ? (volume?.settings ?? null) : null;
+
+/** Its agent does what only one agent of a cluster does. */
+export const leads = ({ swarm, role }: Pick<NodeView, 'swarm' | 'role'>): boolean =>
+  role === 'mirror' || swarm?.leader === true;
+
+/** It has its services, and `krillmanager stop` has not stopped them. */
+export const isRunning = ({ memory }: Pick<NodeView, 'memory'>): boolean =>
+  memory.serving !== null && memory.settings?.stopped !== true;
+
+/** For a task that is needed only in a cluster. @throws Error if the node has no settings */
+export function settingsOf({ memory: { settings } }: Pick<NodeView, 'memory'>): ClusterSettings {
+  if (settings === null) throw new Error('this server has no settings');
+  return settings;
+}
+
+export const hasSettings = ({ memory }: Pick<NodeView, 'memory'>): boolean =>
+  memory.settings !== null;
+
+/** Its address in the list of nodes that it remembers; null if it has none there. */
+export const selfOf = ({ memory, addresses }: Pick<NodeView, 'memory' | 'addresses'>): Ip | null =>
+  ownAddress(memory.settings?.nodes ?? [], addresses);

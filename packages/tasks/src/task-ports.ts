@@ -1,0 +1,27 @@
+import type { Agents, Clock, HostFiles, RecordFiles, Role, VolumeFiles } from '@krillmanager/core';
+import type { ServedFiles } from '@krillmanager/host';
+import type { Jobs } from './job.ts';
+import type { Link } from './link.ts';
+import type { SchedulerPorts } from './scheduler.ts';
+import type { Shared } from './shared.ts';
+
+/**
+ * What every task can use. Each subject adds its own adapters in its `tasks/ports.ts`.
+ * A task picks its part, so its test needs no more.
+ */
+export interface TaskPorts extends SchedulerPorts {
+  readonly role: Role;
+  /** The volume, or a mirror's directory. */
+  readonly files: VolumeFiles & RecordFiles;
+  /** This server's own disk. */
+  readonly local: HostFiles;
+  readonly served: ServedFiles;
+  readonly clock: Clock;
+  readonly agents: Agents;
+  readonly link: Link;
+  readonly jobs: Jobs;
+  readonly shared: Shared;
+  readonly release: () => string;
+  /** Writes a line to the agent's log. */
+  readonly say: (line: string) => void;
+}
