@@ -371,7 +371,7 @@ own-settings:
     - packages/trial
     - packages/core/src/{config/krill-,plan/plan-own-settings,plan/steps/own-settings}
     - packages/core/src/services/{krill,proxy,nginx-directives}
-    - docs/{serving,logins,hsm,proxy}.md
+    - docs/{serving,logins,hsm,krill-settings}.md
     - "{templates/nginx.conf,docker/krill}"
 public-certificate:
   needs: [hosts, routinator, pebble]
@@ -388,7 +388,7 @@ recipes:
   proves: The manual's playbook forms a cluster with other URIs, which each validator gets. Then the pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/model/repository-uris,cli/src/krillc}
-    - docs/{ansible,host-a-customer,logins,roll-a-key,aspa}.md
+    - docs/{ansible,host-a-customer,logins,tasks-in-krill}.md
 recover:
   needs: [hosts, routinator]
   minutes: 9

@@ -167,7 +167,7 @@ export const proxyUrl = z
   .optional()
   .meta({
     title: 'a URL such as "http://proxy.example.net:3128", without a password',
-    description: 'HTTP proxy for what Krill, ACME and rclone ask outside (docs/proxy.md)',
+    description: 'HTTP proxy for what Krill, ACME and rclone ask outside (docs/krill-settings.md)',
   });
 
 export const proxyExceptions = z

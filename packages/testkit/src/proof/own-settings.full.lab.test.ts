@@ -384,7 +384,10 @@ describe('as the manual says', () => {
     await once(dump.listen(13_080, outside), 'listening');
     await apply({
       ...parse(
-        (blocksOf('proxy.md', 'yaml')[0] ?? '').replace('http://proxy.example.net:3128', proxy.url),
+        (blocksOf('krill-settings.md', 'yaml', 'An outbound proxy')[0] ?? '').replace(
+          'http://proxy.example.net:3128',
+          proxy.url,
+        ),
       ),
       krill: withDump,
       tls: {

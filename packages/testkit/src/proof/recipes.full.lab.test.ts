@@ -156,7 +156,7 @@ test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
 });
 
 test('a key is rolled, and the ROA stays valid', async () => {
-  const [begin, activate, backup] = blocksOf('roll-a-key.md', 'sh');
+  const [begin, activate, backup] = blocksOf('tasks-in-krill.md', 'sh', 'Key rollover');
   const crls = () => lab.sh('h3', `ls ${paths.publish}/rsync/current/data/example/0/ | grep crl`);
   const before = await crls();
   await run(begin);
@@ -171,7 +171,7 @@ test('a key is rolled, and the ROA stays valid', async () => {
 });
 
 test('an ASPA object is published, changed and withdrawn', async () => {
-  const [add, change, remove] = blocksOf('aspa.md', 'sh');
+  const [add, change, remove] = blocksOf('tasks-in-krill.md', 'sh', 'ASPA');
   await lab.push('h3', routinator(), '/usr/local/bin/routinator');
   const script = `routinator --no-rir-tals --extra-tals-dir=${paths.serving}/ta --allow-dubious-hosts --fresh \
     --rrdp-root-cert=${paths.serving}/tls/authority.pem -r /tmp/routinator --enable-aspa vrps --format json`;
