@@ -6,7 +6,7 @@
  */
 import { form, lab, moveKrillToLeader, timeOfFailover } from './timed-cluster.ts';
 
-await form(null, { cas: 1, roas: 1, roundTripMs: 0 });
+await form({ cas: 1, roas: 1, roundTripMs: 0 });
 console.log(`another host leads: ${(await timeOfFailover()).toFixed(1)} s`);
 for (let round = 1; round < Number(process.argv[2] ?? 5); round += 1) {
   await moveKrillToLeader();

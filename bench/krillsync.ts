@@ -3,6 +3,7 @@
  * daemon. For comparison, it measures `tar x` of the same tree on the same file system.
  *
  * Usage: scripts/build --executable-only && node bench/krillsync.ts [OBJECTS…]   (default: 10000 100000)
+ * KRILLSYNC names the program of another release.
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -27,7 +28,8 @@ const roundsOf = (objects: number): number => (objects > 200_000 ? 2 : 3);
 const perDirectory = 10;
 
 /** The released executable. */
-const program = fileURLToPath(new URL('../dist/krillsync', import.meta.url));
+const program =
+  process.env['KRILLSYNC'] ?? fileURLToPath(new URL('../dist/krillsync', import.meta.url));
 
 interface Run {
   readonly seconds: number;

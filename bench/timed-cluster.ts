@@ -35,7 +35,7 @@ export const { lab } = cluster;
 /** Krill leaves a second between two serials for each 2 MB of the snapshot. */
 const pauseMs = (size: Case): number => 3000 + 1.5 * objectsOf(size);
 
-export async function form(release: string | null, size: Case): Promise<void> {
+export async function form(size: Case): Promise<void> {
   const isLarge = objectsOf(size) > mostMade;
   const { cas, roas } = isLarge ? { cas: 1, roas: 1 } : size;
   const configuration = {
@@ -43,7 +43,6 @@ export async function form(release: string | null, size: Case): Promise<void> {
     krill: { mode: 'testbed', cas, roas },
     tls: { mode: 'private' },
   };
-  cluster.release = release;
   await cluster.prepare(hosts, JSON.stringify(configuration));
   await cluster.init();
   if (isLarge) await putRegistry(lab, size);
@@ -93,14 +92,37 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - beganMs) / 1000;
 }
 
-export const timeOfComparison = (): Promise<number> =>
-  secondsOf(() => lab.exec('h1', ['krillmanager', 'compare-copies'], patient));
-
-async function krillsHost(): Promise<LabHost> {
-  const isReady = ({ ok, copiesWhole }: StatusJson): boolean => ok && copiesWhole;
-  const { krill } = await eventually(() => cluster.status('h1'), isReady, patient.deadlineMs);
-  return cluster.hostOf(krill.node ?? '');
+/** As the agent runs it once a day. */
+export async function timeOfComparison(): Promise<number> {
+  const stdin = JSON.stringify({ input: { daily: true } });
+  return secondsOf(async () => {
+    const answer = await lab.sh('h1', 'krillmanager job compare-bricks', { ...patient, stdin });
+    if (!('output' in JSON.parse(answer))) throw new Error(answer);
+  });
 }
+
+/** Of the archive of `timeOfBackup`. @returns the seconds of its checks, of its copy, and of the rest */
+export async function timesOfRestore(): Promise<readonly number[]> {
+  const stamped = `echo $EPOCHREALTIME began
+    krillmanager restore /root/backup.tar.gz --yes --json | while read -r line; do echo "$EPOCHREALTIME \${line:0:200}"; done
+    echo $EPOCHREALTIME ended`;
+  const log = await lab.exec('h1', ['bash', '-eo', 'pipefail', '-c', stamped], patient);
+  const marks = [/began/, /started.*"data\.stage"/, /started.*"data\.replace"/, /ended$/];
+  const times = marks.map((mark) =>
+    Number.parseFloat(log.split('\n').find((line) => mark.test(line)) ?? ''),
+  );
+  return times.slice(1).map((time, at) => time - Number(times[at]));
+}
+
+export const awaitWhole = (): Promise<StatusJson> =>
+  eventually(
+    () => cluster.status('h1'),
+    ({ ok, copiesWhole }) => ok && copiesWhole,
+    patient.deadlineMs,
+  );
+
+const krillsHost = async (): Promise<LabHost> =>
+  cluster.hostOf((await awaitWhole()).krill.node ?? '');
 
 /** Takes the label from the other nodes until Krill runs on the Swarm's leader. */
 export async function moveKrillToLeader(): Promise<void> {
@@ -135,9 +157,10 @@ export async function timeOfFailover(): Promise<number> {
 }
 
 /**
- * Replaces a server that does not run Krill, and lets its brick heal for some minutes.
+ * Replaces a server that does not run Krill.
+ * @returns the seconds of `init`, from its start until all bricks are complete, and of a tar pipe
  */
-export async function paceOfReplacement(minutes: number): Promise<string> {
+export async function timeOfReplacement(): Promise<readonly number[]> {
   const dead = (await cluster.status('h1')).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
   await lab.kill(dead);
   await lab.wipe(dead);
@@ -145,8 +168,11 @@ export async function paceOfReplacement(minutes: number): Promise<string> {
   await cluster.prepareSlave(dead);
   await lab.sh(dead, `open-cluster-ports --peers=${hosts.map((host) => cluster.ip(host))}`);
   const init = await secondsOf(() => lab.sh('h1', 'krillmanager --yes init', patient));
-  const count = `find ${paths.brick} -name .glusterfs -prune -o -type f ! -empty -printf '%i\\n' | sort -u | wc -l`;
-  const filesOn = async (host: LabHost) => Number(await lab.sh(host, count, patient));
-  await sleep(minutes * minuteMs);
-  return `init ${init.toFixed(0)} s; ${minutes} minutes later, ${await filesOn(dead)} of ${await filesOn('h1')} files`;
+  const heal = await secondsOf(awaitWhole);
+  // It fails unless the bricks are equal.
+  await lab.exec('h1', ['krillmanager', 'compare-copies', '--dry-run'], patient);
+  const pipe = `mkdir /root/piped && tar -C ${paths.brick} -c krill | tar -C /root/piped -x && sync -f /root`;
+  const floor = await secondsOf(() => lab.sh('h1', pipe, patient));
+  await lab.sh('h1', 'rm -r /root/piped', patient);
+  return [init, init + heal, floor];
 }

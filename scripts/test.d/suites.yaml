@@ -312,7 +312,7 @@ drill:
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/agent/src/{cluster,reconcile,run-agent,tasks/all-tasks,tasks/docker,tasks/swarm-state}
-    - packages/storage/src/{brick,compare,glusterd/storage-tls,job,reverts,tasks,volume}
+    - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
@@ -402,7 +402,8 @@ replace:
   proves: After a restore, new servers replace dead ones, with the same address and with another. Hard links heal. `init` runs on different managers, and is killed. The others answer all requests, and no ROA is lost
   paths:
     - packages/agent/src/{cluster/readmission,machine/recruitment}
-    - packages/storage/src/{brick,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
+    - packages/core/src/plan/steps/seed-brick
+    - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
     - packages/{cli/src/run,core/src/policy,peers/src/agents-client}
     - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,copies,steps/volume}
 restore:
@@ -411,6 +412,7 @@ restore:
   proves: "A backup is restored on three servers while Krill publishes: no request fails, and validators follow in their next run. A `backup` or `restore` that is killed runs again"
   paths:
     - packages/backup/src/{archive/archive-file,back-up,source}
+    - packages/storage/src/restore
     - packages/cli/src/commands/restore
     - packages/{cli,krill-data}/src/restore
     - packages/core/src/plan/{plan-restore,steps/data}

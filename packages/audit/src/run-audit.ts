@@ -7,15 +7,13 @@ import {
   auditProblems,
   auditSchema,
   type CaAudit,
-  type ClusterSettings,
-  copyState,
+  hasGoodBrick,
   messageOf,
   noAudit,
   onVolume,
   readableToAll,
   readRecord,
   restoreSchema,
-  statusOfAll,
 } from '@krillmanager/core';
 import { rarely, recallSettings } from '@krillmanager/host';
 import type { JobContext, TaskPorts } from '@krillmanager/tasks';
@@ -97,9 +95,3 @@ const hasNews = (cas: readonly CaAudit[], { summary }: AuditRecord): boolean =>
   auditProblems(cas).some(
     ({ ca, reason }) => !summary?.problems?.some((old) => old.ca === ca && old.reason === reason),
   );
-
-async function hasGoodBrick({ nodes, storage }: ClusterSettings, machine: AuditContext['machine']) {
-  const self = nodes.find((ip) => machine.addresses().includes(ip));
-  if (self === undefined || self === storage.arbiter) return false;
-  return copyState(self, await statusOfAll(nodes, machine.agents)) === 'good';
-}

@@ -2,21 +2,26 @@ import { join } from 'node:path';
 import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { checkData, exportAtQuietMoment } from '@krillmanager/krill-data';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { BackupSource } from './archive/make-backup.ts';
 import { makeBackup } from './archive/make-backup.ts';
+import { openPackedHistory } from './archive/packed-history.ts';
 import { fetchExport } from './source/fetch-export.ts';
+
+export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
 
 /** What a backup reads and writes on a real server. */
 export const backupAdapters = (machine: AskingMachine) => ({
   /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
-  backupSource: async (krill: Ip | null) => ({
+  backupSource: async (krill: Ip | null): Promise<KrillSource> => ({
     krill: await fetchExport(machine, krill),
-    volume: paths.volume as string,
+    volume: paths.volume,
   }),
   /** The same, from this server's brick. */
-  localBackupSource: async () => ({
-    krill: exportAtQuietMoment(join(paths.brick, onVolume.krillData)),
-    volume: paths.brick as string,
-  }),
+  localBackupSource: async (): Promise<KrillSource> => {
+    const data = join(paths.brick, onVolume.krillData);
+    const history = await openPackedHistory(join(paths.local, 'backup-history'), data);
+    return { krill: exportAtQuietMoment(data, history.packed), history, volume: paths.brick };
+  },
   checkData,
   makeBackup,
 });

@@ -2,7 +2,12 @@ import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs'
 import { backupJob } from '@krillmanager/backup/job';
 import { messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/job';
-import { compareBricksJob } from '@krillmanager/storage/job';
+import {
+  compareBricksJob,
+  linkRestoredJob,
+  unlinkRestoredJob,
+  unpackSeedJob,
+} from '@krillmanager/storage/jobs';
 import { answerJob, type Job } from '@krillmanager/tasks';
 import { contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
@@ -14,8 +19,11 @@ const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
   auditJob,
   backupJob,
   compareBricksJob,
+  linkRestoredJob,
   probeSelfJob,
   reviewHoldJob,
+  unlinkRestoredJob,
+  unpackSeedJob,
   uploadLogsJob,
 ];
 

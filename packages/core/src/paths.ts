@@ -90,6 +90,10 @@ export const onVolume = {
   trialOrder: 'trial/order.json',
   /** What the Krill of a trial knows of its signers. So an HSM gets one key for all trials. */
   trialSigners: 'trial/signers',
+  /** Krill's files on their way to a new brick. It exists only meanwhile. */
+  seed: 'seed',
+  seedOrder: 'seed/order.json',
+  seedProgress: (node: string): string => `seed/${node}.json`,
   authority: 'tls/authority.pem',
   authorityKey: 'tls/authority.key',
   certificate: 'tls/server.pem',
@@ -120,6 +124,8 @@ export const onVolume = {
   krillObjects: 'krill/data/ca_objects',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',
+  /** The files that it shares with Krill's data, while the bricks link them. */
+  restoreLinks: 'krill/restore-links',
   /** How far the last `restore` came. */
   restore: 'krill/restore.json',
   krillGuard: 'krill/guard',

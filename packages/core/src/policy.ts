@@ -36,6 +36,8 @@ export const patienceMs = {
   // A client learns of a copy within 2 s, but may report it a minute later while it heals.
   copyConnected: 180_000,
   heal: 900_000,
+  // An agent may learn only after 30 s that a brick is down, and a new one has to mount the volume.
+  seedBegun: 90_000,
 } as const;
 
 /** Lifetimes of certificates from the cluster's own authority, in days. */

@@ -51,7 +51,8 @@ export function localStore(files: HostFiles) {
     for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
-    for (const name of ['audit-cache', 'docker-root']) await files.remove(at(name));
+    for (const name of ['audit-cache', 'backup-history', 'docker-root'])
+      await files.remove(at(name));
     await files.remove(paths.identity);
   };
   return {

@@ -19,6 +19,7 @@ export {
 } from './export/write-export.ts';
 export { isState, layout } from './layout.ts';
 export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
+export { listOldHistory } from './old-history.ts';
 export { krillsRsyncTree, readNotification, snapshotBytes } from './published-files.ts';
 export {
   type CaConfiguration,

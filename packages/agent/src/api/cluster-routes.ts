@@ -14,5 +14,5 @@ export const clusterRoutes = (
   '/logs': logsRoute(machine),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
-  ...brickRoutes,
+  ...brickRoutes(machine.jobs),
 });

@@ -24,6 +24,7 @@ import { ownBrick } from '@krillmanager/storage/brick/own-brick';
 import { glusterd } from '@krillmanager/storage/glusterd/glusterd-options';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
+import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
 import type { VolumeFilesOptions } from '@krillmanager/storage/volume/volume-files';
 import { volumeLock } from '@krillmanager/storage/volume/volume-lock';
 import { childJobs } from '@krillmanager/tasks';
@@ -64,6 +65,7 @@ const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   glusterd: glusterd(hostFiles(), systemdUnits()),
   ...openStore(role, { ...volume, ...timeout }),
   brick: ownBrick(),
+  brickSeed: brickSeed(),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
   volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),
   acmeLock: (command: string) => volumeLock(volume, onVolume.acmeLock, thisHolder(command)),

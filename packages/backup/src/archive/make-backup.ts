@@ -19,6 +19,7 @@ import {
   hashesOf,
   volumePart,
 } from './backup-list.ts';
+import type { PackedHistory } from './packed-history.ts';
 
 export interface Backup extends Archive {
   /** Objects in Krill's own repository. */
@@ -28,6 +29,8 @@ export interface Backup extends Archive {
 export interface BackupSource {
   /** See writeExport. */
   readonly krill: Readable;
+  /** The old commands that this export leaves out. */
+  readonly history?: PackedHistory;
   /** The mount point of the volume. */
   readonly volume: string;
   /** The text of krillmanager.yaml; null if this server has none. */
@@ -59,9 +62,10 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     });
     const objects = (await readRepository(data))?.objects.size ?? 0;
     source.progress(`packing ${objects} objects`);
-    await writeList(content, { ...source, objects });
+    const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
+    await writeList(content, { ...source, objects }, hashes);
     const others = (await readdir(content)).filter((name) => name !== backupList);
-    return { directory: content, names: [backupList, ...others], about: { objects } };
+    return { directory: content, names: [backupList, ...others], parts, about: { objects } };
   });
 
 async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {
@@ -120,9 +124,10 @@ async function copySmall({ volume, configuration }: BackupSource, work: string):
 async function writeList(
   content: string,
   { release, cluster, now, objects }: BackupSource & Pick<BackupList, 'objects'>,
+  packed: BackupList['files'],
 ): Promise<void> {
   const about = { format: 1, release, madeAt: now.toISOString(), cluster, objects } as const;
-  const list: BackupList = { ...about, files: await hashesOf(content) };
+  const list: BackupList = { ...about, files: { ...(await hashesOf(content)), ...packed } };
   await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
 }
 

@@ -9,8 +9,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
-import type { BackupAdapters } from '../adapters.ts';
-import type { BackupSource } from '../archive/make-backup.ts';
+import type { BackupAdapters, KrillSource } from '../adapters.ts';
 import { findKrill } from './find-krill.ts';
 
 export interface SourceMachine
@@ -20,8 +19,6 @@ export interface SourceMachine
   readonly brick: { readonly report: () => Promise<BrickReport | null> };
 }
 
-type Source = Pick<BackupSource, 'krill' | 'volume'>;
-
 /**
  * Gives Krill's data to `use`, from the best place. This server's brick is quick, and needs no
  * quorum. If it is not good, the data comes from Krill's supervisor, or from the volume.
@@ -29,7 +26,7 @@ type Source = Pick<BackupSource, 'krill' | 'volume'>;
 export async function readKrill<T>(
   context: JobContext<SourceMachine>,
   settings: ClusterSettings,
-  use: (source: Source) => Promise<T>,
+  use: (source: KrillSource) => Promise<T>,
 ): Promise<T> {
   const { machine, say } = context;
   const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
@@ -40,14 +37,14 @@ export async function readKrill<T>(
   const state = await stateNow();
   if (state === 'good') {
     say("Copying Krill's data (from this server's brick) …");
-    const { krill, volume } = await machine.localBackupSource();
+    const { krill, ...others } = await machine.localBackupSource();
     const checked = async function* () {
       yield* krill;
       if ((await stateNow()) !== 'good')
         throw new Error('this brick has missed a change meanwhile');
     };
     try {
-      return await use({ krill: Readable.from(checked()), volume });
+      return await use({ krill: Readable.from(checked()), ...others });
     } catch (error) {
       // The other way would have the same data, and the same disk for the archive.
       if (error instanceof UserError && error.hint !== undefined) throw error;

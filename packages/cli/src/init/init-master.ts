@@ -80,6 +80,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     confirm: async () => draft?.accept(true),
     warn: ({ kind }, what) => {
       if (kind === 'acme.order') certificateProblem = what;
+      else say(`! ${what}`);
     },
     finish: async (desired, steps, inRole) => {
       await draft?.accept(false);

@@ -1,7 +1,7 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Machine } from '@krillmanager/agent/machine/machine';
-import { type OpenedBackup } from '@krillmanager/backup/archive/open-backup';
+import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type Containers,
@@ -9,8 +9,6 @@ import {
   hardwareSigners,
   krillSpec,
   mebibyte,
-  onVolume,
-  paths,
   printable,
   readable,
   releaseDir,
@@ -19,7 +17,12 @@ import {
   writable,
 } from '@krillmanager/core';
 import { imagesToLoad, loadImages } from '@krillmanager/docker';
-import { type InstalledRelease, installedRelease, runContainer } from '@krillmanager/host';
+import {
+  type InstalledRelease,
+  installedRelease,
+  removeTree,
+  runContainer,
+} from '@krillmanager/host';
 import {
   checkData,
   checkManifests,
@@ -53,7 +56,8 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
  * @throws UserError that names the file, the key or the CA
  */
 export const rehearseHere =
-  (ports: Ports) => async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
+  (ports: Ports & { readonly presentData: () => Promise<string> }) =>
+  async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
     const release = await loadedRelease(ports);
     const { containers } = ports;
     const { data } = backup;
@@ -71,7 +75,7 @@ export const rehearseHere =
       containers,
       'start',
     );
-    await rm(copy, { recursive: true });
+    removeTree(copy);
     if (refusal !== null) {
       throw new UserError(`Krill does not work with this data: ${printable(refusal)}`, {
         hint: 'nothing was changed; take another backup',
@@ -85,7 +89,7 @@ export const rehearseHere =
       formerAddress,
       warnings: [...inHsm, ...warnings.map(printable)],
       others,
-      gone: await findGone(data, others, join(paths.volume, onVolume.krillData)),
+      gone: await findGone(data, others, await ports.presentData()),
     };
   };
 

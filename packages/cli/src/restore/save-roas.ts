@@ -18,7 +18,7 @@ export async function saveRoas(
   say: (line: string) => void,
 ): Promise<void> {
   try {
-    const { data } = machine.roaSources();
+    const data = await machine.presentData();
     const returning = new Set(await listCas(restored));
     const found = new Map<string, readonly Roa[]>();
     for (const ca of await listCas(data)) {

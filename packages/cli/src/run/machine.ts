@@ -10,6 +10,7 @@ import type { Role } from '@krillmanager/core';
 import {
   agentPort,
   type Desired,
+  hasGoodBrick,
   type Ip,
   type KrillLocks,
   messageOf,
@@ -27,6 +28,7 @@ import {
   copyDurably,
   type FirewallScope,
   installedRelease,
+  localStore,
   lockFile,
   planClusterPorts,
   readSecretFile,
@@ -42,8 +44,8 @@ import {
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
 import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/peers/agents-client';
-import { listAgreedFiles } from '@krillmanager/storage/compare/agreed-files';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
+import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { tryServing } from '@krillmanager/trial/try-serving';
@@ -72,9 +74,15 @@ export const openCommandMachine = (role?: Role): CommandMachine => ({
 });
 
 function openParts(machine: Machine) {
+  const [agents, bricks] = [httpAgents(), clusterBricks(machine)];
+  const presentData = async (): Promise<string> => {
+    const { settings } = await localStore(machine.local).recall();
+    const isGood = settings !== null && (await hasGoodBrick(settings, { ...machine, agents }));
+    return join(isGood ? paths.brick : paths.volume, onVolume.krillData);
+  };
   return {
     ...machine,
-    agents: httpAgents(),
+    agents,
     facts: (release: string) => collectFacts(machine, release),
     brickState: () => brickState(paths.brick),
 
@@ -131,17 +139,19 @@ function openParts(machine: Machine) {
       data: join(paths.volume, onVolume.krillData),
       served: join(paths.publish, 'rrdp'),
     }),
-    bricks: clusterBricks(machine),
+    bricks,
+    /** Krill's data directory where it is quickest to read. */
+    presentData,
     ...auditAdapters(machine.containers),
     ...backupAdapters(machine),
     backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
     krillData: openKrillData(paths.volume, machine.files, {
-      agreedFiles: () => listAgreedFiles(machine, httpAgents(), clusterBricks(machine).list),
+      shared: sharedFiles({ ...machine, agents, bricks }),
+      readable: presentData,
     }),
-    otherParties: (address: string) =>
-      findOtherParties(`${paths.volume}/${onVolume.krillData}`, address),
+    otherParties: async (address: string) => findOtherParties(await presentData(), address),
     manifests: () => readManifests(`${paths.volume}/${onVolume.krillData}`),
-    rehearseData: rehearseHere(machine),
+    rehearseData: rehearseHere({ ...machine, presentData }),
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
       rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), say),

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type BackupSource, makeBackup } from '@krillmanager/backup/archive/make-backup';
+import type { KrillSource } from '@krillmanager/backup/adapters';
+import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { readKrill } from '@krillmanager/backup/source/read-krill';
 import {
@@ -36,7 +37,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
   const release = await step('loading its image', () =>
     loadedRelease(machine, dirname(process.execPath)),
   );
-  const backUp = async (name: string, source: Pick<BackupSource, 'krill' | 'volume'>) => {
+  const backUp = async (name: string, source: KrillSource) => {
     const [file, opened] = [join(work, `${name}.tgz`), join(work, name)];
     const about = { configuration: null, release: release.release, cluster: '', now: new Date() };
     await makeBackup(file, { ...source, ...about, progress: () => undefined });

@@ -1,3 +1,5 @@
+import type { Listing } from '../model/compare-copies.ts';
+
 /** Data of a Krill, unpacked on this server's disk. */
 export interface UnpackedData {
   /** Krill's data directory. */
@@ -44,4 +46,14 @@ export interface KrillLocks {
   /** @throws if the locks may be lost */
   requireHeld(): void;
   release(): Promise<void>;
+}
+
+/** Lets restored data share files with Krill's present data. Paths are below the data directory. */
+export interface SharedFiles {
+  /** The present files that are equal on all bricks. @throws unless all bricks are complete, and answer */
+  readonly list: () => Promise<Listing>;
+  /** Their directories have to exist. @returns those that the restored data has now */
+  readonly link: (files: Listing) => Promise<ReadonlySet<string>>;
+  /** Removes the files of the restored data, also after `link` has failed. */
+  readonly unlink: () => Promise<void>;
 }

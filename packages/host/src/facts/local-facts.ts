@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readdir, readFile, stat, statfs } from 'node:fs/promises';
 import { hostname, networkInterfaces, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -90,6 +91,8 @@ async function room(path: string): Promise<Omit<DiskRoom, 'path'> & { readonly d
 
 /** GlusterFS keeps its own records of a brick in this directory. */
 const brickMark = '.glusterfs';
+/** Below it, while a brick is seeded, and for some minutes afterwards. */
+export const seedMark = 'krillmanager-seed';
 /** Every new file system has this directory, so it is not data. */
 const noData = new Set(['lost+found']);
 
@@ -98,6 +101,9 @@ export async function brickState(path: string): Promise<NodeFacts['brick']> {
     const names = (await readdir(path)).filter((name) => !noData.has(name));
     const data = names.filter((name) => name !== brickMark);
     if (names.length === 0) return 'empty';
+    // A seed counts only once the brick's process has run, which makes its indexes.
+    const has = (name: string): boolean => existsSync(join(path, brickMark, name));
+    if (has(seedMark) && !has('indices')) return 'empty';
     // A refused copy, or one of an interrupted run, contains only the records.
     if (data.length === 0) return (await knowsFiles(join(path, brickMark))) ? 'used' : 'empty';
     return data.length < names.length ? 'used' : 'foreign';

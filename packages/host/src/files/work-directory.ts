@@ -1,4 +1,5 @@
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
@@ -15,15 +16,18 @@ export async function withWorkDirectory<T>(
   const prefix = `.krillmanager-${hostname()}-`;
   for (const name of await readdir(parent)) {
     const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
-    if (pid > 0 && !isRunning(pid)) await rm(join(parent, name), { recursive: true, force: true });
+    if (pid > 0 && !isRunning(pid)) removeTree(join(parent, name));
   }
   const work = await mkdtemp(join(parent, `${prefix}${process.pid}-`));
   try {
     return await use(work);
   } finally {
-    await rm(work, { recursive: true, force: true });
+    removeTree(work);
   }
 }
+
+/** It blocks, but takes a fraction of the time for the 100,000 files of an old Krill. */
+export const removeTree = (path: string): void => rmSync(path, { recursive: true, force: true });
 
 function isRunning(pid: number): boolean {
   try {

@@ -1,5 +1,9 @@
-import { chmod, mkdir, open, rename, stat } from 'node:fs/promises';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { appendFile, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGzip, gzipSync } from 'node:zlib';
 import { runTar } from '../programs/tar.ts';
 import { hashFile } from './hash-file.ts';
 import { withWorkDirectory } from './work-directory.ts';
@@ -14,6 +18,8 @@ interface Collected<About> {
   readonly directory: string;
   /** What the archive gets of the directory, in this order. */
   readonly names: readonly string[];
+  /** Files of `writeArchivePart`. The archive gets them after `names`. */
+  readonly parts?: readonly string[];
   /** What the caller wants to tell about the content. */
   readonly about: About;
 }
@@ -29,10 +35,12 @@ export async function writeArchive<About extends object>(
 ): Promise<Archive & About> {
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
   return withWorkDirectory(dirname(file), async (work) => {
-    const { directory, names, about } = await collect(work);
+    const { directory, names, parts = [], about } = await collect(work);
     const archive = join(work, 'archive');
-    await runTar(['--create', '--gzip', `--file=${archive}`, `--directory=${directory}`, ...names]);
-    await chmod(archive, 0o600);
+    await writeArchivePart(archive, directory, names);
+    for (const part of parts)
+      await pipeline(createReadStream(part), createWriteStream(archive, { flags: 'a' }));
+    await appendFile(archive, gzipSync(Buffer.alloc(endBytes)));
     const made = { bytes: (await stat(archive)).size, sha256: await hashFile(archive) };
     // Otherwise a power cut may leave an empty file, in the place of older backups.
     await writeToDisk(archive);
@@ -41,6 +49,43 @@ export async function writeArchive<About extends object>(
     await writeToDisk(dirname(file)).catch(() => undefined);
     return { file, ...made, ...about };
   });
+}
+
+/** Two empty blocks end a tar archive. */
+const endBytes = 1024;
+
+/**
+ * Writes a compressed tar archive without its end. A gzip file may have several members, so such parts
+ * make one plain archive if they follow each other.
+ */
+export async function writeArchivePart(
+  file: string,
+  directory: string,
+  names: readonly string[],
+): Promise<void> {
+  const listed = ['--null', '--verbatim-files-from', '--files-from=-'];
+  // With this blocking factor, tar adds no padding after the end.
+  await runTar(['--create', '--blocking-factor=1', `--directory=${directory}`, ...listed], {
+    input: Readable.from([names.map((name) => `${name}\0`).join('')]),
+    take: (tar) =>
+      pipeline(tar, withoutEnd, createGzip(), createWriteStream(file, { mode: 0o600 })),
+  });
+}
+
+/** tar writes blocks of 512 bytes. Each piece costs the compressor a turn in the thread pool. */
+const pieceBytes = 256 * 1024;
+
+async function* withoutEnd(tar: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+  let [held, bytes] = [[] as Buffer[], 0];
+  for await (const chunk of tar) {
+    held.push(chunk);
+    bytes += chunk.length;
+    if (bytes < pieceBytes) continue;
+    const all = Buffer.concat(held);
+    yield all.subarray(0, -endBytes);
+    [held, bytes] = [[all.subarray(-endBytes)], endBytes];
+  }
+  yield Buffer.concat(held).subarray(0, -endBytes);
 }
 
 async function writeToDisk(path: string): Promise<void> {

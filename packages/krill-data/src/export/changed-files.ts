@@ -25,12 +25,15 @@ export interface Look {
  * Finds the files of Krill's data that changed between two looks. After the first look, it reads
  * only the directories that changed.
  */
-export function changedFiles(data: string): () => Promise<Look> {
+export function changedFiles(
+  data: string,
+  skipped: ReadonlySet<string> = new Set(),
+): () => Promise<Look> {
   let seen: ReadonlyMap<string, Directory> = new Map();
   return async () => {
     const now = new Map<string, Directory>();
     const visit = async (path: string): Promise<void> => {
-      const found = await lookInto(data, path, seen.get(path));
+      const found = await lookInto(data, path, seen.get(path), skipped);
       if (found === null) return;
       now.set(path, found);
       await Promise.all(found.directories.map(visit));
@@ -50,6 +53,7 @@ async function lookInto(
   data: string,
   path: string,
   before: Directory | undefined,
+  skipped: ReadonlySet<string>,
 ): Promise<Directory | null> {
   const itself = await markOf(join(data, path));
   if (itself === null) return null;
@@ -58,7 +62,7 @@ async function lookInto(
   const wanted = entries.filter(({ name }) => path !== '' || !madeAgain.includes(name));
   const files = await Promise.all(
     wanted
-      .filter((entry) => entry.isFile())
+      .filter((entry) => entry.isFile() && !skipped.has(`${path}/${entry.name}`))
       .map(async ({ name }) => {
         const file = join(path, name);
         if (isWrittenOnce(name)) return [[file, '']] as const;

@@ -39,8 +39,8 @@ export async function writeExport(
   return list;
 }
 
-function changesOf(data: string, to: Writable) {
-  const findChanged = changedFiles(data);
+function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
+  const findChanged = changedFiles(data, skipped);
   // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
   let unread: ReadonlySet<string> = new Set();
   const look: typeof findChanged = async () => {
@@ -59,10 +59,11 @@ const mostLooks = 100;
 /**
  * The same export from a local disk, where a look is quick. Krill does not stand still. If two looks
  * find the same, nothing has changed between them. The stream fails if Krill never rests that long.
+ * @param skipped files that the reader has already
  */
-export function exportAtQuietMoment(data: string): Readable {
+export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>): Readable {
   const to = new PassThrough();
-  const { look, send } = changesOf(data, to);
+  const { look, send } = changesOf(data, to, skipped);
   const write = async (): Promise<void> => {
     let before = -1;
     for (let looks = 0; looks < mostLooks; looks += 1) {

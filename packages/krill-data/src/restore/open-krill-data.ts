@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Listing } from '@krillmanager/core';
+import type { SharedFiles } from '@krillmanager/core';
 import {
   type KrillData,
   krillUid,
@@ -12,39 +12,35 @@ import { readRepository } from '../repository.ts';
 import { listPublishingTasks } from '../tasks.ts';
 import { readKrillVersion } from '../version.ts';
 import { beginSession } from './begin-session.ts';
-import { linkUnchanged } from './link-unchanged.ts';
 import { type Owner, putData } from './put-data.ts';
 import { outdateChanged, raiseManifests } from './raise-manifests.ts';
 
 interface Options {
   readonly owner?: Owner;
-  /** The files of the volume that are equal on all bricks. */
-  readonly agreedFiles?: () => Promise<Listing>;
+  readonly shared?: SharedFiles;
+  /** Krill's present data, where it is quickest to read. Default: on the volume. */
+  readonly readable?: () => Promise<string>;
 }
 
 /** @param volume the mount point of the volume that `files` reads and writes */
 export function openKrillData(
   volume: string,
   files: VolumeFiles,
-  { owner = { uid: krillUid, gid: krillUid }, agreedFiles = async () => new Map() }: Options = {},
+  {
+    owner = { uid: krillUid, gid: krillUid },
+    shared,
+    readable = async () => join(volume, onVolume.krillData),
+  }: Options = {},
 ): KrillData {
   const present = join(volume, onVolume.krillData);
   const restored = join(volume, onVolume.krillRestored);
   return {
     publishingTasks: (nowMs) => listPublishingTasks(files, nowMs),
-    publishedObjects: async () => (await readRepository(present))?.objects ?? new Set(),
+    publishedObjects: async () => (await readRepository(await readable()))?.objects ?? new Set(),
     stage: async ({ data, madeAtMs }, times, progress) => {
-      // Without it, all files are copied.
-      const agreed = agreedFiles().catch((): Listing => new Map());
-      await raiseManifests(data, present, { madeAtMs, ...times });
+      await raiseManifests(data, await readable(), { madeAtMs, ...times });
       await beginSession(data);
-      await putData(
-        data,
-        restored,
-        owner,
-        progress,
-        linkUnchanged(data, volume, await agreed, owner.uid),
-      );
+      await putData(data, restored, owner, progress, shared);
     },
     outdateChanged: (sinceMs) => outdateChanged(restored, present, sinceMs),
     raiseFormer: (former, times) =>

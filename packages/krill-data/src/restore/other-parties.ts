@@ -1,5 +1,7 @@
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { hourMs } from '@krillmanager/core';
+import { runCommand } from '@krillmanager/host';
 import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 import { readCaConfiguration, readCertifiedKeys } from '../read-ca.ts';
@@ -17,10 +19,7 @@ const parentAddress = /"service_uri":\s*"([^"]+)",\s*"parent_handle"/g;
 
 /** @param address of the Krill that has this data, such as https://krill.example.net/ */
 export async function findOtherParties(data: string, address: string): Promise<OtherParties> {
-  const withParents: string[] = [];
-  for (const ca of await listCas(data)) {
-    if (await hasParentElsewhere(join(data, layout.cas, ca), address)) withParents.push(ca);
-  }
+  const withParents = await findWithParentElsewhere(data, address);
   return { withParents, ...(await findDependents(data)) };
 }
 
@@ -54,10 +53,26 @@ async function findDependents(data: string): Promise<Omit<OtherParties, 'withPar
   return { children: children.filter((name) => !own.has(name)), publishers };
 }
 
-async function hasParentElsewhere(directory: string, address: string): Promise<boolean> {
-  for (const name of await readdir(directory)) {
-    const text = await readFile(join(directory, name), 'latin1');
-    if ([...text.matchAll(parentAddress)].some(([, uri]) => !uri?.startsWith(address))) return true;
+async function findWithParentElsewhere(data: string, address: string): Promise<readonly string[]> {
+  const cas = await listCas(data);
+  if (cas.length === 0) return [];
+  const top = join(data, layout.cas);
+  // Few files of a long history name a parent. Exit code 1: none does.
+  const argv = [
+    'grep',
+    '--recursive',
+    '--files-with-matches',
+    '--null',
+    '-F',
+    '"parent_handle"',
+    top,
+  ] as const;
+  const { stdout } = await runCommand(argv, { accept: [1], deadlineMs: hourMs });
+  const found = new Set<string>();
+  for (const file of stdout.split('\0').slice(0, -1)) {
+    const text = await readFile(file, 'latin1');
+    if ([...text.matchAll(parentAddress)].some(([, uri]) => !uri?.startsWith(address)))
+      found.add(basename(dirname(file)));
   }
-  return false;
+  return cas.filter((ca) => found.has(ca));
 }

@@ -1,9 +1,11 @@
-import { chmod, chown, copyFile, mkdir, stat } from 'node:fs/promises';
+import { copyFileSync, linkSync, statSync } from 'node:fs';
+import { chmod, chown, mkdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import type { Listing, SharedFiles } from '@krillmanager/core';
 import { allEnded } from '@krillmanager/core';
-import { confinedFiles, copyDurably, filesBelow } from '@krillmanager/host';
-import { isRestored, layout } from '../layout.ts';
-import type { LinkUnchanged } from './link-unchanged.ts';
+import { confinedFiles, copyDurably, filesBelow, orWhenMissing } from '@krillmanager/host';
+import { isRestored, isWrittenOnce, layout } from '../layout.ts';
+import { findUnchanged } from './find-unchanged.ts';
 
 /** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
 const filesAtATime = 32;
@@ -17,22 +19,56 @@ type Progress = (done: number, of: number) => void;
 
 /**
  * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
- * @param progress gets the number of copied files
+ * @param progress gets the number of files that are there
  */
 export async function putData(
   data: string,
   to: string,
   owner: Owner,
   progress: Progress,
-  link: LinkUnchanged = async () => false,
+  shared: SharedFiles = nothingShared,
 ): Promise<void> {
-  const remove = () => confinedFiles(dirname(to)).remove(basename(to));
+  const remove = async (): Promise<void> => {
+    if ((await orWhenMissing(null, stat(to))) === null) return;
+    await shared.unlink();
+    await confinedFiles(dirname(to)).remove(basename(to));
+  };
   await remove();
-  await copyFiles(data, to, owner, progress, link).catch(async (error: unknown) => {
+  try {
+    const files = await filesToRestore(data);
+    // If the bricks cannot be listed or linked, all files are copied.
+    const [present] = await Promise.all([
+      shared.list().catch((): Listing => new Map()),
+      makeDirectories(files, to, owner),
+    ]);
+    const unchanged = await findUnchanged(data, files, present);
+    const linked =
+      unchanged.size === 0
+        ? new Set()
+        : await shared.link(unchanged).catch(async () => {
+            await shared.unlink();
+            return new Set();
+          });
+    let done = linked.size;
+    await inParallel(
+      spreadOverDirectories(files.filter((file) => !linked.has(file))),
+      async (file) => {
+        await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
+        done += 1;
+        progress(done, files.length);
+      },
+    );
+  } catch (error) {
     await remove();
     throw error;
-  });
+  }
 }
+
+const nothingShared: SharedFiles = {
+  list: async () => new Map(),
+  link: async () => new Set(),
+  unlink: async () => undefined,
+};
 
 /** Even the smallest file takes a block of the disk. */
 const blockBytes = 4096;
@@ -41,50 +77,34 @@ const blockBytes = 4096;
 export async function bytesToRestore(data: string): Promise<number> {
   let bytes = 0;
   for (const file of await filesToRestore(data)) {
-    bytes += Math.max(blockBytes, (await stat(join(data, file))).size);
+    bytes += Math.max(blockBytes, statSync(join(data, file)).size);
   }
   return bytes;
 }
 
 /** What Krill would get, on this server's disk. The supervisor would take up its running tasks. */
 export async function copyForTrial(data: string, to: string): Promise<void> {
-  for (const file of await filesToRestore(data)) {
-    if (file.startsWith(layout.runningTasks)) continue;
-    await mkdir(dirname(join(to, file)), { recursive: true });
-    await copyFile(join(data, file), join(to, file));
-  }
+  const files = (await filesToRestore(data)).filter(
+    (file) => !file.startsWith(layout.runningTasks),
+  );
+  for (const directory of new Set(files.map(dirname)))
+    await mkdir(join(to, directory), { recursive: true });
+  for (const file of files)
+    (isWrittenOnce(basename(file)) ? linkSync : copyFileSync)(join(data, file), join(to, file));
 }
 
 const filesToRestore = async (data: string) => (await filesBelow(data)).filter(isRestored);
 
-async function copyFiles(
-  data: string,
-  to: string,
-  owner: Owner,
-  progress: Progress,
-  link: LinkUnchanged,
-) {
-  const files = await filesToRestore(data);
-  // krillsync runs as another user. It must reach the repository and nothing else.
-  await makeDirectory(to, owner);
-  await chmod(to, 0o711);
-  const haveDirectory = directoryMaker(to, owner);
-  let done = 0;
+async function inParallel(items: readonly string[], work: (item: string) => Promise<void>) {
   // If one loop fails, it ends the generator for all.
   const left = (function* () {
-    yield* spreadOverDirectories(files);
+    yield* items;
   })();
-  const work = async (): Promise<void> => {
-    for (const file of left) {
-      await haveDirectory(dirname(file));
-      if (!(await link(file, join(to, file))))
-        await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
-      done += 1;
-      progress(done, files.length);
-    }
+  const loop = async (): Promise<void> => {
+    for (const item of left) await work(item);
   };
-  // After a failure the caller removes the directory, so no copy may still be under way.
-  await allEnded(Array.from({ length: filesAtATime }, work));
+  // After a failure the caller removes the directory, so no work may still be under way.
+  await allEnded(Array.from({ length: filesAtATime }, loop));
 }
 
 /**
@@ -98,8 +118,14 @@ export function spreadOverDirectories(files: readonly string[]): readonly string
     .map(({ file }) => file);
 }
 
-/** Makes each directory below `root` once, when its first file needs it. So progress shows at once. */
-function directoryMaker(root: string, owner: Owner): (directory: string) => Promise<void> {
+async function makeDirectories(
+  files: readonly string[],
+  root: string,
+  owner: Owner,
+): Promise<void> {
+  await makeDirectory(root, owner);
+  // krillsync runs as another user. It must reach the repository and nothing else.
+  await chmod(root, 0o711);
   const made = new Map([['.', Promise.resolve()]]);
   const have = (directory: string): Promise<void> => {
     const making =
@@ -108,7 +134,7 @@ function directoryMaker(root: string, owner: Owner): (directory: string) => Prom
     made.set(directory, making);
     return making;
   };
-  return have;
+  await inParallel([...new Set(files.map(dirname))], have);
 }
 
 async function makeDirectory(path: string, { uid, gid }: Owner): Promise<void> {

@@ -1,6 +1,10 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
-import { parseListing, replaceFromOthers } from './brick-files.ts';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { type ListingScope, listBrick, parseListing, replaceFromOthers } from './brick-files.ts';
 
 const [id, hash] = ['a'.repeat(32), 'b'.repeat(64)];
 const listed = `# file: krill/a b\ntrusted.gfid=0x${id}\n\n${hash}  ./krill/a b\n`;
@@ -25,3 +29,36 @@ test.each(['../etc/passwd', 'a/../../b', '/etc/passwd', '.glusterfs/indices'])(
     await expect(replaceFromOthers(path, `${id} ${hash}`, places)).rejects.toThrow('no file of');
   },
 );
+
+async function namesIn(brick: string, scope: ListingScope): Promise<readonly string[]> {
+  return (await text(listBrick(scope, brick))).match(/(?<=^\w{64} {2}\.\/).*/gm) ?? [];
+}
+
+function brickWith(files: readonly string[]): string {
+  const brick = temporaryDirectory();
+  for (const file of files) {
+    mkdirSync(dirname(join(brick, file)), { recursive: true });
+    writeFileSync(join(brick, file), '');
+  }
+  return brick;
+}
+
+test('a share has the new commands, its part of the old ones, and all other files', async () => {
+  const commands = (...numbers: number[]) => numbers.map((n) => `cas/a b/command-${n}.json`);
+  const others = ['cas/a b/snapshot.json', 'cas/young/command-1.json', 'keys/1'];
+  const brick = brickWith([
+    ...commands(0, 1, 2, 61, 62, 900, 901, 1000),
+    ...others,
+    '.glusterfs/a',
+  ]);
+  const listed = await namesIn(brick, { share: 1 });
+  expect(listed.toSorted()).toEqual([...commands(1, 61, 901, 1000), ...others].toSorted());
+  expect(await namesIn(brick, { share: 0 })).toEqual(expect.arrayContaining(commands(0, 900)));
+  expect(await namesIn(brick, {})).toHaveLength(11);
+});
+
+test('a listing can be limited to some paths, of which one is missing', async () => {
+  const brick = brickWith(['-a', 'b/c', 'd']);
+  expect(await namesIn(brick, { only: ['-a', 'gone', 'b'] })).toEqual(['-a', 'b/c']);
+  expect(() => listBrick({ only: ['../etc'] }, brick)).toThrow('no file of the volume');
+});

@@ -8,15 +8,49 @@ import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing, runCommand, timeInName } from '@krillmanager/host';
 import { linkOf, recordsOf } from './brick-layout.ts';
 
+/** Which files a listing has. Without a field, all. */
+export interface ListingScope {
+  /** These files and directories. */
+  readonly only?: readonly string[];
+  /** Of each CA's old commands, those whose number leaves this remainder by `historyShares`. */
+  readonly share?: number;
+}
+
+/** So the daily comparison reads each command in this many days. */
+export const historyShares = 60;
+/** It reads this many of each CA's last commands every day. */
+const newCommands = 100;
+
+/** By their names alone, so that all bricks choose the same files. */
+const chooseShare = `match($0, /\\/command-[0-9]+[.]json$/) {
+  ca = substr($0, 1, RSTART); number = substr($0, RSTART + 9) + 0
+  if (number > last[ca]) last[ca] = number
+  if (number % ${historyShares} != share) { cas[NR] = ca; numbers[NR] = number; next }
+}
+{ print }
+END { for (at in cas) if (numbers[at] > last[cas[at]] - ${newCommands}) print cas[at] "command-" numbers[at] ".json" }`;
+
 /** A file may be replaced meanwhile, or its disk may fail. It then lacks a line. */
-const listFiles = `find . -path ./.glusterfs -prune -o -type f -print0 |
-  xargs -0r sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
+const listFiles = `share=$1; shift
+  find "$@" -path ./.glusterfs -prune -o -type f -print |
+  if [ -n "$share" ]; then awk -v share="$share" '${chooseShare}'; else cat; fi |
+  xargs -rd '\\n' sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
+
+function requireOnVolume(path: string): void {
+  if (normalize(`/${path}`) !== `/${path}` || path.startsWith('.glusterfs'))
+    throw new Error(`"${path}" is no file of the volume`);
+}
 
 /** The id and the hash of each file of this server's brick, as text for `parseListing`. */
-export function listBrick(brick: string = paths.brick): Readable {
+export function listBrick(
+  { only, share }: ListingScope = {},
+  brick: string = paths.brick,
+): Readable {
+  only?.forEach(requireOnVolume);
+  const starts = only?.map((path) => `./${path}`) ?? ['.'];
   return Readable.from(
     (async function* () {
-      const lister = spawn('nice', ['sh', '-c', listFiles], {
+      const lister = spawn('nice', ['sh', '-c', listFiles, 'sh', String(share ?? ''), ...starts], {
         cwd: brick,
         stdio: ['ignore', 'pipe', 'ignore'],
       });
@@ -54,13 +88,8 @@ export async function replaceFromOthers(
   { brick, volume }: { readonly brick: string; readonly volume: string } = paths,
 ): Promise<void> {
   const rightId = /^[\da-f]{32}(?= )/.exec(right)?.[0];
-  if (
-    rightId === undefined ||
-    normalize(`/${path}`) !== `/${path}` ||
-    path.startsWith('.glusterfs')
-  ) {
-    throw new Error(`"${path}" is no file of the volume`);
-  }
+  requireOnVolume(path);
+  if (rightId === undefined) throw new Error(`"${right}" is no file of the volume`);
   const found = await orWhenMissing(null, lstat(join(brick, path)));
   const otherNames = found?.isFile() ? await findOtherNames(brick, path) : [];
   if (found?.isFile()) {

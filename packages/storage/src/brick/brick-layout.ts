@@ -10,3 +10,7 @@ export const linkOf = (brick: string, gfid: string): string =>
 /** Lists files by their ids: those with an open write, or those that another brick lacks. */
 export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
   join(recordsOf(brick), 'indices', name);
+
+/** @param hex as getfattr prints an id */
+export const uuidOf = (hex: string): string =>
+  hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');

@@ -1,38 +1,76 @@
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import type { Ip, Listing } from '@krillmanager/core';
+import { type Ip, type Listing, minuteMs } from '@krillmanager/core';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
-import { listBrick, parseListing, replaceFromOthers } from '../brick/brick-files.ts';
+import type { Jobs } from '@krillmanager/tasks';
+import {
+  type ListingScope,
+  listBrick,
+  parseListing,
+  replaceFromOthers,
+} from '../brick/brick-files.ts';
 import { refusedFiles } from '../brick/failed-writes.ts';
+import { linkRestoredJob, unlinkRestoredJob } from '../jobs.ts';
 
-/** On the cluster port, for `krillmanager compare-copies` on another node. */
-export const brickRoutes: Readonly<Record<string, Route>> = {
-  '/brick-files': async (_query, to, gone) => {
+/** On the cluster port, for a comparison or a restore on another node. */
+export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
+  '/brick-files': async (query, to, gone) => {
+    const listing = listBrick({
+      ...(query.has('only') && { only: query.getAll('only') }),
+      ...(query.has('share') && { share: Number(query.get('share')) }),
+    });
     to.writeHead(200).flushHeaders();
-    await pipeline(listBrick(), to, { signal: gone });
+    await pipeline(listing, to, { signal: gone });
   },
   '/replace-brick-file': async (query, to) => {
     await replaceFromOthers(query.get('path') ?? '', query.get('right') ?? '');
     to.end();
   },
-};
+  '/link-restored': async (_query, to) =>
+    void to.end(JSON.stringify(await jobs.run(linkRestoredJob, undefined))),
+  '/unlink-restored': async (_query, to) => {
+    await jobs.run(unlinkRestoredJob, undefined);
+    to.end();
+  },
+});
 
-/** The bricks of all nodes, each read from its own disk. */
-export function clusterBricks(machine: AskingMachine) {
+/** For a million files. */
+const changeMs = 5 * minuteMs;
+
+/** The bricks of all nodes, each on its own disk. */
+export function clusterBricks(machine: AskingMachine & { readonly jobs: Jobs }) {
   const isHere = (node: Ip): boolean => machine.addresses().includes(node);
-  const ask = async (node: Ip, path: string) => {
-    const answer = await askNode(machine, node, path, 60_000);
+  const ask = async (node: Ip, path: string, answerMs = minuteMs) => {
+    const answer = await askNode(machine, node, path, answerMs);
     if (answer.statusCode === 200) return answer;
     throw new Error(`${node}: ${(await text(answer)) || `status ${answer.statusCode}`}`);
   };
   return {
-    list: async (node: Ip): Promise<Listing> =>
-      parseListing(isHere(node) ? listBrick() : await ask(node, '/brick-files')),
+    /** An agent of 1.1.0 ignores the scope. */
+    list: async (node: Ip, scope: ListingScope = {}): Promise<Listing> => {
+      const query = new URLSearchParams(
+        scope.only?.map((path): [string, string] => ['only', path]),
+      );
+      if (scope.share !== undefined) query.set('share', String(scope.share));
+      return parseListing(
+        isHere(node) ? listBrick(scope) : await ask(node, `/brick-files?${query}`),
+      );
+    },
     refused: refusedFiles,
     replaceFile: async (node: Ip, path: string, right: string): Promise<void> => {
       if (isHere(node)) return replaceFromOthers(path, right);
       (await ask(node, `/replace-brick-file?${new URLSearchParams({ path, right })}`)).resume();
     },
+    link: async (node: Ip): Promise<readonly string[]> =>
+      isHere(node)
+        ? machine.jobs.run(linkRestoredJob, undefined)
+        : JSON.parse(await text(await ask(node, '/link-restored', changeMs))),
+    unlink: async (node: Ip): Promise<void> => {
+      if (isHere(node)) return machine.jobs.run(unlinkRestoredJob, undefined);
+      (await ask(node, '/unlink-restored', changeMs)).resume();
+    },
   };
 }
+
+export type ClusterBricks = ReturnType<typeof clusterBricks>;

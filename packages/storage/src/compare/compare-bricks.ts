@@ -3,7 +3,8 @@ import type { ClusterSettings, Difference, HostFiles, Step } from '@krillmanager
 import { onVolume, repairOfBricks } from '@krillmanager/core';
 import { recallMembership } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
-import { type Comparison, recordComparison } from './comparison-record.ts';
+import { historyShares } from '../brick/brick-files.ts';
+import { type Comparison, readComparison, recordComparison } from './comparison-record.ts';
 import { type BrickPorts, examineBricks, type Repair } from './examine-bricks.ts';
 
 /** More are no single damage. The disk has to be replaced. */
@@ -30,11 +31,20 @@ export interface Compared {
  */
 export async function compareBricks(
   context: ComparisonContext,
-  { dryRun = false } = {},
+  { dryRun = false, daily = false } = {},
 ): Promise<Compared> {
   const { machine, say } = context;
   const { settings } = await recallMembership(machine.local);
-  const { files, found, repairs } = await examineBricks(machine, settings, say);
+  const last = await readComparison(machine.local).catch(() => null);
+  // A file that differed has to be read again, or its fault would end without a repair.
+  const isPartial = daily && !last?.awaitsHeal && !last?.differing?.length;
+  const share = last?.nextShare ?? 0;
+  const { files, found, repairs } = await examineBricks(
+    machine,
+    settings,
+    say,
+    isPartial ? share : undefined,
+  );
   const chosen = dryRun ? [] : repairs.slice(0, maxRepairs);
   if (chosen.length > 0) await repair(context, settings, chosen);
   const repaired = chosen.map(({ node, path }) => ({ node, path }));
@@ -42,6 +52,7 @@ export async function compareBricks(
   if (!dryRun) {
     await recordComparison(machine.local, {
       atMs: machine.clock.now(),
+      nextShare: isPartial ? (share + 1) % historyShares : 0,
       mended: repaired,
       differing: differing.map(({ path }) => path),
     });

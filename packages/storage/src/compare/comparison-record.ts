@@ -5,8 +5,10 @@ import { field, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/co
 export interface Comparison {
   /** Milliseconds since the epoch. */
   readonly atMs: number;
-  /** A brick was reverted. The next comparison follows its heal. */
+  /** A brick was reverted or seeded. The next comparison follows its heal. */
   readonly awaitsHeal?: true;
+  /** The share of the old history that the next daily comparison reads. */
+  readonly nextShare?: number;
   readonly mended?: readonly { readonly node: Ip; readonly path: string }[];
   /** Files for which no majority was found, or that could not be replaced. */
   readonly differing?: readonly string[];
@@ -14,6 +16,7 @@ export interface Comparison {
 
 const comparisonSchema = recordOf<Comparison>(() => ({
   atMs: field.number,
+  nextShare: field.number.optional(),
   mended: field.list({ node: field.text, path: field.text }).optional(),
   differing: field.texts.optional(),
 }));

@@ -1,11 +1,14 @@
 import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@krillmanager/core';
 import { findDifferences } from '@krillmanager/core';
-import { findHolders } from './agreed-files.ts';
-import type { clusterBricks } from './brick-routes.ts';
+import type { ListingScope } from '../brick/brick-files.ts';
+import { findHolders } from './find-holders.ts';
 import { findGfidMismatches, resolveSplitBrain } from './resolve-split-brain.ts';
 
 /** A change reaches all bricks within this time. */
 const settlesMs = 2000;
+
+/** The second look reads only the files that differ, if their names fit into a request. */
+const maxNamed = 50;
 
 type Listings = ReadonlyMap<Ip, Listing>;
 
@@ -22,7 +25,11 @@ export interface Repair {
 export interface BrickPorts {
   readonly agents: Agents;
   readonly clock: Clock;
-  readonly bricks: ReturnType<typeof clusterBricks>;
+  readonly bricks: {
+    readonly list: (node: Ip, scope: ListingScope) => Promise<Listing>;
+    /** Those of these files that the volume refuses to open. */
+    readonly refused: (paths: readonly string[]) => Promise<readonly string[]>;
+  };
 }
 
 interface Examined {
@@ -31,27 +38,40 @@ interface Examined {
   readonly repairs: readonly Repair[];
 }
 
-/** Reads each brick from its own disk, and finds the files that differ, with their repairs. */
+/**
+ * Reads each brick from its own disk, and finds the files that differ, with their repairs.
+ * @param share see `ListingScope`
+ */
 export async function examineBricks(
   { agents, bricks, clock }: BrickPorts,
   settings: ClusterSettings,
   say: (line: string) => void,
+  share?: number,
 ): Promise<Examined> {
-  const { holders, aheadOf } = await findHolders(agents, settings);
+  const { holders, aheadOf, isMixed } = await findHolders(agents, settings);
   const nodes = [...aheadOf.keys()];
-  const list = async (): Promise<Listings> =>
-    new Map(await Promise.all(nodes.map(async (ip) => [ip, await bricks.list(ip)] as const)));
+  const list = async (scope: ListingScope): Promise<Listings> =>
+    new Map(
+      await Promise.all(
+        nodes.map(async (ip) => [ip, await bricks.list(ip, isMixed ? {} : scope)] as const),
+      ),
+    );
   const withData = (all: Listings): Listings =>
     new Map([...all].filter(([ip]) => holders.includes(ip)));
   say(`Reading the bricks on ${nodes.join(', ')} …`);
-  const first = await list();
+  const scope = share === undefined ? {} : { share };
+  const first = await list(scope);
   const files = Math.max(...[...first.values()].map(({ size }) => size));
   const differences = (later: Listings) => findDifferences(withData(first), withData(later));
-  if (differences(first).length + findGfidMismatches(first, first).length === 0) {
-    return { files, found: [], repairs: [] };
-  }
+  const only = [
+    ...new Set([
+      ...differences(first).map(({ path }) => path),
+      ...findGfidMismatches(first, first),
+    ]),
+  ];
+  if (only.length === 0) return { files, found: [], repairs: [] };
   await clock.sleep(settlesMs);
-  const second = await list();
+  const second = await list(only.length > maxNamed ? scope : { only });
 
   // Two reverted bricks agree with each other, and must not outvote the one that heals them.
   const isNewest = (ip: Ip): boolean => (aheadOf.get(ip)?.length ?? 0) > nodes.length / 2;

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { dayMs, fault, hourMs, minuteMs, parseIp } from '@krillmanager/core';
 import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import { compareBricksJob } from '../job.ts';
+import { compareBricksJob } from '../jobs.ts';
 import { comparisonTasks } from './comparison.ts';
 
 function keeperOf(result = {}) {

@@ -13,7 +13,7 @@ import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAfter, hasSettings } from '@krillmanager/tasks';
 import type { Comparison } from '../compare/comparison-record.ts';
 import { readComparison, recordComparison } from '../compare/comparison-record.ts';
-import { compareBricksJob } from '../job.ts';
+import { compareBricksJob } from '../jobs.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** A damaged brick may cause these. They do not have to wait for the next day. */
@@ -48,8 +48,8 @@ export function comparisonTasks({
     last?.awaitsHeal === true &&
     (shared.storage.bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
 
-  const compare = async (): Promise<undefined> => {
-    await jobs.run(compareBricksJob, undefined);
+  const compare = async (daily: boolean): Promise<undefined> => {
+    await jobs.run(compareBricksJob, { daily });
     last = await readComparison(local);
   };
   // It fails while a brick is down, which is a fault of its own, or drained.
@@ -84,7 +84,7 @@ export function comparisonTasks({
       hasReplicas(view) && last !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
-    run: compare,
+    run: () => compare(true),
     explain,
   };
 
@@ -96,7 +96,7 @@ export function comparisonTasks({
     isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded,
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
-    run: compare,
+    run: () => compare(false),
     explain,
   };
   return [report, daily, forSymptom];

@@ -3,11 +3,13 @@ import type { TaskPorts } from '@krillmanager/tasks';
 import type { OwnBrick } from '../brick/own-brick.ts';
 import type { SynchronousDirectories } from '../brick/synchronous-directories.ts';
 import type { OwnStorageTls } from '../glusterd/storage-tls.ts';
+import type { BrickSeed } from '../seed/brick-seed.ts';
 
 export interface StorageTaskPorts extends TaskPorts {
   readonly pool: StoragePool;
   readonly glusterd: Glusterd;
   readonly brick: OwnBrick;
+  readonly brickSeed: BrickSeed;
   readonly storageTls: OwnStorageTls;
   readonly units: Units;
   readonly checkReverts: () => Promise<unknown>;

@@ -1,14 +1,7 @@
-import {
-  count,
-  type Fault,
-  fault,
-  healingNote,
-  type Ip,
-  membersOnly,
-  minuteMs,
-} from '@krillmanager/core';
+import { type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
+import { healProgress } from './heal-progress.ts';
 import type { StoragePorts } from './poll-storage.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { StorageTaskPorts } from './ports.ts';
@@ -28,17 +21,15 @@ const noWrites = (failure: string): Fault =>
     'see whether most bricks are up, and whether their disks have free space',
   );
 
-const healingText = (entries: number): string =>
-  `${healingNote}: ${count(entries, 'known file')} to go`;
-
 /** While there is a fault, the agent asks more often. */
 const faultyMs = storagePollMs / 6;
 
 /** Polls the state of the volume. */
 export function storageTasks(
-  ports: StoragePorts & Pick<StorageTaskPorts, 'isChosen' | 'shared' | 'say'>,
+  ports: StoragePorts & Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'shared' | 'say'>,
 ): readonly Task[] {
   const { isChosen, shared, say } = ports;
+  const healingText = healProgress(ports.monotonicMs);
   let isSettled = false;
   let wasUnwritten = false;
   let admitted: readonly string[] = [];

@@ -122,6 +122,10 @@ test.each(isFull ? replacements : replacements.slice(0, 2))(
     console.log(`init took ${tookMs} ms; ${requests} requests, ${added.length} ROAs`);
     expect(failures).toEqual([]);
     expect(requests).toBeGreaterThan(50);
+    await lab.sh(by, `test -d ${paths.brick}/.glusterfs/krillmanager-seed`);
+    expect(await lab.sh(by, 'journalctl -u krillmanager-agent -o cat')).toContain(
+      'seeding the brick',
+    );
     const status = await healed(on);
     expect(added).not.toEqual([]);
     const nodes = [on, beside, by].toSorted();

@@ -30,7 +30,7 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
     write: ({ event }: StepEvent) => void seen.add(`log ${event}`),
   });
   const { stdout } = await krillmanager(world, h1, 'compare-copies --json', {
-    replace: () => ({ bricks, openLog }),
+    replace: (own) => ({ bricks: { ...own.bricks, ...bricks }, openLog }),
   });
   return { result: JSON.parse(stdout), seen: [...seen] };
 }

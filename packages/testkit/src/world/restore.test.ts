@@ -128,7 +128,7 @@ test('Ctrl-C ends it while it waits for Krill', async () => {
       clock: { ...clock, now: () => clock.now(), sleep: async () => interrupt() },
     }),
   });
-  await expect(restore).rejects.toThrow(/^interrupted in step \d of 6/);
+  await expect(restore).rejects.toThrow(/^interrupted in step \d of 7/);
 });
 
 test('it can die anywhere', async () => {

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import type { CommandMachine } from '@krillmanager/cli';
 import { paths } from '@krillmanager/core';
-import { krillApi } from '@krillmanager/krill-api';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import { krillmanager } from './run-command.ts';
@@ -37,10 +36,7 @@ async function restore(option: string, { isFull = false } = {}) {
     mkdirSync(dirname(join(data, path)), { recursive: true });
     writeFileSync(join(data, path), JSON.stringify(content));
   }
-  const api = krillApi(() => Promise.reject(new Error('Krill is down')));
-  const replace = (): Partial<CommandMachine> => ({
-    roaSources: () => ({ api, data, served: data }),
-  });
+  const replace = (): Partial<CommandMachine> => ({ presentData: async () => data });
   const { file } = (await krillmanager(world, ip, `backup --json ${temporaryDirectory()}`)).json;
   const { local } = world.at(ip);
   if (isFull) jest.spyOn(local, 'write').mockRejectedValueOnce(new Error('disk full'));

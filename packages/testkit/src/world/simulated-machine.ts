@@ -73,6 +73,7 @@ export function simulatedMachine(
     facts: () => node.facts(),
     storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
+    brickSeed: node.brickSeed,
     served: node.served,
     brickState: async () => (await node.facts()).brick,
 
@@ -140,6 +141,8 @@ export function simulatedMachine(
     bricks: {
       list: async (other) => world.at(other).listBrick(),
       refused: async () => [],
+      link: refuse,
+      unlink: refuse,
       replaceFile: async (other, path) => void world.at(other).corruptFiles.delete(path),
     },
     auditCas: async () => ({ cas: [...world.krill.audited], keys: [], validatorMs: 0 }),
@@ -204,6 +207,7 @@ const notSimulated = {
   memoryOf: refuse,
   jobs: { run: refuse },
   roaSources: refuse,
+  presentData: refuse,
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

@@ -219,6 +219,17 @@ export class SimulatedNode {
     return volume === undefined ? null : this.#trees.of(volume);
   }
 
+  /** All simulated bricks share one tree, so a seed has nothing to copy. */
+  get brickSeed(): TaskPorts['brickSeed'] {
+    const note = (what: string) => async () => void this.log.push(what);
+    return {
+      pack: note('packed'),
+      unpack: note('unpacked'),
+      exists: async () => false,
+      discard: note('discarded'),
+    };
+  }
+
   /** Hashes would cost time, and only equality counts. */
   listBrick(): Listing {
     const names = [...(this.ownTree?.files.keys() ?? [])];
@@ -279,6 +290,7 @@ export class SimulatedNode {
           ...{ local, glusterd, brick, storageTls },
           clock: machine.host.clock,
           served: this.served,
+          brickSeed: this.brickSeed,
           shared: this.#shared,
           status: () => this.status(),
           release: () => installation.present.release,

@@ -27,6 +27,7 @@ export interface TaskHost {
     | 'installationOf'
     | 'diskFacts'
     | 'served'
+    | 'brickSeed'
     | 'jobs'
   >;
   /** The agent's log. */

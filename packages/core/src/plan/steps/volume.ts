@@ -8,6 +8,7 @@ import { readableToAll } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-pool.ts';
 import type { Handlers, StepContext } from '../step.ts';
+import { seedBrick } from './seed-brick.ts';
 
 export type VolumeStep = Readonly<
   | { kind: 'brick.repair'; node: Ip; path: string; right: string }
@@ -86,6 +87,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     ask: () => ({ title: 'Filling empty bricks', word: 'fill copies' }),
     apply: async ({ volume, brick }, context) => {
       const { pool } = context.ports;
+      await seedBrick({ volume, lost: brick, brick }, context);
       await pool.resetBrick(volume, brick).catch(async (error: unknown) => {
         // glusterd finishes the command of a killed run. So the copy may have started meanwhile.
         const online = await pool.onlineBricks(volume).catch(() => []);
@@ -98,6 +100,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     describe: ({ volume, lost, brick }) =>
       `create a brick of volume ${volume} on ${formatBrick(brick)} instead of the lost one on ${formatBrick(lost)}`,
     apply: async ({ volume, lost, brick }, context) => {
+      await seedBrick({ volume, lost, brick }, context);
       await context.ports.pool.replaceBrick(volume, lost, brick);
       await allRun(volume, [brick], context);
     },
@@ -199,7 +202,7 @@ async function allWhole(
   bricks: number,
   { ports: { pool, clock }, progress }: StepContext,
 ): Promise<void> {
-  // Years of history take hours. Krill's writes make the count flicker, so only a new one is progress.
+  // Without a seed, years of history take hours. Krill's writes make the count flicker, so only a new one is progress.
   const counts = new Set<number>();
   const whole = async (): Promise<boolean> => {
     const online = (await pool.onlineBricks(volume)).length;

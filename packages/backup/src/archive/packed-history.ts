@@ -1,0 +1,112 @@
+import { hash } from 'node:crypto';
+import { readFileSync, statSync, unlinkSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { onVolume } from '@krillmanager/core';
+import { hashFile, orWhenMissing, writeArchivePart } from '@krillmanager/host';
+import { listOldHistory } from '@krillmanager/krill-data';
+import { volumePart } from './backup-list.ts';
+
+/** Fewer commands are packed with each backup. More would make the deletion of one CA expensive. */
+const commandsInPart = { least: 1000, most: 10_000 };
+
+/** The record `HASH.json` of the part `HASH.tgz`. The hash is that of the record. */
+interface PartRecord {
+  readonly sha256: string;
+  /** The path below Krill's data, what identifies that file in the brick, and its SHA-256. */
+  readonly files: readonly (readonly [path: string, mark: string, sha256: string])[];
+}
+
+const inArchive = (path: string): string => `${volumePart}/${onVolume.krillData}/${path}`;
+
+/**
+ * A stored command never changes. So old commands are read, checked and compressed once, and each later
+ * backup takes these parts as they are. The cache may be deleted at any time.
+ * @param data Krill's data in this server's brick
+ */
+export async function openPackedHistory(cache: string, data: string) {
+  const parts = new Map<string, PartRecord>();
+  const packed = new Set<string>();
+  const add = (name: string, record: PartRecord): void => {
+    parts.set(name, record);
+    for (const [path] of record.files) packed.add(path);
+  };
+  const markOf = (path: string): string => {
+    const found = statSync(`${data}/${path}`, { throwIfNoEntry: false });
+    return `${found?.ino} ${found?.size} ${found?.mtimeMs}`;
+  };
+  const isCurrent = ({ files }: PartRecord): boolean =>
+    files.every(([path, mark]) => markOf(path) === mark);
+  const partFile = (name: string): string => join(cache, `${name}.tgz`);
+
+  const names = await orWhenMissing([], readdir(cache));
+  for (const name of names.flatMap((each) => /^(\w{64})\.json$/.exec(each)?.[1] ?? [])) {
+    const record = await readPart(cache, name);
+    // Two backups at the same time may have packed the same commands.
+    if (record && isCurrent(record) && !record.files.some(([path]) => packed.has(path)))
+      add(name, record);
+  }
+  for (const name of names) {
+    if (!parts.has(name.replace(/\..*/, ''))) await rm(join(cache, name), { force: true });
+  }
+
+  const pack = async (content: string, paths: readonly string[]): Promise<void> => {
+    const files = paths.flatMap((path): PartRecord['files'] => {
+      const [mark, copy] = [markOf(path), readFileSync(join(content, inArchive(path)))];
+      // A restore may have replaced the data since the copy.
+      return copy.equals(readFileSync(join(data, path)))
+        ? [[path, mark, hash('sha256', copy)]]
+        : [];
+    });
+    const part = join(cache, `${process.pid}.new`);
+    await mkdir(cache, { recursive: true, mode: 0o700 });
+    await writeArchivePart(
+      part,
+      content,
+      files.map(([path]) => inArchive(path)),
+    );
+    const record = { sha256: await hashFile(part), files };
+    const text = JSON.stringify(record);
+    const name = hash('sha256', text);
+    await rename(part, partFile(name));
+    await writeFile(join(cache, `${name}.json`), text, { mode: 0o600 });
+    add(name, record);
+    for (const [path] of files) unlinkSync(join(content, inArchive(path)));
+  };
+
+  return {
+    /** Paths below Krill's data. The export leaves them out. */
+    packed: packed as ReadonlySet<string>,
+    /**
+     * Moves more old commands from the checked content of a backup to the cache.
+     * @returns the parts, and the SHA-256 of their files by their paths in the archive
+     * @throws Error if the packed commands are not those of this content
+     */
+    complete: async (content: string) => {
+      if (![...parts.values()].every(isCurrent))
+        throw new Error("Krill's history has changed meanwhile");
+      const old = await listOldHistory(join(content, inArchive('')));
+      for (let at = 0; old.length - at >= commandsInPart.least; at += commandsInPart.most)
+        await pack(content, old.slice(at, at + commandsInPart.most));
+      const files = [...parts.values()].flatMap((part) => part.files);
+      return {
+        parts: [...parts.keys()].map(partFile),
+        hashes: Object.fromEntries(files.map(([path, , sha256]) => [inArchive(path), sha256])),
+      };
+    },
+  };
+}
+
+export type PackedHistory = Awaited<ReturnType<typeof openPackedHistory>>;
+
+/** Null if one of its two files is missing or corrupt. */
+async function readPart(cache: string, name: string): Promise<PartRecord | null> {
+  try {
+    const text = await readFile(join(cache, `${name}.json`), 'utf8');
+    if (hash('sha256', text) !== name) return null;
+    const record = JSON.parse(text) as PartRecord;
+    return record.sha256 === (await hashFile(join(cache, `${name}.tgz`))) ? record : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,27 @@
+import type { Ip } from '../model/ip.ts';
+import { field, recordOf } from './record-schema.ts';
+
+/** `init` lets one agent pack Krill's files from its brick, and another unpack them (docs/adr/0038). */
+export interface SeedOrder {
+  readonly id: string;
+  readonly from: Ip;
+  readonly to: Ip;
+}
+
+/** How far one of the two agents is. */
+export interface SeedProgress {
+  readonly id: string;
+  readonly state: 'working' | 'done' | 'failed';
+  readonly why?: string;
+}
+
+export const seedOrderSchema = recordOf<SeedOrder>(() => ({
+  id: field.text,
+  from: field.text,
+  to: field.text,
+}));
+
+export const seedProgressSchema = recordOf<SeedProgress>(() => ({
+  id: field.text,
+  state: field.text,
+}));

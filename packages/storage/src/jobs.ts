@@ -1,0 +1,36 @@
+import { hourMs } from '@krillmanager/core';
+import type { Job, JobContext } from '@krillmanager/tasks';
+import type { Compared, ComparisonContext } from './compare/compare-bricks.ts';
+import type { BrickSeed } from './seed/brick-seed.ts';
+
+/** `daily`: of the old commands of Krill's history, it reads only this day's share. */
+export const compareBricksJob: Job<{ readonly daily: boolean }, Compared, ComparisonContext> = {
+  name: 'compare-bricks',
+  deadlineMs: hourMs,
+  isBackground: true,
+  run: async (input, context) =>
+    (await import('./compare/compare-bricks.ts')).compareBricks(context, input),
+};
+
+export const unpackSeedJob: Job<
+  { readonly id: string },
+  void,
+  JobContext<{ readonly brickSeed: BrickSeed }>
+> = {
+  name: 'unpack-seed',
+  deadlineMs: hourMs,
+  run: ({ id }, { machine }) => machine.brickSeed.unpack(id),
+};
+
+/** @returns the paths that it has left out */
+export const linkRestoredJob: Job<undefined, readonly string[], unknown> = {
+  name: 'link-restored',
+  deadlineMs: hourMs,
+  run: async () => (await import('./restore/link-in-brick.ts')).linkInBrick(),
+};
+
+export const unlinkRestoredJob: Job<undefined, void, unknown> = {
+  name: 'unlink-restored',
+  deadlineMs: hourMs,
+  run: async () => (await import('./restore/link-in-brick.ts')).unlinkInBrick(),
+};

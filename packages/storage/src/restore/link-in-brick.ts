@@ -1,0 +1,48 @@
+import { linkSync, lstatSync, readFileSync, rmSync } from 'node:fs';
+import { join, normalize } from 'node:path';
+import { krillUid, onVolume, paths } from '@krillmanager/core';
+import { syncFileSystem } from '@krillmanager/host';
+import { linkOf, uuidOf } from '../brick/brick-layout.ts';
+import { readGfids } from '../brick/read-gfids.ts';
+
+interface Places {
+  readonly brick: string;
+  readonly volume: string;
+}
+
+/**
+ * Gives files of Krill's data a second name in the restored data, in this node's brick. Through the
+ * volume, each link costs several round trips. All bricks get the same links, so GlusterFS has nothing
+ * to heal (docs/adr/0038). It blocks the process.
+ * @returns the paths of `onVolume.restoreLinks` that it has left out
+ */
+export async function linkInBrick(
+  { brick, volume }: Places = paths,
+  uid: number = krillUid,
+): Promise<readonly string[]> {
+  const left: string[] = [];
+  for (const line of readFileSync(join(volume, onVolume.restoreLinks), 'utf8').split('\n')) {
+    const [, id = '', path = ''] = /^([\da-f]{32}) (.+)$/.exec(line) ?? [];
+    if (id === '' || normalize(`/${path}`) !== `/${path}`) throw new Error(`"${line}" is no link`);
+    // By its id, because Krill may have put another file in its place.
+    const file = linkOf(brick, uuidOf(id));
+    const found = lstatSync(file, { throwIfNoEntry: false });
+    if (found?.isFile() && found.uid === uid && (found.mode & 0o777) === 0o600)
+      linkSync(file, join(brick, onVolume.krillRestored, path));
+    else left.push(path);
+  }
+  await syncFileSystem(brick);
+  return left;
+}
+
+/** Removes all files of the restored data from this brick. After a failure, the bricks may have different ones. */
+export async function unlinkInBrick({ brick }: Pick<Places, 'brick'> = paths): Promise<void> {
+  if (!lstatSync(join(brick, onVolume.krillRestored), { throwIfNoEntry: false })) return;
+  for (const [path, id] of await readGfids(brick, onVolume.krillRestored)) {
+    const found = lstatSync(join(brick, path));
+    if (!found.isFile()) continue;
+    rmSync(join(brick, path));
+    // The other name is that of its id.
+    if (found.nlink === 2) rmSync(linkOf(brick, id), { force: true });
+  }
+}

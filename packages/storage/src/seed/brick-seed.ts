@@ -1,0 +1,101 @@
+import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
+import { hourMs, onVolume, paths } from '@krillmanager/core';
+import { brickState, orWhenMissing, runTar, seedMark, syncFileSystem } from '@krillmanager/host';
+import { linkOf, recordsOf } from '../brick/brick-layout.ts';
+import { readGfids } from '../brick/read-gfids.ts';
+
+/** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
+const attributes = ['--xattrs', '--xattrs-include=trusted.g*', '--numeric-owner'];
+const rootId = '00000000-0000-0000-0000-000000000001';
+
+/** Fills a brick that is not part of the volume yet with Krill's files from another one (docs/adr/0038). */
+export function brickSeed({
+  brick,
+  volume,
+}: {
+  readonly brick: string;
+  readonly volume: string;
+} = paths) {
+  const records = recordsOf(brick);
+  /** It has the form of a brick, so that its content only has to be renamed. */
+  const staged = join(records, seedMark);
+  const archiveOf = (id: string): string => join(volume, onVolume.seed, `${basename(id)}.tgz`);
+  /** The brick's process makes this directory when it starts. */
+  const hasJoined = (): boolean => existsSync(join(records, 'indices'));
+
+  const clear = async (): Promise<void> => {
+    await rm(join(brick, onVolume.krill), { recursive: true, force: true });
+    // The mark goes last, so an interrupted run is repeated.
+    for (const name of await orWhenMissing([], readdir(records)))
+      if (name !== seedMark) await rm(join(records, name), { recursive: true });
+    await rm(staged, { recursive: true, force: true });
+  };
+
+  return {
+    pack: async (id: string): Promise<void> => {
+      const create = ['--create', `--file=${archiveOf(id)}`, '--use-compress-program=gzip -1'];
+      // Exit code 1: Krill has changed a file meanwhile. The heal brings that one.
+      const options = { accept: [1], deadlineMs: hourMs };
+      await runTar([...create, ...attributes, `--directory=${brick}`, onVolume.krill], options);
+    },
+
+    /** It blocks the process. @throws Error if the brick has data, or has joined meanwhile */
+    unpack: async (id: string): Promise<void> => {
+      if (!['absent', 'empty'].includes(await brickState(brick)))
+        throw new Error(`${brick} is not empty`);
+      await clear();
+      await mkdir(staged, { recursive: true });
+      await runTar([
+        '--extract',
+        `--file=${archiveOf(id)}`,
+        ...attributes,
+        `--directory=${staged}`,
+      ]);
+      await linkIds(staged);
+      await syncFileSystem(staged);
+      if (hasJoined()) throw new Error('the brick has joined the volume meanwhile');
+      for (const name of await readdir(recordsOf(staged)))
+        await rename(join(recordsOf(staged), name), join(records, name));
+      await rename(join(staged, onVolume.krill), join(brick, onVolume.krill));
+      await syncFileSystem(brick);
+    },
+
+    exists: async (): Promise<boolean> => existsSync(staged),
+
+    /** A seed that no `init` has used becomes outdated. Of a used one, only the mark is left. */
+    discard: (): Promise<void> => (hasJoined() ? rm(staged, { recursive: true }) : clear()),
+  };
+}
+
+export type BrickSeed = ReturnType<typeof brickSeed>;
+
+/**
+ * Gives each entry its second name, by its id. The archive cannot bring these: if the source reuses an
+ * inode while tar runs, tar would give a new id the content of a deleted file.
+ */
+async function linkIds(top: string): Promise<void> {
+  const ids = await readGfids(top, onVolume.krill);
+  const made = new Set<string>();
+  const link = (path: string, isDirectory: boolean, parent: string): void => {
+    const [entry, id] = [join(top, path), ids.get(path)];
+    // It was being made, and had no id yet.
+    if (id === undefined) {
+      rmSync(entry, { recursive: true });
+      return;
+    }
+    const handle = linkOf(top, id);
+    if (!made.has(dirname(handle))) mkdirSync(dirname(handle), { recursive: true, mode: 0o700 });
+    made.add(dirname(handle));
+    if (isDirectory) {
+      symlinkSync(
+        join('../..', relative(recordsOf(top), linkOf(top, parent)), basename(path)),
+        handle,
+      );
+      for (const each of readdirSync(entry, { withFileTypes: true }))
+        link(join(path, each.name), each.isDirectory(), id);
+    } else if (!existsSync(handle)) linkSync(entry, handle);
+  };
+  link(onVolume.krill, true, rootId);
+}

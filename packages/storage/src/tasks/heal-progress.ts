@@ -1,0 +1,21 @@
+import { count, durationText, healingNote, minuteMs } from '@krillmanager/core';
+
+/** The pace is that of this time. */
+const windowMs = 5 * minuteMs;
+/** Krill's own writes change the count by a few files. */
+const leastHealed = 20;
+
+/** @returns gets the files that a brick is known to lack, and gives the note for `status` */
+export function healProgress(monotonicMs: () => number): (files: number) => string {
+  let samples: readonly { readonly files: number; readonly atMs: number }[] = [];
+  return (files) => {
+    const atMs = monotonicMs();
+    samples = [...samples.filter((each) => atMs - each.atMs <= windowMs), { files, atMs }];
+    // The count rises while the heal finds more files, so the pace is taken from the peak.
+    const peak = samples.reduce((most, each) => (each.files >= most.files ? each : most));
+    const healed = peak.files - files;
+    const left =
+      healed < leastHealed ? '' : `, about ${durationText((files * (atMs - peak.atMs)) / healed)}`;
+    return `${healingNote}: ${count(files, 'known file')} to go${left}`;
+  };
+}
