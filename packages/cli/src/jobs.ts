@@ -1,7 +1,7 @@
 import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
-import { backupJob } from '@krillmanager/backup/job';
+import { backupJob } from '@krillmanager/backup/jobs';
 import { messageOf, UserError, usageError } from '@krillmanager/core';
-import { uploadLogsJob } from '@krillmanager/logs/job';
+import { uploadLogsJob } from '@krillmanager/logs/jobs';
 import {
   compareBricksJob,
   linkRestoredJob,

@@ -38,6 +38,7 @@ export const patienceMs = {
   heal: 900_000,
   // An agent may learn only after 30 s that a brick is down, and a new one has to mount the volume.
   seedBegun: 90_000,
+  seeded: 3_600_000,
 } as const;
 
 /** Lifetimes of certificates from the cluster's own authority, in days. */

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { minuteMs, usualSettings } from '@krillmanager/core';
 import { problemIn } from '../../tasks/src/testing/problem-in.ts';
 import { jobDoes, tryTasks } from '../../tasks/src/testing/try-tasks.ts';
-import { uploadLogsJob } from './job.ts';
+import { uploadLogsJob } from './jobs.ts';
 import { copyLogs } from './tasks.ts';
 
 test('logs are copied every 9 minutes, and an hour without a copy is a problem', async () => {

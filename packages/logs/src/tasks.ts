@@ -1,7 +1,7 @@
 import { allRoles, dayMs, hourMs, minuteMs, paths } from '@krillmanager/core';
 import type { NodeView, Task, TaskPorts } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
-import { uploadLogsJob } from './job.ts';
+import { uploadLogsJob } from './jobs.ts';
 import type { logRotation } from './log-rotation.ts';
 import type { RequestCounts } from './request-counts.ts';
 

@@ -10,7 +10,7 @@ import { keepHealing } from '@krillmanager/storage/tasks/healing';
 import { syncKrillWrites } from '@krillmanager/storage/tasks/krill-writes';
 import { prepareGluster, prepareStorage } from '@krillmanager/storage/tasks/prepare-storage';
 import { revertTasks } from '@krillmanager/storage/tasks/reverts';
-import { seedTasks } from '@krillmanager/storage/tasks/seed';
+import { seedBrick } from '@krillmanager/storage/tasks/seed';
 import { watchSplitBrain } from '@krillmanager/storage/tasks/split-brain';
 import { storageTasks } from '@krillmanager/storage/tasks/storage';
 import type { Task } from '@krillmanager/tasks';
@@ -57,7 +57,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   storageTasks,
   restartGlusterd,
   keepHealing,
-  seedTasks,
+  seedBrick,
   watchSplitBrain,
   revertTasks,
   comparisonTasks,

@@ -54,6 +54,12 @@ test('a command that a restore has replaced is packed again', async () => {
   expect([await backUp(), await backUp()]).toEqual([0, 1069]);
 });
 
+test('commands after an older snapshot are read again', async () => {
+  const { backUp, put } = await backedUpOnce();
+  put('krill/data/cas/a/snapshot.json', { version: 500 });
+  expect(await backUp()).toBe(0);
+});
+
 test.each(['.tgz', '.json'])(
   'a corrupt %s of the cache does not reach a backup',
   async (ending) => {

@@ -40,10 +40,16 @@ export async function openPackedHistory(cache: string, data: string) {
   const partFile = (name: string): string => join(cache, `${name}.tgz`);
 
   const names = await orWhenMissing([], readdir(cache));
+  // After a restore, a CA's snapshot may be older again. A check then reads the commands after it.
+  const old = new Set(names.length === 0 ? [] : await listOldHistory(data));
   for (const name of names.flatMap((each) => /^(\w{64})\.json$/.exec(each)?.[1] ?? [])) {
     const record = await readPart(cache, name);
     // Two backups at the same time may have packed the same commands.
-    if (record && isCurrent(record) && !record.files.some(([path]) => packed.has(path)))
+    if (
+      record &&
+      isCurrent(record) &&
+      record.files.every(([path]) => old.has(path) && !packed.has(path))
+    )
       add(name, record);
   }
   for (const name of names) {
@@ -85,9 +91,9 @@ export async function openPackedHistory(cache: string, data: string) {
     complete: async (content: string) => {
       if (![...parts.values()].every(isCurrent))
         throw new Error("Krill's history has changed meanwhile");
-      const old = await listOldHistory(join(content, inArchive('')));
-      for (let at = 0; old.length - at >= commandsInPart.least; at += commandsInPart.most)
-        await pack(content, old.slice(at, at + commandsInPart.most));
+      const more = await listOldHistory(join(content, inArchive('')));
+      for (let at = 0; more.length - at >= commandsInPart.least; at += commandsInPart.most)
+        await pack(content, more.slice(at, at + commandsInPart.most));
       const files = [...parts.values()].flatMap((part) => part.files);
       return {
         parts: [...parts.keys()].map(partFile),

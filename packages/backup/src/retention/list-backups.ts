@@ -8,7 +8,7 @@ export interface MadeBackup {
   readonly at: string;
 }
 
-const named = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
+export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
 
 /**
  * The archives in a directory, the oldest first, with the times in their names. One from a clock that
@@ -19,7 +19,7 @@ export async function backupsIn(
   directory: string,
 ): Promise<readonly MadeBackup[]> {
   return (await local.list(directory)).flatMap((name) => {
-    const [, year, month, day, hour, minute, second] = named.exec(name) ?? [];
+    const [, year, month, day, hour, minute, second] = backupNames.exec(name) ?? [];
     if (year === undefined) return [];
     const at = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
     return Date.parse(at) > clock.now() + hourMs ? [] : [{ name, at }];

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
 import { below, isEncrypted, rclone } from '@krillmanager/host';
+import { backupNames } from './list-backups.ts';
 
 type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
   readonly remote: string;
@@ -47,7 +48,7 @@ async function deleteOldest(
   const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
   const oldest = listed
     .split('\n')
-    .filter((name) => /^backup-\d{8}-\d{6}\.tgz$/.test(name) && name <= newest)
+    .filter((name) => backupNames.test(name) && name <= newest)
     .toSorted()
     .slice(0, -keepRemote)
     .filter((name) => !kept.includes(name));

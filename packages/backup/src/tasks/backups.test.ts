@@ -7,7 +7,7 @@ import { hostFiles } from '@krillmanager/host';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
 import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { backupJob } from '../job.ts';
+import { backupJob } from '../jobs.ts';
 import { backupTasks } from './backups.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));

@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { fault, hourMs, membersOnly, messageOf, minuteMs, paths, until } from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
-import { backupJob } from '../job.ts';
-import { keepBackup, keptBackups } from '../retention/kept-backup.ts';
+import { backupJob } from '../jobs.ts';
+import { keepBackup } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
 import { backupsIn, isOlder } from '../retention/list-backups.ts';
+import { deleteOldBackups } from '../retention/rotate.ts';
 import { copyOffSite } from './off-site.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
@@ -30,7 +31,7 @@ type BackupPorts = Pick<
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
 export function backupTasks(ports: BackupPorts): readonly Task[] {
-  const { local, clock, monotonicMs, shared, say } = ports;
+  const { clock, monotonicMs, shared, say } = ports;
   const startedAtMs = monotonicMs();
   const upMs = (): number => monotonicMs() - startedAtMs;
   /** Null until they are listed. */
@@ -89,16 +90,12 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     doneAtMs,
     retryMs: backOff(minuteMs, restMs),
     run: async (view) => {
-      const { directory, keep } = settingsOf(view).backup;
+      const { directory } = settingsOf(view).backup;
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
-      const all = await backupsIn(ports, directory);
-      await keepIfGood(all.at(-1));
-      const kept = await keptBackups(ports, settingsOf(view));
-      for (const { name } of all.slice(0, -keep)) {
-        if (!kept.includes(name)) await local.remove(join(directory, name));
-      }
+      await keepIfGood((await backupsIn(ports, directory)).at(-1));
+      await deleteOldBackups(ports, settingsOf(view));
       made = await backupsIn(ports, directory);
       say(`backup made in ${directory}`);
     },

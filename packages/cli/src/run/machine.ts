@@ -5,7 +5,7 @@ import type { Machine } from '@krillmanager/agent/machine/machine';
 import { collectFacts, openMachine } from '@krillmanager/agent/machine/machine';
 import { auditAdapters } from '@krillmanager/audit/here/adapters';
 import { backupAdapters } from '@krillmanager/backup/adapters';
-import { backupJob } from '@krillmanager/backup/job';
+import { backupJob } from '@krillmanager/backup/jobs';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,

@@ -29,6 +29,8 @@ export interface NodeFacts {
   readonly leaving?: true;
   /** `broken`: the directory cannot be read, e.g. because the disk fails. */
   readonly brick: 'absent' | 'empty' | 'used' | 'foreign' | 'broken';
+  /** The brick counts as empty, but has a seed that has not joined the volume. */
+  readonly hasSeed?: true;
   /** The file systems that the product writes to, each once. */
   readonly disks: readonly DiskFacts[];
   readonly memoryBytes: number;

@@ -6,12 +6,15 @@ export interface SeedOrder {
   readonly id: string;
   readonly from: Ip;
   readonly to: Ip;
+  /** The node of the brick that is replaced. */
+  readonly lost: Ip;
 }
 
 /** How far one of the two agents is. */
 export interface SeedProgress {
   readonly id: string;
-  readonly state: 'working' | 'done' | 'failed';
+  /** The source is `done` once it has checked, after the unpacking, that the heal will add all later changes. */
+  readonly state: 'working' | 'packed' | 'done' | 'failed';
   readonly why?: string;
 }
 
@@ -19,6 +22,7 @@ export const seedOrderSchema = recordOf<SeedOrder>(() => ({
   id: field.text,
   from: field.text,
   to: field.text,
+  lost: field.text,
 }));
 
 export const seedProgressSchema = recordOf<SeedProgress>(() => ({

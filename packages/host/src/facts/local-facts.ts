@@ -32,6 +32,7 @@ export async function collectLocalFacts(options: LocalFactsOptions) {
     ...(machineId !== undefined && { machineId }),
     clockMs: Date.now(),
     brick: await brickState(brick),
+    ...(hasSeed(brick) && { hasSeed: true as const }),
     disks: await diskFacts([state, brick]),
     memoryBytes: totalmem(),
     named: await names.named(),
@@ -96,14 +97,16 @@ export const seedMark = 'krillmanager-seed';
 /** Every new file system has this directory, so it is not data. */
 const noData = new Set(['lost+found']);
 
+/** A seed is data only once the brick's process has run, which makes its indexes. */
+const hasSeed = (brick: string): boolean =>
+  existsSync(join(brick, brickMark, seedMark)) && !existsSync(join(brick, brickMark, 'indices'));
+
 export async function brickState(path: string): Promise<NodeFacts['brick']> {
   try {
     const names = (await readdir(path)).filter((name) => !noData.has(name));
     const data = names.filter((name) => name !== brickMark);
     if (names.length === 0) return 'empty';
-    // A seed counts only once the brick's process has run, which makes its indexes.
-    const has = (name: string): boolean => existsSync(join(path, brickMark, name));
-    if (has(seedMark) && !has('indices')) return 'empty';
+    if (hasSeed(path)) return 'empty';
     // A refused copy, or one of an interrupted run, contains only the records.
     if (data.length === 0) return (await knowsFiles(join(path, brickMark))) ? 'used' : 'empty';
     return data.length < names.length ? 'used' : 'foreign';

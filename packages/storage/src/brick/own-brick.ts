@@ -96,7 +96,7 @@ export async function lastUnhealedFiles(brick: string): Promise<readonly string[
 }
 
 /** Each attribute counts the changes of one file that one other brick lacks. */
-async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
+export async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
   if (files.length === 0) return new Set();
   const read = [
     'getfattr',

@@ -29,8 +29,12 @@ export function sharedFiles({ local, files, agents, bricks }: Ports): SharedFile
       );
     },
     link: async (wanted) => {
+      const { aheadOf } = await holders();
+      // A heal would delete the names that one brick has a moment before the others.
+      if ([...aheadOf.values()].some((behind) => behind?.length !== 0))
+        throw new Error('a brick is healing');
       // An arbiter has the names, too.
-      const nodes = [...(await holders()).aheadOf.keys()];
+      const nodes = [...aheadOf.keys()];
       const lines = [...wanted].map(([path, entry]) => `${entry.split(' ')[0]} ${path}`);
       await files.write(onVolume.restoreLinks, lines.join('\n'), rootOnly);
       const linking = nodes.map(bricks.link);

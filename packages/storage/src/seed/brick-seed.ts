@@ -1,9 +1,18 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
+import type { Ip } from '@krillmanager/core';
 import { hourMs, onVolume, paths } from '@krillmanager/core';
-import { brickState, orWhenMissing, runTar, seedMark, syncFileSystem } from '@krillmanager/host';
+import {
+  brickState,
+  orWhenMissing,
+  runCommand,
+  runTar,
+  seedMark,
+  syncFileSystem,
+} from '@krillmanager/host';
 import { linkOf, recordsOf } from '../brick/brick-layout.ts';
+import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
 
 /** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
@@ -34,11 +43,26 @@ export function brickSeed({
   };
 
   return {
+    /** Whether this brick has recorded that the brick of that node lacks a change of this file. */
+    isMarked: async (file: string, node: Ip): Promise<boolean> =>
+      (await markedBricks([join(brick, file)])).has((await readBrickIds()).get(node) ?? ''),
+
+    /** @throws Error if the archive might fill the volume, which Krill needs meanwhile */
     pack: async (id: string): Promise<void> => {
-      const create = ['--create', `--file=${archiveOf(id)}`, '--use-compress-program=gzip -1'];
-      // Exit code 1: Krill has changed a file meanwhile. The heal brings that one.
+      // Exit code 1, of both programs: Krill has changed a file meanwhile. The heal brings that one.
       const options = { accept: [1], deadlineMs: hourMs };
-      await runTar([...create, ...attributes, `--directory=${brick}`, onVolume.krill], options);
+      const { stdout } = await runCommand(['du', '-sk', join(brick, onVolume.krill)], options);
+      const { bavail, bsize } = await statfs(brick);
+      if (1024 * Number.parseInt(stdout, 10) > bavail * bsize)
+        throw new Error('the volume has too little free space');
+      const create = ['--create', `--file=${archiveOf(id)}`, '--use-compress-program=gzip -1'];
+      await runTar(
+        [...create, ...attributes, `--directory=${brick}`, onVolume.krill],
+        options,
+      ).catch(async (error: unknown) => {
+        await runCommand(['rm', '-f', archiveOf(id)]);
+        throw error;
+      });
     },
 
     /** It blocks the process. @throws Error if the brick has data, or has joined meanwhile */
@@ -47,14 +71,19 @@ export function brickSeed({
         throw new Error(`${brick} is not empty`);
       await clear();
       await mkdir(staged, { recursive: true });
-      await runTar([
-        '--extract',
-        `--file=${archiveOf(id)}`,
-        ...attributes,
-        `--directory=${staged}`,
-      ]);
-      await linkIds(staged);
-      await syncFileSystem(staged);
+      try {
+        await runTar([
+          '--extract',
+          `--file=${archiveOf(id)}`,
+          ...attributes,
+          `--directory=${staged}`,
+        ]);
+        await linkIds(staged);
+        await syncFileSystem(staged);
+      } catch (error) {
+        await rm(staged, { recursive: true });
+        throw error;
+      }
       if (hasJoined()) throw new Error('the brick has joined the volume meanwhile');
       for (const name of await readdir(recordsOf(staged)))
         await rename(join(recordsOf(staged), name), join(records, name));

@@ -32,3 +32,15 @@ test('if seeding fails, init says why, and GlusterFS fills the brick', async () 
   expect(done.flat()).toEqual([]);
   expect(stderr).toContain(`is not seeded, so its heal takes longer: ${h1}: no space left`);
 });
+
+test('a seed is refused if the former brick has been healed meanwhile', async () => {
+  const world = await formedWorld(3);
+  const [source, target] = [world.at(h1), world.at(h3)];
+  const isSeeded = (): boolean => target.log.includes('unpacked');
+  const isMarked = async () => !isSeeded();
+  jest.spyOn(source, 'brickSeed', 'get').mockReturnValue({ ...source.brickSeed, isMarked });
+  source.endAgent();
+  const facts = target.facts.bind(target);
+  target.facts = async () => ({ ...(await facts()), ...(isSeeded() && { hasSeed: true }) });
+  await expect(replaceThird(world)).rejects.toThrow('has a seed that cannot be used');
+});

@@ -223,6 +223,7 @@ export class SimulatedNode {
   get brickSeed(): TaskPorts['brickSeed'] {
     const note = (what: string) => async () => void this.log.push(what);
     return {
+      isMarked: async () => true,
       pack: note('packed'),
       unpack: note('unpacked'),
       exists: async () => false,

@@ -3,7 +3,7 @@ import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
-import { onVolume } from '../../paths.ts';
+import { onVolume, paths } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
@@ -53,8 +53,11 @@ export const dataHandlers: Handlers<DataStep> = {
   },
   'configuration.save': {
     describe: () => "write the settings of the krill.conf to this server's configuration",
-    apply: async ({ id }, { ports: { saveConfiguration, files }, desired }) => {
-      await saveConfiguration(desired);
+    apply: async ({ id }, { ports: { saveConfiguration, files }, desired, warn }) => {
+      // The parents have to be joined next, in any case.
+      await saveConfiguration(desired).catch((error: unknown) =>
+        warn?.(`! ${paths.configuration} may be outdated: ${messageOf(error)}`),
+      );
       await record(files, { ...(await recorded(files, id)), done: 'configuration.save' });
     },
   },

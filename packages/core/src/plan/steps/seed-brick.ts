@@ -6,8 +6,9 @@ import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
-import { type Brick, formatBrick } from '../../ports/storage-pool.ts';
+import type { Brick } from '../../ports/storage-pool.ts';
 import { readRecord } from '../../records/read-record.ts';
+import type { SeedProgress } from '../../records/seed-records.ts';
 import { type SeedOrder, seedProgressSchema } from '../../records/seed-records.ts';
 import { isArbiter } from '../copies.ts';
 import type { StepContext } from '../step.ts';
@@ -16,43 +17,58 @@ import type { StepContext } from '../step.ts';
  * Copies Krill's files to a brick before it takes the place of a lost one, because GlusterFS would heal
  * them one by one. The other bricks have recorded each change since that loss, so the heal adds what
  * the seed lacks (docs/adr/0038). If seeding fails, the heal does all the work.
- * @throws UserError if the lost brick has come back, because its heal has deleted those records
+ * @throws UserError if a failure has left a seed
  */
 export async function seedBrick(
   { volume, lost, brick }: { readonly volume: string; readonly lost: Brick; readonly brick: Brick },
   context: StepContext,
 ): Promise<void> {
-  const { ports, progress, warn = progress } = context;
-  await orderSeed(volume, lost, brick, context).catch((error: unknown) =>
-    warn(`the new brick is not seeded, so its heal takes longer: ${messageOf(error)}`),
-  );
-  if (formatBrick(lost) === formatBrick(brick)) return;
-  if ((await ports.pool.onlineBricks(volume)).map(formatBrick).includes(formatBrick(lost)))
-    throw new UserError(`the brick on ${lost.host} runs again`, { hint: 'run this command again' });
+  try {
+    if (await orderSeed(volume, lost, brick, context)) return;
+  } catch (error) {
+    const { progress, warn = progress } = context;
+    warn(`the new brick is not seeded, so its heal takes longer: ${messageOf(error)}`);
+  }
+  await refuseFormerSeed(brick, context);
 }
 
+/** GlusterFS would take a seed that is outdated or incomplete for healed data. */
+export async function refuseFormerSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
+  const node = ipOfHost(host);
+  if (node === null || (await ports.agents.facts(node))?.hasSeed !== true) return;
+  throw new UserError(`the brick on ${node} has a seed that cannot be used`, {
+    hint: 'its agent deletes it within ten minutes: run this command again then',
+  });
+}
+
+/** @returns false if such a brick is not seeded */
 async function orderSeed(
   volume: string,
   lost: Brick,
   brick: Brick,
   context: StepContext,
-): Promise<void> {
+): Promise<boolean> {
   const { files, pool, agents, clock } = context.ports;
   const { nodes, settings } = context.desired;
-  const [to, found] = [ipOfHost(brick.host), await pool.volume(volume)];
-  if (to === null || found === null || isArbiter(found, lost)) return;
+  const [to, former] = [ipOfHost(brick.host), ipOfHost(lost.host)];
+  const found = await pool.volume(volume);
+  if (to === null || former === null || found === null || isArbiter(found, lost)) return false;
   const answers = await statusOfAll(nodes, agents);
   const from = nodes.find(
     (ip) => ip !== to && ip !== settings.storage.arbiter && copyState(ip, answers) === 'good',
   );
   if (from === undefined) throw new Error('no other brick is known to be complete');
-  const order: SeedOrder = { id: String(clock.now()), from, to };
+  const order: SeedOrder = { id: String(clock.now()), from, to, lost: former };
   try {
     await files.remove(onVolume.seed);
     await files.directory(onVolume.seed, { ...rootOnly, mode: 0o700 });
     await files.write(onVolume.seedOrder, JSON.stringify(order), rootOnly);
-    await awaitAgent(order, from, `${from} packs Krill's files`, context);
-    await awaitAgent(order, to, `${to} unpacks them`, context);
+    context.progress(`${from} packs Krill's files`);
+    await awaitAgent(order, from, 'packed', context);
+    context.progress(`${to} unpacks them`);
+    await awaitAgent(order, to, 'done', context);
+    await awaitAgent(order, from, 'done', context);
+    return true;
   } finally {
     // A leftover only takes space, until the next seed.
     await files.remove(onVolume.seed).catch(() => undefined);
@@ -62,25 +78,25 @@ async function orderSeed(
 async function awaitAgent(
   { id }: SeedOrder,
   node: Ip,
-  what: string,
-  { ports: { files, agents, clock }, progress }: StepContext,
+  wanted: SeedProgress['state'],
+  { ports: { files, agents, clock }, desired }: StepContext,
 ): Promise<void> {
-  progress(what);
+  const endMs = clock.now() + patienceMs.seeded;
   let signs = 0;
   const isDone = async (): Promise<boolean> => {
-    // The question also lets the agent look at once.
-    const status = await agents.status(node);
+    // The question also lets all agents look at once.
+    const answers = await statusOfAll(desired.nodes, agents);
     const told = await readRecord(files, onVolume.seedProgress(node), seedProgressSchema);
     if (told?.id !== id) return false;
     if (told.state === 'failed') throw new Error(`${node}: ${told.why}`);
-    if (status !== null) signs += 1;
-    return told.state === 'done';
+    if (answers.has(node) && clock.now() < endMs) signs += 1;
+    return told.state === wanted || told.state === 'done';
   };
   await until(isDone, {
     clock,
     withinMs: patienceMs.seedBegun,
     progress: () => signs,
-    everyMs: 1000,
+    everyMs: 500,
     what: `the agent on ${node}`,
   });
 }

@@ -12,7 +12,11 @@ function refusedReset(online: readonly Brick[]): Promise<unknown> {
     resetBrick: () => Promise.reject(new Error('refused')),
     onlineBricks: async () => online,
   };
-  const ports = { pool, clock: { now: () => 0 } } as unknown as StepPorts;
+  const ports = {
+    pool,
+    agents: { facts: async () => null },
+    clock: { now: () => 0 },
+  } as unknown as StepPorts;
   return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
 }
 

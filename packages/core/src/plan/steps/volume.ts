@@ -8,7 +8,7 @@ import { readableToAll } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-pool.ts';
 import type { Handlers, StepContext } from '../step.ts';
-import { seedBrick } from './seed-brick.ts';
+import { refuseFormerSeed, seedBrick } from './seed-brick.ts';
 
 export type VolumeStep = Readonly<
   | { kind: 'brick.repair'; node: Ip; path: string; right: string }
@@ -112,8 +112,10 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   'volume.addBrick': {
     describe: ({ volume, brick, replica }) =>
       `add brick ${replica} of volume ${volume} on ${formatBrick(brick)}`,
-    apply: ({ volume, brick, replica }, { ports: { pool } }) =>
-      pool.addBricks(volume, replica, [brick]),
+    apply: async ({ volume, brick, replica }, context) => {
+      await refuseFormerSeed(brick, context);
+      await context.ports.pool.addBricks(volume, replica, [brick]);
+    },
   },
   // A copy counts once it is complete and every client writes to it. Then another one may go.
   'volume.heal': {
