@@ -13,3 +13,9 @@ ESTAB 0 0 [fd55::1]:9654 [fd55::4]:41922 cubic retrans:0/1
     'fd55::4': 1,
   });
 });
+
+test('a packet that has arrived twice was not lost', () => {
+  const listing =
+    'ESTAB 0 0 10.0.0.1:9654 10.0.0.2:41922 bytes_retrans:150 retrans:0/5 dsack_dups:4';
+  expect([...retransmissionsIn(listing).values()]).toEqual([1]);
+});
