@@ -24,6 +24,7 @@ function keeper(own = nodes[1], change: object = {}) {
     busyUntil: 0,
     keysSinceMs: 0,
     complete: true,
+    behind: [] as typeof nodes,
     cas: ['a', 'b'],
     objects: ['a.json', 'b.json'],
     held: null as HeldUpdate | null,
@@ -66,11 +67,17 @@ function keeper(own = nodes[1], change: object = {}) {
     jobs: jobDoes(backupJob, backUp),
     served: { held: async () => state.held },
     uploadBackups,
+    agents: {
+      status: async () => ({ brick: { complete: true, aheadOf: state.behind } }) as never,
+    },
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
   });
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
-  const view = { addresses: own ? [own] : [], memory: { settings: { backup, nodes, krill: {} } } };
+  const view = {
+    addresses: own ? [own] : [],
+    memory: { settings: { backup, nodes, krill: {}, storage: {} } },
+  };
   const after = async (hours: number) => {
     state.now += hours * hourMs;
     kept.shared.keysSinceMs = state.keysSinceMs;
@@ -258,4 +265,15 @@ test('a backup by hand ends the fault, as its advice says', async () => {
   expect((await after(1)).problem).toContain('there is no backup');
   await writeFile(join(directory, 'backup-20261223-010030.tgz'), '');
   expect(await after(0.02)).toMatchObject({ made: 1, problem: null });
+});
+
+test('in a degraded cluster, only a node with a good brick makes backups', async () => {
+  const { after, state, kept } = keeper(nodes[0]);
+  kept.shared.isDegraded = true;
+  state.behind = nodes.slice(0, 1);
+  expect(await after(1)).toMatchObject({ made: 0, problem: null });
+  expect(kept.notes.join()).toContain("a backup is due: it waits until this node's brick is good");
+  expect((await after(48)).problem).toContain('there is no backup');
+  state.behind = [];
+  expect(await after(1)).toMatchObject({ made: 1, problem: null });
 });

@@ -1,5 +1,14 @@
 import { join } from 'node:path';
-import { fault, hourMs, membersOnly, messageOf, minuteMs, paths, until } from '@krillmanager/core';
+import {
+  fault,
+  hasGoodBrick,
+  hourMs,
+  membersOnly,
+  messageOf,
+  minuteMs,
+  paths,
+  until,
+} from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
@@ -21,6 +30,7 @@ type BackupPorts = Pick<
   | 'files'
   | 'clock'
   | 'monotonicMs'
+  | 'agents'
   | 'jobs'
   | 'served'
   | 'uploadBackups'
@@ -28,6 +38,12 @@ type BackupPorts = Pick<
   | 'shared'
   | 'say'
 >;
+
+/** Without a good brick, a backup reads from Krill. On a degraded volume, that pauses Krill for its full 10 s. */
+class Postponed extends Error {
+  override message =
+    "it waits until this node's brick is good, or no part of the cluster is degraded";
+}
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
 export function backupTasks(ports: BackupPorts): readonly Task[] {
@@ -91,6 +107,8 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     retryMs: backOff(minuteMs, restMs),
     run: async (view) => {
       const { directory } = settingsOf(view).backup;
+      const own = { agents: ports.agents, addresses: () => view.addresses };
+      if (shared.isDegraded && !(await hasGoodBrick(settingsOf(view), own))) throw new Postponed();
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
@@ -99,11 +117,17 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       made = await backupsIn(ports, directory);
       say(`backup made in ${directory}`);
     },
-    explain: ({ error }, view) => {
+    explain: ({ error, forMs }, view) => {
       const why = messageOf(error);
       const last = lastAt();
-      if (!isOlder(last, 2 * settingsOf(view).backup.everyHours, clock.now()))
-        return { notes: [`the last backup has failed: ${why}`] };
+      const patienceHours = 2 * settingsOf(view).backup.everyHours;
+      const isOverdue = isOlder(last, patienceHours, clock.now());
+      if (
+        error instanceof Postponed &&
+        (!isOverdue || (last === null && forMs < patienceHours * hourMs))
+      )
+        return { notes: [`a backup is due: ${why}`] };
+      if (!isOverdue) return { notes: [`the last backup has failed: ${why}`] };
       const which = last === null ? 'there is no backup' : `the last backup was made at ${last}`;
       return backupFails(`${which}: ${why}`, view);
     },
