@@ -5,10 +5,10 @@
  */
 import { loadavg } from 'node:os';
 import {
+  awaitAgentsJobs,
   awaitWhole,
   form,
   lab,
-  script,
   timeOfBackup,
   timeOfComparison,
   timeOfReplacement,
@@ -28,8 +28,8 @@ function print(what: string, ...seconds: readonly number[]): void {
 async function measure(title: string): Promise<void> {
   console.log(title);
   await awaitWhole();
-  await script('await-rest', size);
-  print('first backup / next backup', await timeOfBackup(), await timeOfBackup());
+  await awaitAgentsJobs();
+  print('backup', await timeOfBackup());
   print('daily comparison', await timeOfComparison());
 }
 

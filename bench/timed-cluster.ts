@@ -71,7 +71,7 @@ export async function timeOfBackup(): Promise<number> {
   let beganMs = 0;
   const backUp = () => {
     beganMs = performance.now();
-    return lab.exec('h1', ['krillmanager', 'backup', '/root/backup.tar.gz'], patient);
+    return lab.exec('h1', ['krillmanager', 'backup', '--yes', '/root/backup.tar.gz'], patient);
   };
   // The cluster's first daily backup may be under way.
   await eventually(backUp, Boolean, patient.deadlineMs);
@@ -175,4 +175,15 @@ export async function timeOfReplacement(): Promise<readonly number[]> {
   const floor = await secondsOf(() => lab.sh('h1', pipe, patient));
   await lab.sh('h1', 'rm -r /root/piped', patient);
   return [init, init + heal, floor];
+}
+
+/** New keys make the first two agents back up at once. That also packs the history. */
+export async function awaitAgentsJobs(): Promise<void> {
+  const rests = `ls ${paths.backups}/backup-*.tgz && ! pgrep -f 'krillmanager jo[b] (audit|backup)'`;
+  for (const host of ['h1', 'h2'] as const)
+    await eventually(
+      () => lab.tryExec(host, ['sh', '-c', rests]),
+      ({ code }) => code === 0,
+      patient.deadlineMs,
+    );
 }

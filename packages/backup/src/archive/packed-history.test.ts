@@ -54,6 +54,14 @@ test('a command that a restore has replaced is packed again', async () => {
   expect([await backUp(), await backUp()]).toEqual([0, 1069]);
 });
 
+test('a backup leaves the part that another one is writing', async () => {
+  const { backUp, cached } = await backedUpOnce();
+  const other = join(dirname(cached('.tgz')), '1.new');
+  writeFileSync(other, 'begun');
+  await backUp();
+  expect(readFileSync(other, 'utf8')).toBe('begun');
+});
+
 test('commands after an older snapshot are read again', async () => {
   const { backUp, put } = await backedUpOnce();
   put('krill/data/cas/a/snapshot.json', { version: 500 });

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { readFileSync, statSync, unlinkSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { onVolume } from '@krillmanager/core';
+import { hourMs, onVolume } from '@krillmanager/core';
 import { hashFile, orWhenMissing, writeArchivePart } from '@krillmanager/host';
 import { listOldHistory } from '@krillmanager/krill-data';
 import { volumePart } from './backup-list.ts';
@@ -52,8 +52,10 @@ export async function openPackedHistory(cache: string, data: string) {
     )
       add(name, record);
   }
-  for (const name of names) {
-    if (!parts.has(name.replace(/\..*/, ''))) await rm(join(cache, name), { force: true });
+  for (const name of names.filter((each) => !parts.has(each.replace(/\..*/, '')))) {
+    // Another backup may be writing or reading it.
+    const madeMs = statSync(join(cache, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (Date.now() - madeMs > hourMs) await rm(join(cache, name), { force: true });
   }
 
   const pack = async (content: string, paths: readonly string[]): Promise<void> => {
