@@ -11,5 +11,5 @@ export { nodeStatus, nodesRead } from './status/node-status.ts';
 export type { ServedContent } from './status/served-content.ts';
 export { startTasks, type Tasks } from './tasks/all-tasks.ts';
 export type { Probes } from './tasks/probes.ts';
-export { newShared, type Shared } from './tasks/shared.ts';
+export { newShared } from './tasks/shared.ts';
 export type { TaskPorts } from './tasks/task-ports.ts';

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { type Ip, messageOf, parseIp } from '@krillmanager/core';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
-import { type ContextOf } from '@krillmanager/tls/certificates/kept-context';
+import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import { echo, framesOf, type NodeState, questionBytes } from './heartbeat-frame.ts';
 import type { Identity } from './identity.ts';
 

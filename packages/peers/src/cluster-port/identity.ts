@@ -14,7 +14,7 @@ import {
 } from '@krillmanager/core';
 import { inspectCertificate, isSignedBy } from '@krillmanager/tls/certificates/certificate-names';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
-import { type NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
+import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { requestPath } from './requests.ts';
 
 /** The agent's key and certificate, and the authority that it trusts; on the local disk. */

@@ -11,7 +11,7 @@ import {
 } from '@krillmanager/core';
 import { dockerContainers, dockerSwarm } from '@krillmanager/docker';
 import { takePlace } from '@krillmanager/storage/glusterd/glusterd-options';
-import { type RunGluster } from '@krillmanager/storage/pool/ask-gluster';
+import type { RunGluster } from '@krillmanager/storage/pool/ask-gluster';
 import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
 import { Lab, type LabHost, type LabHostStatus } from '../lab.ts';
 import { idle } from './container-specs.ts';

@@ -13,7 +13,7 @@ import {
   readSettings,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { type NamedLock } from '@krillmanager/host';
+import type { NamedLock } from '@krillmanager/host';
 import { isPair } from '../certificates/compare-certificates.ts';
 import { certificateId } from './renewal-info.ts';
 
