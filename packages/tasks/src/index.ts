@@ -1,9 +1,9 @@
-export { type IsChosen, nodeChooser } from './choose-node.ts';
+export { nodeChooser } from './choose-node.ts';
 export { answerJob, childJobs, type Job, type JobContext, type Jobs, jobRunner } from './job.ts';
-export { type Link, type SeenByHeartbeats, seenWithinMs } from './link.ts';
+export { type SeenByHeartbeats, seenWithinMs } from './link.ts';
 export * from './node-view.ts';
 export { scheduler } from './scheduler.ts';
-export { type BrickCounts, newShared, type Shared } from './shared.ts';
+export { type BrickCounts, newShared } from './shared.ts';
 export { backOff, type Findings, failsAfter, failsAs, seeLog, type Task } from './task.ts';
 export type { TaskPorts } from './task-ports.ts';
 export { volumeFault } from './volume-fault.ts';

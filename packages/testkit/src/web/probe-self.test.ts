@@ -152,6 +152,8 @@ test('rpki-client keeps its cache, and says why it cannot follow', async () => {
     'rpki-client stays at serial 3, while this node has serial 2',
   );
 
+  // Last-Modified has whole seconds, and rpki-client asks with that of serial 3.
+  await sleep(1000);
   for (const [name, content, why] of [
     ['.hidden/a.roa', Buffer.alloc(200), "(hidden/a.roa|attribute 'uri')"],
     [`${'n'.repeat(252)}.roa`, Buffer.alloc(200), 'File name too long: rsync://rsync.lab/repo/nnn'],
