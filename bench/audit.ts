@@ -9,7 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { auditCas } from '../packages/audit/src/index.ts';
+import { auditCas } from '../packages/audit/src/audit-cas.ts';
 import { localShell } from '../packages/audit/src/testing/programs.ts';
 import { repository, startTestBed } from '../packages/audit/src/testing/test-bed.ts';
 import { eventually } from '../packages/testkit/src/proof/until.ts';

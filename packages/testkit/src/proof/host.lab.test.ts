@@ -243,7 +243,8 @@ describe("the agent's unit", () => {
   const agent = 'krillmanager-agent.service';
 
   test('lets it do its work, and restarts it when its watchdog is silent', async () => {
-    const program = `import * as host from ${source('storage/src/volume/run-volume-child.ts')};
+    const program = `import * as host from ${source('host/src/index.ts')};
+      import { volumeMount } from ${source('storage/src/volume/volume-mount.ts')};
       const mount = volumeMount();
       await mount.unmount();
       await mount.mount('krillmanager');
