@@ -13,7 +13,6 @@ import {
   hasIpv6,
   hostFiles,
   hostNames,
-  ourselves,
   ownAddresses,
   servedBelow,
   systemClock,
@@ -25,6 +24,7 @@ import { glusterd } from '@krillmanager/storage/glusterd/glusterd-options';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
+import { ownVolume } from '@krillmanager/storage/volume/volume-child';
 import type { VolumeFilesOptions } from '@krillmanager/storage/volume/volume-files';
 import { volumeLock } from '@krillmanager/storage/volume/volume-lock';
 import { childJobs } from '@krillmanager/tasks';
@@ -37,7 +37,6 @@ import {
 import { nodeFacts } from './node-facts.ts';
 import { becomeMirror, openStore, presentRole } from './store.ts';
 
-const volume: VolumeFilesOptions = { root: paths.volume, child: ourselves('volume-child') };
 const dockerSocket = { socketPath: '/run/docker.sock' } as const;
 
 type VolumeTimeout = Pick<VolumeFilesOptions, 'deadlineMs'>;
@@ -63,12 +62,12 @@ const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   memoryOf: containerMemory(dockerSocket),
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
-  ...openStore(role, { ...volume, ...timeout }),
+  ...openStore(role, { ...ownVolume, ...timeout }),
   brick: ownBrick(),
   brickSeed: brickSeed(),
   /** Allows one `init` at a time in the cluster. @param command names the holder to others */
-  volumeLock: (command: string) => volumeLock(volume, onVolume.lock, thisHolder(command)),
-  acmeLock: (command: string) => volumeLock(volume, onVolume.acmeLock, thisHolder(command)),
+  volumeLock: (command: string) => volumeLock(ownVolume, onVolume.lock, thisHolder(command)),
+  acmeLock: (command: string) => volumeLock(ownVolume, onVolume.acmeLock, thisHolder(command)),
   local: hostFiles(),
   names: hostNames(),
   units: systemdUnits(),

@@ -1,9 +1,24 @@
 // What a write leaves on a brick if it misses its quorum, e.g. on full disks. GlusterFS never heals it.
 import { lstat, readdir, realpath, rmdir, unlink } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { minuteMs, paths } from '@krillmanager/core';
+import { minuteMs } from '@krillmanager/core';
 import { orWhenMissing, runCommand } from '@krillmanager/host';
+import { ownVolume, startVolumeChild, unanswered } from '../volume/volume-child.ts';
 import { indexOf, linkOf, recordsOf } from './brick-layout.ts';
+
+const dumpGfid = [
+  'getfattr',
+  '--absolute-names',
+  '--dump',
+  '--encoding=hex',
+  '--match=^trusted\\.gfid$',
+] as const;
+
+/** False also if that is not known. */
+async function lacksGfid(path: string): Promise<boolean> {
+  const { exitCode, stdout } = await runCommand([...dumpGfid, path], { accept: [1] });
+  return exitCode === 0 && stdout === '';
+}
 
 /**
  * Removes empty files and directories whose creation failed before they got a GFID. Each one stops the
@@ -11,32 +26,21 @@ import { indexOf, linkOf, recordsOf } from './brick-layout.ts';
  * @returns their paths below the brick
  */
 export async function removeWithoutGfid(brick: string): Promise<readonly string[]> {
-  const readGfid = ['getfattr', '--absolute-names', '--name=trusted.gfid'] as const;
-  // Fails for a process that may not see GFIDs, to which every entry would seem to lack one.
-  await runCommand([...readGfid, brick]);
+  if (await lacksGfid(brick)) throw new Error(`this process cannot see the GFIDs of ${brick}`);
   const search = [
-    ...[
-      '-path',
-      `${recordsOf(brick)}*`,
-      '-prune',
-      '-o',
-      '(',
-      '-type',
-      'd',
-      '-o',
-      '-links',
-      '1',
-      ')',
-    ],
+    ...['-path', `${recordsOf(brick)}*`, '-prune', '-o'],
+    ...['(', '-type', 'd', '-o', '-links', '1', ')'],
     // The creation of a younger one may still be under way.
     ...['-empty', '!', '-newerct', '15 seconds ago'],
   ];
-  const { stderr } = await runCommand(['find', brick, ...search, '-exec', ...readGfid, '{}', '+'], {
-    accept: [1],
-    deadlineMs: 5 * minuteMs,
-  });
+  // Both codes mean that an entry is gone meanwhile.
+  const options = { accept: [1, 123], deadlineMs: 5 * minuteMs };
+  const empty = (await runCommand(['find', brick, ...search, '-print0'], options)).stdout;
+  const dump = await runCommand(['xargs', '-0r', ...dumpGfid], { ...options, input: empty });
+  const withGfid = new Set(dump.stdout.match(/(?<=^# file: ).+/gm));
   const removed: string[] = [];
-  for (const path of stderr.match(/^\/.+(?=: trusted\.gfid: No such attribute$)/gm) ?? []) {
+  for (const path of empty.split('\0').slice(0, -1)) {
+    if (withGfid.has(path) || !(await lacksGfid(path))) continue;
     const found = await orWhenMissing(null, lstat(path));
     // A heal may have completed it meanwhile.
     if (found === null || Date.now() - found.ctimeMs < 15_000) continue;
@@ -60,20 +64,31 @@ export async function listDirtyDirectories(brick: string): Promise<readonly stri
 }
 
 /** The second is the answer below a directory in split-brain. */
-const refusal =
-  /(?<=^stat: [^']+').+(?=': (Input\/output error|Transport endpoint is not connected)$)/gm;
+const refusals: readonly unknown[] = ['EIO', 'ENOTCONN'];
 
 /** Those of these files that the volume refuses. If all bricks run, they are in split-brain. */
-export async function refusedFiles(files: readonly string[]): Promise<readonly string[]> {
+export async function refusedFiles(
+  files: readonly string[],
+  volume = ownVolume,
+): Promise<readonly string[]> {
   if (files.length === 0) return [];
-  // In another process, because the volume may hang. 123: some lookups have failed.
-  const { stderr } = await runCommand(['xargs', '-0', 'stat', '--printf=', '--'], {
-    input: ['.', ...files].map((file) => join(paths.volume, file)).join('\0'),
-    accept: [123],
-    deadlineMs: 5 * minuteMs,
-  });
-  const refused = new Set(stderr.match(refusal));
-  // A client that has lost the volume says nothing about its files.
-  if (refused.has(paths.volume)) return [];
-  return files.filter((file) => refused.has(join(paths.volume, file)));
+  const child = startVolumeChild(volume.child);
+  const isRefused = async (file: string): Promise<boolean> => {
+    const request = { op: 'lookUp', args: [file] } as const;
+    const reply = (await child.ask(request, minuteMs)) ?? { failed: 'no answer within a minute' };
+    if ('failed' in reply) throw unanswered(volume.root, request, reply.failed);
+    return refusals.includes(reply.value);
+  };
+  try {
+    const refused: string[] = [];
+    for (const file of files) {
+      if (!(await isRefused(file))) continue;
+      // A client that has lost the volume says nothing about its files.
+      if (await isRefused('')) return [];
+      refused.push(file);
+    }
+    return refused;
+  } finally {
+    child.kill('all files are looked up');
+  }
 }

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { runCommand, syncFileSystem } from '@krillmanager/host';
-import { indexOf, recordsOf } from './brick-layout.ts';
+import { indexOf, recordsOf, uuidOf } from './brick-layout.ts';
 
 /** Each mark counts pending changes of data, metadata and entries. */
 const marks = [
@@ -15,7 +15,11 @@ const marks = [
   },
 ];
 
-const isGone = /No such file or directory$/;
+/** Prints why a file cannot be marked, unless it is gone meanwhile. */
+const setMarks = `name=$1 value=$2; shift 2
+  mark() { setfattr -n "$name" -v "$value" -- "$@"; }
+  mark "$@" && exit
+  for file; do mark "$file" || [ ! -e "$file" ] || mark "$file" 2>&1 || exit; done`;
 
 /**
  * Sets the marks that GlusterFS would have set, had the other bricks been down since their snapshot.
@@ -32,9 +36,15 @@ export async function markForHeal(
     const onEach = (...argv: readonly string[]) =>
       runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], deadlineMs: 5 * minuteMs });
     for (const id of ids) {
-      const { stderr } = await onEach('setfattr', '-n', `trusted.afr.${id}`, '-v', pending);
-      const failure = stderr.split('\n').find((line) => line !== '' && !isGone.test(line));
-      if (failure !== undefined) throw new Error(`the heal cannot be ordered: ${failure}`);
+      const { stdout: failure } = await onEach(
+        'sh',
+        '-c',
+        setMarks,
+        'sh',
+        `trusted.afr.${id}`,
+        pending,
+      );
+      if (failure !== '') throw new Error(`the heal cannot be ordered: ${failure.trim()}`);
     }
     const { stdout } = await onEach(
       'getfattr',
@@ -42,10 +52,9 @@ export async function markForHeal(
       '--name=trusted.gfid',
       '--encoding=hex',
     );
-    const gfids = [...stdout.matchAll(/^trusted\.gfid=0x(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/gm)];
-    if (gfids.length === 0) throw new Error(`the attributes of ${brick} cannot be read`);
-    for (const [, ...parts] of gfids)
-      await writeFile(join(indexOf(brick, 'xattrop'), parts.join('-')), '');
+    const gfids = stdout.match(/(?<=^trusted\.gfid=0x)\w{32}$/gm);
+    if (gfids === null) throw new Error(`the attributes of ${brick} cannot be read`);
+    for (const gfid of gfids) await writeFile(join(indexOf(brick, 'xattrop'), uuidOf(gfid)), '');
   }
   await syncFileSystem(brick);
 }

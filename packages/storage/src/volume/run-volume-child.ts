@@ -1,9 +1,10 @@
-import { stat } from 'node:fs/promises';
+import { lstat, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { messageOf, type VolumeFiles } from '@krillmanager/core';
 import {
   confinedFiles,
+  errorCode,
   type HeldLock,
   type LockHolder,
   lockFile,
@@ -43,8 +44,12 @@ interface Volume extends VolumeChildOptions {
 
 async function answer(volume: Volume, { op, args }: VolumeRequest): Promise<VolumeReply> {
   try {
-    if (volume.mounted) await assertMounted(volume.root);
     const [path, holder] = args;
+    if (op === 'lookUp')
+      return {
+        value: await lstat(join(volume.root, ...partsOf(path))).then(() => null, errorCode),
+      };
+    if (volume.mounted) await assertMounted(volume.root);
     if (op === 'lock') return { value: await take(volume, path, holder as LockHolder) };
     return { value: await Reflect.apply(volume.files[op], volume.files, args) };
   } catch (error) {

@@ -1,16 +1,22 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { UserError, type VolumeFiles } from '@krillmanager/core';
-import { type Argv, within } from '@krillmanager/host';
+import { paths, UserError, type VolumeFiles } from '@krillmanager/core';
+import { type Argv, ourselves, within } from '@krillmanager/host';
+
+/** This server's mount, and the command of the child that accesses it. */
+export const ownVolume: { readonly root: string; readonly child: Argv } = {
+  root: paths.volume,
+  child: ourselves('volume-child'),
+};
 
 /**
  * One line of JSON to the child. The first argument is a path below the volume's root. The child
  * holds a lock until it ends. If the lock is requested again, the child releases it and takes it
- * again. The reply is null if the child has the lock.
+ * again. The reply is null if the child has the lock. `lookUp` replies with the code of its error, or null.
  */
 export interface VolumeRequest {
-  readonly op: keyof VolumeFiles | 'lock';
+  readonly op: keyof VolumeFiles | 'lock' | 'lookUp';
   readonly args: readonly [path: string, ...unknown[]];
 }
 
