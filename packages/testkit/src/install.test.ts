@@ -1,16 +1,20 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
+import { paths, rootOnly } from '@krillmanager/core';
 import { runProgram } from './run-program.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
+import { addresses, formedWorld } from './world/crash-scenarios.ts';
 
 const script = fileURLToPath(new URL('../../../scripts/release/install', import.meta.url));
 const image = (tag: string): string => `127.0.0.1:9/krillmanager/nginx:${tag}`;
@@ -47,6 +51,8 @@ beforeAll(() => {
     .replaceAll('/etc/systemd/system', `${dir}/units`)
     .replaceAll('/run/systemd/system', `${dir}/run`)
     .replaceAll('/var/lib/krillmanager', `${dir}/state`)
+    .replaceAll('/var/lib/glusterd', `${dir}/glusterd`)
+    .replaceAll('{/usr/lib,/etc}/ssl', `${dir}/ssl`)
     .replace(/main "\$@"\n$/, '');
 });
 
@@ -66,6 +72,23 @@ test('an installation removes older releases with their images, but for what is 
     existsSync(join(dir, 'releases', each)),
   );
   expect(left).toEqual(['previous', 'running']);
+});
+
+test('glusterd has a key before it needs TLS, and the agent replaces that key', async () => {
+  for (const place of ['glusterd', 'ssl']) mkdirSync(join(dir, place));
+  const { code, stdout } = await install('close_glusterd');
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/glusterfs.key.*secure-access\n$/s)]);
+  const read = (ending: string) => readFileSync(join(dir, `ssl/glusterfs.${ending}`), 'utf8');
+  const key = createPrivateKey(read('key'));
+  expect(new X509Certificate(read('pem')).checkPrivateKey(key)).toBe(true);
+  expect(new X509Certificate(read('ca')).checkPrivateKey(key)).toBe(false);
+  expect(read('ca')).not.toContain('PRIVATE KEY');
+  expect(statSync(join(dir, 'ssl/glusterfs.key')).mode & 0o777).toBe(0o600);
+  expect((await install('close_glusterd')).stdout).toBe('');
+
+  const { local, storageTls } = (await formedWorld(1)).at(addresses(1)[0]);
+  await local.write(`${paths.storageTls}/identity.pem`, read('key'), rootOnly);
+  expect(read('pem')).not.toContain(await storageTls.prepare());
 });
 
 test('a removal takes all of the program and nothing else', async () => {

@@ -26,7 +26,11 @@ const certificateIn = (identity: string | null): string | null =>
 
 /** This server's key for GlusterFS, which never leaves its disk, and whom GlusterFS trusts. */
 export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
-  const own = async () => certificateIn(await local.read(identityFile));
+  /** The key that `install` makes does not count, because clones of this disk have it, too. */
+  const own = async (): Promise<string | null> => {
+    const identity = await local.read(identityFile);
+    return identity?.startsWith('provisional\n') ? null : certificateIn(identity);
+  };
   const trust = () => recallRecord(local, trustFile, trustSchema);
 
   const makeKey = async (file: string): Promise<string> => {
