@@ -19,3 +19,19 @@ test.each([
     usernsRemap,
   });
 });
+
+test.each([
+  ['nftables', 'inactive', true],
+  ['nftables+firewalld', 'inactive', true],
+  ['nftables', 'active', undefined],
+  ['iptables', 'inactive', undefined],
+])('a daemon with %s, whose Swarm is %s', (driver, state, expected) => {
+  const info = {
+    LiveRestoreEnabled: false,
+    SecurityOptions: null,
+    DockerRootDir: '/d',
+    FirewallBackend: { Driver: driver },
+    Swarm: { LocalNodeState: state },
+  };
+  expect(engineInfo(info, version).nftablesWithoutSwarm).toBe(expected);
+});

@@ -29,7 +29,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
 
   return {
     info: () =>
-      engine.ask('asking Docker for its version', async (docker) =>
+      engine.askUnversioned('asking Docker for its version', async (docker) =>
         engineInfo(await docker.info(), await docker.version()),
       ),
     list: async () => {
@@ -137,6 +137,9 @@ interface Info {
   /** e.g. "name=seccomp,profile=default", "name=rootless", "name=userns" */
   readonly SecurityOptions: readonly string[] | null;
   readonly DockerRootDir: string;
+  /** From API 1.49 on, e.g. "iptables" or "nftables+firewalld". */
+  readonly FirewallBackend?: { readonly Driver: string };
+  readonly Swarm?: { readonly LocalNodeState: string };
 }
 
 /** The fields of GET /version that we read. */
@@ -147,7 +150,9 @@ interface Version {
 
 export function engineInfo(info: Info, version: Version): EngineInfo {
   const security = (info.SecurityOptions ?? []).flatMap((option) => option.split(','));
+  const hasNftables = info.FirewallBackend?.Driver.startsWith('nftables');
   return {
+    ...(hasNftables && info.Swarm?.LocalNodeState === 'inactive' && { nftablesWithoutSwarm: true }),
     version: version.Version,
     apiVersion: version.ApiVersion,
     liveRestore: info.LiveRestoreEnabled,

@@ -47,6 +47,12 @@ describe('a request to dockerd', () => {
     expect(asked).toEqual(['/version', '/v1.44/nodes', '/v1.44/nodes']);
   });
 
+  test('can go without a version, for fields that are newer than ours', async () => {
+    const engine = await dockerdThat(json(200, {}));
+    await engine.askUnversioned('asking', (docker) => docker.info());
+    expect(asked.at(-1)).toBe('/info');
+  });
+
   test('that is refused fails in the words of dockerd', async () => {
     const engine = await dockerdThat(json(503, { message: 'This node is not a manager.' }));
     const failing = engine.ask('listing the nodes', (docker) => docker.listNodes());

@@ -53,6 +53,12 @@ export class Engine {
     }
   }
 
+  /** Like {@link ask}, but in the daemon's own API version. It hides newer fields in ours. */
+  askUnversioned<T>(what: string, request: (docker: Dockerode) => Promise<T>): Promise<T> {
+    const options = { socketPath: this.socketPath, timeout: requestDeadlineMs + closeAfterMs };
+    return this.ask(what, () => request(new Dockerode(options)));
+  }
+
   /** Like {@link ask}, but returns null for "no such object" (404). */
   async find<T>(what: string, request: (docker: Dockerode) => Promise<T>): Promise<T | null> {
     try {

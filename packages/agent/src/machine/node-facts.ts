@@ -131,10 +131,14 @@ export async function dockerSetup({
   containers,
   local,
 }: Pick<FactPorts, 'containers' | 'local'>): Promise<DockerSetup> {
-  const file = await local.read(paths.dockerConfiguration).catch(() => null);
+  const file = (await local.read(paths.dockerConfiguration).catch(() => null)) ?? '';
   const docker = await containers.info().catch(() => null);
+  const hasNftables =
+    docker?.nftablesWithoutSwarm || /"firewall-backend"\s*:\s*"nftables"/.test(file);
+  const allowsSwarm = /"iptables"\s*:\s*false|"swarm-nftables"\s*:\s*true/.test(file);
   return {
     docker,
-    ...(/"live-restore"\s*:\s*true/.test(file ?? '') && { configuresLiveRestore: true }),
+    ...(/"live-restore"\s*:\s*true/.test(file) && { configuresLiveRestore: true }),
+    ...(hasNftables && !allowsSwarm && { nftablesExcludesSwarm: true }),
   };
 }

@@ -13,6 +13,8 @@ export interface NodeFacts {
   readonly docker: DockerFacts | null;
   /** Docker's configuration file turns it on. */
   readonly configuresLiveRestore?: true;
+  /** Docker runs or will start with its nftables back end, and no setting lets Swarm work with that. */
+  readonly nftablesExcludesSwarm?: true;
   readonly gluster: GlusterFacts | null;
   /** The operator has given GlusterFS certificates of their own. */
   readonly hasOwnGlusterTls?: true;
@@ -71,6 +73,8 @@ export interface DockerFacts {
   readonly liveRestore: boolean;
   readonly rootless: boolean;
   readonly usernsRemap: boolean;
+  /** It has the nftables back end, and is in no Swarm, which would prove that the two work together. */
+  readonly nftablesWithoutSwarm?: true;
   /** The directory of Docker's data. */
   readonly rootDir: string;
 }

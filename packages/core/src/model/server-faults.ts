@@ -6,12 +6,15 @@ import { ownAddress } from './ip.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { Role } from './role.ts';
 
-export type DockerSetup = Pick<NodeFacts, 'docker' | 'configuresLiveRestore'>;
+export type DockerSetup = Pick<
+  NodeFacts,
+  'docker' | 'configuresLiveRestore' | 'nftablesExcludesSwarm'
+>;
 
 /** Why the services cannot work with this Docker. `init` refuses it, and `status` reports it. */
 export function dockerFaults(
   server: string,
-  { docker, configuresLiveRestore }: DockerSetup,
+  { docker, configuresLiveRestore, nftablesExcludesSwarm }: DockerSetup,
   role: Role,
 ): readonly Fault[] {
   const [major = 0, minor = 0] = docker?.version.split('.').map(Number) ?? [Infinity];
@@ -25,6 +28,11 @@ export function dockerFaults(
   const refused = [
     [isOld, `Docker ${docker?.version} on ${server} is too old`, 'install 20.10 or later'],
     [hasLiveRestore, liveRestore, noLiveRestore],
+    [
+      role === 'member' && nftablesExcludesSwarm,
+      `Docker on ${server} is set to its nftables back end`,
+      noNftables,
+    ],
     [docker?.rootless, `${runs} rootless mode`, 'run the system-wide daemon'],
     [docker?.rootDir.startsWith('/var/snap/'), `${runs} the confinement of a snap`, noSnap],
     [docker?.usernsRemap, `${runs} userns-remap`, noRemap],
@@ -35,6 +43,7 @@ export function dockerFaults(
 }
 
 const noLiveRestore = 'Swarm does not work with it: set "live-restore": false';
+const noNftables = `Swarm does not work with it: remove "firewall-backend" from ${paths.dockerConfiguration} or from dockerd's options, and restart Docker`;
 const noSnap = 'install the package docker.io or docker-ce instead';
 const noRemap = 'remove "userns-remap": host networking does not work with it';
 
