@@ -44,3 +44,26 @@ test('a seed is refused if the former brick has been healed meanwhile', async ()
   target.facts = async () => ({ ...(await facts()), ...(isSeeded() && { hasSeed: true }) });
   await expect(replaceThird(world)).rejects.toThrow('has a seed that cannot be used');
 });
+
+test('a brick does not join while it is not known whether it has a seed', async () => {
+  const world = await formedWorld(3);
+  const source = world.at(h1);
+  let hasFailed = false;
+  const pack = async () => {
+    hasFailed = true;
+    throw new Error('no space left');
+  };
+  jest.spyOn(source, 'brickSeed', 'get').mockReturnValue({ ...source.brickSeed, pack });
+  source.endAgent();
+  await world.at(h3).replaceMachine();
+  await world.settle();
+  const run = krillmanager(world, h1, 'init --yes', {
+    replace: ({ agents }) => ({
+      agents: {
+        ...agents,
+        facts: async (ip) => (hasFailed && ip === h3 ? null : agents.facts(ip)),
+      },
+    }),
+  });
+  await expect(run).rejects.toThrow('whether its brick has a seed');
+});

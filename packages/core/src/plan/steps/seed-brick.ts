@@ -2,6 +2,7 @@ import { until } from '../../execute/until.ts';
 import { statusOfAll } from '../../model/cluster-status.ts';
 import { copyState } from '../../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../../model/ip.ts';
+import type { NodeFacts } from '../../model/node-facts.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { patienceMs } from '../../policy.ts';
@@ -35,7 +36,19 @@ export async function seedBrick(
 /** GlusterFS would take a seed that is outdated or incomplete for healed data. */
 export async function refuseFormerSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
   const node = ipOfHost(host);
-  if (node === null || (await ports.agents.facts(node))?.hasSeed !== true) return;
+  if (node === null) return;
+  let facts = null as NodeFacts | null;
+  const answers = async (): Promise<boolean> => {
+    facts = await ports.agents.facts(node);
+    return facts !== null;
+  };
+  await until(answers, {
+    clock: ports.clock,
+    withinMs: patienceMs.seedBegun,
+    what: `the agent on ${node} to say whether its brick has a seed`,
+    hint: 'see "systemctl status krillmanager-agent" there, then run this command again',
+  });
+  if (!facts?.hasSeed) return;
   throw new UserError(`the brick on ${node} has a seed that cannot be used`, {
     hint: 'its agent deletes it within ten minutes: run this command again then',
   });
