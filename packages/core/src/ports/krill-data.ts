@@ -25,7 +25,7 @@ export interface KrillData {
   stage(
     from: UnpackedData,
     times: { readonly nowMs: number; readonly issuedBeforeMs: number },
-    progress: (copied: number, of: number) => void,
+    progress: (copied: number, of: number, phase?: 'comparing' | 'linking') => void,
   ): Promise<void>;
   /** Marks the staged manifests that Krill has replaced since then. Call it when Krill has stopped. */
   outdateChanged(sinceMs: number): Promise<void>;

@@ -1,7 +1,7 @@
 import { copyFileSync, linkSync, statSync } from 'node:fs';
 import { chmod, chown, mkdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { Listing, SharedFiles } from '@krillmanager/core';
+import type { KrillData, Listing, SharedFiles } from '@krillmanager/core';
 import { allEnded } from '@krillmanager/core';
 import { confinedFiles, copyDurably, filesBelow, orWhenMissing } from '@krillmanager/host';
 import { isRestored, isWrittenOnce, layout } from '../layout.ts';
@@ -15,11 +15,10 @@ export interface Owner {
   readonly gid: number;
 }
 
-type Progress = (done: number, of: number) => void;
+type Progress = Parameters<KrillData['stage']>[2];
 
 /**
  * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
- * @param progress gets the number of files that are there
  */
 export async function putData(
   data: string,
@@ -36,12 +35,14 @@ export async function putData(
   await remove();
   try {
     const files = await filesToRestore(data);
+    progress(0, files.length, 'comparing');
     // If the bricks cannot be listed or linked, all files are copied.
     const [present] = await Promise.all([
       shared.list().catch((): Listing => new Map()),
       makeDirectories(files, to, owner),
     ]);
     const unchanged = await findUnchanged(data, files, present);
+    if (unchanged.size > 0) progress(0, unchanged.size, 'linking');
     const linked =
       unchanged.size === 0
         ? new Set()

@@ -67,7 +67,8 @@ export const dataHandlers: Handlers<DataStep> = {
       const stagedAtMs = clock.now();
       let toldAtMs = stagedAtMs;
       const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
-      await krillData.stage(from, times, (copied, of) => {
+      await krillData.stage(from, times, (copied, of, phase) => {
+        if (phase) return progress(`${phase} ${of} files in the bricks`);
         if (clock.now() - toldAtMs < 2000) return;
         toldAtMs = clock.now();
         progress(`${copied} of ${of} files`);
