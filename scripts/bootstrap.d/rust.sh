@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Each machine compiles Krill 0.16.1 and Routinator 0.15.2 once. They need Rust 1.88 or newer.
 
 rust_needed=1.88.0
@@ -5,21 +6,40 @@ rust_needed=1.88.0
 # KRILLMANAGER_KRILL may name Krill's programs. Only the suites compile Routinator.
 needs_rust() { is_for lab || { is_for local hosts && [[ ! -e ${KRILLMANAGER_KRILL-} ]]; }; }
 
-install_rust() {
-  local suffix found
-  if is_new_enough "$(rustc --version 2>/dev/null | awk '{ print $2 }')"; then return; fi
-  [[ $EUID -eq 0 ]] || fail "Krill needs Rust $rust_needed or newer" \
-    'install it from https://rustup.rs, or as root: apt-get install rustc-web cargo-web'
-  apt_update
-  # Debian's security archive has a newer Rust for web browsers, under other package names.
-  for suffix in '' -web; do
-    found=$(apt-cache policy "rustc$suffix" | awk '/Candidate:/ { print $2 }')
+# Puts a Rust that is new enough first in PATH. Ubuntu's rustc-1.91 has its plain names in a directory of its own.
+use_rust() {
+  local rustc
+  for rustc in rustc /usr/lib/rust-*/bin/rustc; do
+    is_new_enough "$("$rustc" --version 2>/dev/null | awk '{ print $2 }')" || continue
+    [[ $rustc == rustc ]] || PATH=${rustc%/*}:$PATH
+    return 0
+  done
+  return 1
+}
+
+# Prints the packages of a Rust that is new enough. Debian's has the suffix -web, and Ubuntu's its version.
+rust_packages() {
+  local name found
+  for name in rustc rustc-web $(apt-cache pkgnames rustc- | grep -xE 'rustc-[0-9.]+' | sort -rV); do
+    found=$(apt-cache show --no-all-versions "$name" 2>/dev/null | awk '$1 == "Version:" { print $2 }') || continue
     is_new_enough "${found%%[+~-]*}" || continue
-    apt_install "rustc$suffix" "cargo$suffix" && return
-    say "! cannot install them beside the Rust that is there; to replace it: apt-get install rustc$suffix cargo$suffix"
+    printf '%s\n' "$name" "cargo${name#rustc}"
     return
   done
-  say "! no Rust $rust_needed or newer, also not in Debian's archive: install it from https://rustup.rs, then run this again"
+}
+
+install_rust() {
+  local packages
+  ! use_rust || return 0
+  apt_update
+  mapfile -t packages < <(rust_packages)
+  [[ $EUID -eq 0 ]] || fail "Krill needs Rust $rust_needed or newer" \
+    "install it from https://rustup.rs${packages[0]:+, or as root: apt-get install ${packages[*]}}"
+  if [[ ${#packages[@]} -eq 0 ]]; then
+    say "! apt offers no Rust $rust_needed or newer: install it from https://rustup.rs, then run this again"
+  elif ! apt_install "${packages[@]}"; then
+    say "! cannot install them beside the Rust that is there; to replace it: apt-get install ${packages[*]}"
+  fi
 }
 
 is_new_enough() { [[ -n $1 && $(printf '%s\n' "$rust_needed" "$1" | sort -V | head -1) == "$rust_needed" ]]; }

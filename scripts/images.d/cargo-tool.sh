@@ -8,14 +8,10 @@ pinned_upstream() {
 
 # shellcheck source=/dev/null
 source "$root/scripts/images.d/choose-krill.sh"
+# shellcheck source=/dev/null
+source "$root/scripts/bootstrap.d/rust.sh"
 
 version_of() { if [ "$1" = krill ]; then echo "$krill_version"; else pinned_upstream "$1"; fi; }
-
-rust_is_recent() {
-  local version
-  version=$(rustc --version 2>/dev/null | awk '{ print $2 }') || return 1
-  [ "$(printf '%s\n' 1.88.0 "$version" | sort -V | head -1)" = 1.88.0 ]
-}
 
 # The patches of a program, in the order in which they apply.
 patches_of() {
@@ -102,8 +98,8 @@ cargo_tool() {
   built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building
   [ "$name" != krill ] || built+=$(trial_suffix)
   if [ ! -x "$built/bin/$name" ]; then
-    rust_is_recent || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
-      "run scripts/bootstrap, which installs it where Debian has it"
+    use_rust || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
+      "run scripts/bootstrap, which installs it if apt offers it"
     say "building $name $version with cargo, once on this machine: some minutes"
     (
       flock 8
