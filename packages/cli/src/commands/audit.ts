@@ -6,6 +6,8 @@ import {
   differencesIn,
   isSound,
 } from '@krillmanager/core';
+import { recallSettings } from '@krillmanager/host';
+import { noteOwnAddresses } from '../roas/own-addresses.ts';
 import type { Context } from '../run/context.ts';
 
 /** Compares what Krill has configured with what relying parties can take. */
@@ -16,9 +18,14 @@ export async function auditCommand(context: Context): Promise<number> {
   const ok = cas.every(isSound);
   const lines = [...differencesIn(cas).flatMap(differenceLines), ...cas.flatMap(caLines)];
   const mark = ok ? (lines.length === 0 ? '✓' : '!') : '✗';
+  const notes = await noteOwnAddresses(machine, await recallSettings(machine.local));
   print(
-    { ok, ...summary, cas },
-    [...lines, `${mark} ${describeAudit(summary, null)}\n`].join('\n'),
+    { ok, ...summary, cas, notes },
+    [
+      ...lines,
+      ...notes.map((note) => `! ${note}`),
+      `${mark} ${describeAudit(summary, null)}\n`,
+    ].join('\n'),
   );
   return ok ? 0 : 1;
 }

@@ -136,6 +136,17 @@ test('it says if it has checked no content', async () => {
   expect(probeText(await run())).toContain('! whether the content has expired is not checked');
 });
 
+test('a missing address family is a note, and no problem', async () => {
+  const aboutRecords = ({ notes }: Awaited<ReturnType<typeof run>>) =>
+    notes.filter((note) => note.includes(' record '));
+  const result = await run();
+  expect(result.ok).toBe(true);
+  expect(aboutRecords(result)).toEqual([expect.stringContaining(`no AAAA record for ${name}`)]);
+  expect(aboutRecords(await run({}, ['::1']))).toEqual([expect.stringContaining('no A record')]);
+  expect(aboutRecords(await run({}, [first, '::1']))).toEqual([]);
+  expect(aboutRecords(await run({}, []))).toEqual([]);
+});
+
 test('equal and current addresses are well', async () => {
   const result = await run();
   expect(result).toMatchObject({ ok: true, problems: [] });

@@ -66,8 +66,12 @@ export async function probe(
     addresses: results.map(summary),
     /** Problems of names and content. Each address also has its own. */
     problems: [...problems],
-    /** What was not checked. */
-    notes: [...content.notes, ...(place === undefined ? [noRsync] : [])],
+    /** What was not checked, and advice. */
+    notes: [
+      ...content.notes,
+      ...(place === undefined ? [noRsync] : []),
+      ...new Set(names.flatMap(missingFamilies)),
+    ],
   };
 }
 
@@ -87,11 +91,19 @@ async function lookUp(name: string, resolve: typeof resolveName) {
   return { name, addresses, problems, ms: Math.round(performance.now() - began) };
 }
 
+type LookedUp = Awaited<ReturnType<typeof lookUp>>;
+
+function missingFamilies({ name, addresses }: LookedUp): readonly string[] {
+  const families = new Set(addresses.filter(isIp).map(parseIp).map(familyOf));
+  if (isIp(name) || families.size !== 1) return [];
+  const [record, family] = families.has('ipv4') ? ['AAAA', 'IPv6'] : ['A', 'IPv4'];
+  return [
+    `this server finds no ${record} record for ${name}: relying parties with only ${family} cannot reach it`,
+  ];
+}
+
 /** If the name leads to no node at all, it leads to a balancer or a CDN. */
-function missingNodes(
-  { name, addresses }: { readonly name: string; readonly addresses: readonly string[] },
-  nodes: readonly Ip[],
-): readonly string[] {
+function missingNodes({ name, addresses }: LookedUp, nodes: readonly Ip[]): readonly string[] {
   const found = addresses.filter(isIp).map(parseIp);
   const families = found.filter((ip) => nodes.includes(ip)).map(familyOf);
   return nodes

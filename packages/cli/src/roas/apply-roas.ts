@@ -11,6 +11,7 @@ import {
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 import { type BgpCheck, checkBgp, describeBgp, notChecked } from './check-bgp.ts';
+import { warnOfOwnAddresses } from './own-addresses.ts';
 import {
   describeComments,
   describeStep,
@@ -44,12 +45,15 @@ export async function applyRoas(
   const wanted = { rows: file.rows, observed, settings };
   const { surplus, differing, elsewhere, removal } = await compareServed(context, wanted);
   const bgp = await checkRoutes(context, steps, wanted);
-  const plan = { version: 1, steps, bgp, removal, commentLines: file.commentLines };
+  const here = steps.filter(({ ca }) => !elsewhere.includes(ca));
+  const notes = await warnOfOwnAddresses(here, settings, machine.network.resolve);
+  const plan = { version: 1, steps, bgp, removal, notes, commentLines: file.commentLines };
   const loss = `relying parties would lose ${removal.lost} of ${removal.of} payloads, which is above the hold's limits`;
   const comments = describeComments(file);
   const effects = [
     ...(steps.length > 0 ? comments : []),
     ...bgp.flatMap((check) => describeBgp(check).map((line) => `BGP, CA ${check.ca}: ${line}`)),
+    ...notes.map((note) => `! ${note}`),
     ...(removal.aboveLimits ? [`! ${loss}: --yes needs --allow-removal`] : []),
   ];
   const text = [...steps.flatMap(describeStep), ...effects].join('\n');

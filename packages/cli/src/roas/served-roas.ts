@@ -37,6 +37,9 @@ async function readPayloads(rrdp: string) {
   });
 }
 
+export const readServedRoas = async (rrdp: string) =>
+  (await readPayloads(rrdp)).flatMap(({ isRoa, text }) => (isRoa ? [parseRoaText(text)] : []));
+
 /**
  * Compares the file with what this node serves, as the hold does. Krill's ROAs would not do: after an
  * interrupted run they equal the file, and the removal is still held.

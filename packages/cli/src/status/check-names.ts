@@ -1,4 +1,11 @@
-import { type Domains, familyOf, type Ip, isIp, parseIp } from '@krillmanager/core';
+import {
+  type Domains,
+  familyOf,
+  type Ip,
+  isIp,
+  parseIp,
+  withinResources,
+} from '@krillmanager/core';
 import { resolveName } from '@krillmanager/host';
 
 export type Resolve = (name: string) => Promise<readonly string[]>;
@@ -28,12 +35,34 @@ export async function describeName(
 ): Promise<{ readonly isExpected: boolean; readonly note: string }> {
   const found = await resolve(name).catch(() => []);
   if (found.length === 0) return { isExpected: false, note: unresolved(name) };
-  const isExpected = found.some((address) => isIp(address) && nodes.includes(parseIp(address)));
-  const where = isExpected
-    ? ''
-    : ', which is right only for a balancer, a CDN or a translated address';
-  return { isExpected, note: `${name} points to ${found.join(', ')}${where}` };
+  const pointsTo = `${name} points to ${found.join(', ')}`;
+  const ips = found.filter(isIp).map(parseIp);
+  if (ips.some((ip) => nodes.includes(ip))) return { isExpected: true, note: pointsTo };
+  // Debian and Ubuntu list a server's own name in /etc/hosts as 127.0.1.1.
+  if (ips.every(isLoopback))
+    return {
+      isExpected: true,
+      note: `${pointsTo} on this server: check its DNS records from another one`,
+    };
+  // A server behind NAT does not know its public address.
+  if (ips.some(isPublicIpv4) && nodes.some(isPrivate) && !nodes.some(isPublicIpv4))
+    return {
+      isExpected: true,
+      note: `${pointsTo}: NAT or a load balancer has to forward from there`,
+    };
+  return {
+    isExpected: false,
+    note: `${pointsTo}, which is right only for a balancer, a CDN or a translated address`,
+  };
 }
+
+export const isLoopback = withinResources('127.0.0.0/8, ::1');
+/** RFC 1918, RFC 6598, and link-local addresses. */
+const isPrivate = withinResources(
+  '10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, 169.254.0.0/16',
+);
+const isPublicIpv4 = (ip: Ip): boolean =>
+  familyOf(ip) === 'ipv4' && !isPrivate(ip) && !isLoopback(ip);
 
 const unresolved = (name: string): string =>
   `this server finds no address for ${name}: clients may not find one either`;

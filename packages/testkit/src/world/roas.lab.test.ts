@@ -96,6 +96,23 @@ test('apply changes a CA in one call, leaves the others, and ends when that is s
   expect(calls).toHaveBeenCalledTimes(1);
 });
 
+test("a ROA for the repository's own address is a note of the audit, and a warning before its change", async () => {
+  const replace: typeof real.replace = (machine) => ({
+    ...real.replace(machine),
+    network: { ...machine.network, resolve: async () => ['10.0.1.19'] },
+  });
+  const notesOf = async (line: string) =>
+    (await krillmanager(world, ip, `${line} --json`, { replace })).json.notes;
+  const note = expect.stringMatching(/10.0.1.19\/32 => 64496.* own address 10.0.1.19/);
+  expect(await notesOf('audit')).toContainEqual(note);
+  expect(await notesOf(`roas apply --dry-run ${saved(usual.toSpliced(-2, 1))}`)).toEqual([]);
+  const without = saved(usual.slice(0, -1));
+  const asked = krillmanager(world, ip, `roas apply --no-input ${without}`, { replace });
+  await expect(asked).rejects.toMatchObject(failure(3, /own address 10.0.1.19/));
+  expect(await notesOf(`roas apply --yes ${without}`)).toEqual([note]);
+  expect(await notesOf('audit')).not.toContainEqual(note);
+});
+
 test('a dry run shows the difference, and nothing changes without a confirmation', async () => {
   expect((await apply(changed, '--dry-run')).stdout.split('\n')).toEqual([
     `CA ${a}: 1 to add, 1 to remove, 1 with another comment`,
