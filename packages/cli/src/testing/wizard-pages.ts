@@ -8,6 +8,8 @@ import { pagesFor } from '../wizard/pages.ts';
 /** Shows the wizard's pages on a server that exists only here, and prints the configuration. */
 const known: Readonly<Record<string, readonly string[]>> = {
   'rpki.example.net': ['192.0.2.1'],
+  'rrdp.rpki.example.net': ['192.0.2.1'],
+  'rsync.rpki.example.net': ['192.0.2.1'],
   'balancer.example.net': ['198.51.100.7'],
 };
 const own = (file: string): BackupOrigin => {

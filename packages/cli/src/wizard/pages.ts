@@ -5,10 +5,11 @@ import { certificates } from './pages/certificates.ts';
 import { clients } from './pages/clients.ts';
 import { domains } from './pages/domains.ts';
 import { krill } from './pages/krill.ts';
+import { lifetimes } from './pages/lifetimes.ts';
 import { servers } from './pages/servers.ts';
 import type { Surroundings } from './pages/surroundings.ts';
 
 export const pagesFor = (around: Surroundings): readonly Page<Answers>[] =>
-  [...servers, ...backup, ...krill, ...domains, ...certificates, ...clients].map((page) =>
-    page(around),
+  [...servers, ...backup, ...krill, ...domains, ...certificates, ...clients, ...lifetimes].map(
+    (page) => page(around),
   );

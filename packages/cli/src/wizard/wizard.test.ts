@@ -36,6 +36,7 @@ test(
     await terminal.answer('e-mail address', 'noc@example.net');
     await terminal.answer('Who may');
     await terminal.answer('Their addresses');
+    await terminal.answer('outage of:');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
     const [pages = ''] = terminal.text.split('others:');
@@ -87,6 +88,7 @@ test(
     await terminal.answer('', `${eraseLine}/cert.key`);
     await terminal.answer('Who may');
     await terminal.answer('Their addresses', '192.0.2.0/24, 2001:db8::/32');
+    await choose('outage of:', 1);
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
   },
@@ -132,6 +134,39 @@ test(
     await terminal.answer('Who may');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
+  },
+  patienceMs,
+);
+
+test.each([
+  ['for a weekend stay with Enter', 88, 0, 'timing_publish_next_hours: 88'],
+  ['for a weekend can be taken back', 88, 1, null],
+  ["of the operator's own get no question", 120, null, 'timing_publish_next_hours: 120'],
+])(
+  'lifetimes %s',
+  async (_, hours, down, kept) => {
+    const settings = `timing_publish_next_hours: ${hours}, timing_publish_hours_before_next: 72, roa_aggregate_threshold: 95`;
+    start(
+      80,
+      {},
+      `domains: rpki.example.net\ntls: { mode: private }\nkrill: { settings: { ${settings} } }\n`,
+    );
+    for (const page of [
+      'Servers:',
+      'Krill:',
+      'Repository:',
+      'your CA:',
+      "Krill's interface",
+      'for RRDP',
+      'for rsync',
+      'Certificates',
+      'Who may',
+    ])
+      await terminal.answer(page);
+    if (down !== null) await choose('outage of:', down);
+    expect(await terminal.end()).toBe(0);
+    expect(/timing_publish_\w+: \d+/.exec(terminal.text)?.[0] ?? null).toBe(kept);
+    expect(terminal.text).toContain('roa_aggregate_threshold: 95');
   },
   patienceMs,
 );

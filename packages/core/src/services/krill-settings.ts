@@ -37,6 +37,15 @@ export function krillNumber({ krill }: OfKrill, key: string, usual: number): num
 export const manifestRenewalMs = (settings: OfKrill): number =>
   krillNumber(settings, 'timing_publish_hours_before_next', 8) * hourMs;
 
+/**
+ * With these, each manifest has 72 hours or more left when an outage begins. They differ by 16 hours,
+ * as Krill's defaults do, so the alert about silent publishers stays right.
+ */
+export const weekendLifetimes = {
+  timing_publish_next_hours: 88,
+  timing_publish_hours_before_next: 72,
+} as const;
+
 /** If a manifest has less time left, Krill has missed many chances to renew it. */
 export const manifestWarningMs = (settings: OfKrill): number => manifestRenewalMs(settings) / 2;
 

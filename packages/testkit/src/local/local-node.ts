@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { type ClusterSettings, parseIp, servingView } from '@krillmanager/core';
@@ -18,13 +18,23 @@ const root = join(import.meta.dirname, '../../../..');
 /** No other name resolves without root. */
 const [name, ip] = ['localhost', '127.0.0.1'];
 
+/** The variables that give only Krill another time. */
+export function shiftedClock(hours: number): Readonly<Record<string, string>> {
+  const [faketime] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
+  return {
+    LD_PRELOAD: `${process.env['LD_PRELOAD'] ?? ''} ${faketime}`,
+    FAKETIME: `${hours < 0 ? '' : '+'}${hours}h`,
+    FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  };
+}
+
 /**
  * Starts Krill with a test bed, krillsync, NGINX and rsyncd as plain processes on loopback.
  * @param ends stops them, also those that have started before an error
  */
 export async function startLocalNode(
   dir: string,
-  size: { readonly cas: number; readonly roas: number },
+  ofKrill: Parameters<typeof settingsWith>[0],
   ends: AsyncDisposableStack,
   which?: 'unpatched',
 ) {
@@ -33,7 +43,10 @@ export async function startLocalNode(
   const [http = 0, https = 0, rsyncPort = 0] = await freePorts(3);
   const [web, rsync] = [`https://${name}:${https}`, `rsync://${name}:${rsyncPort}`];
   // Krill takes URIs with "localhost" only as a test.
-  const usual = settingsWith({ ...size, environment: { KRILL_TEST: 'true' } });
+  const usual = settingsWith({
+    ...ofKrill,
+    environment: { ...ofKrill.environment, KRILL_TEST: 'true' },
+  });
   const settings: ClusterSettings = {
     ...usual,
     domains: { ...usual.domains, rrdp: name, rsync: name },

@@ -9,6 +9,7 @@ import {
   readSchedulersTime,
 } from '@krillmanager/krill-data';
 import { routerRequest } from '../../../audit/src/testing/programs.ts';
+import { shiftedClock } from './local-node.ts';
 import { watchedNode } from './watched-node.ts';
 
 // Only Krill gets a wrong clock. The validators have the true one.
@@ -71,12 +72,7 @@ test('Krill survives new sessions while it publishes', async () => {
 test.each([2, 48, 2400])(
   'after a clock that was %i hours ahead, all objects become valid',
   async (hours) => {
-    const [faketime] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
-    await restart({
-      LD_PRELOAD: `${process.env['LD_PRELOAD']} ${faketime}`,
-      FAKETIME: `+${hours}h`,
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-    });
+    await restart(shiftedClock(hours));
     roa('add', 70_000 + hours);
     krillc(`aspas add --ca testbed --aspa AS${hours}=>AS64496`);
     krillc(

@@ -39,6 +39,9 @@ async function answerPages(argv: readonly string[]): Promise<Terminal> {
   await shown.answer("from the cluster's own TLS CA");
   await shown.answer('Who may');
   await shown.answer('Their addresses');
+  await shown.shows('outage of:');
+  shown.press('down');
+  shown.press('enter');
   await shown.shows('Go on with this plan?');
   return shown;
 }
@@ -65,6 +68,7 @@ test('the wizard takes a fresh server to a running Krill', async () => {
   expect((await cluster.awaitHealthy('h1')).krill.node).toBe(cluster.ip('h1'));
   expect(await lab.exec('h1', [...initWithoutBgp, '--dry-run'])).toContain('nothing to do');
   expect(await cluster.krillConf('h1')).toContain('bgp_riswhois_enabled = false');
+  expect(await cluster.krillConf('h1')).toContain('timing_publish_hours_before_next = 72');
 });
 
 test('edit applies a changed text, and keeps the file before', async () => {

@@ -24,6 +24,7 @@ const domain = (
     ask: async (answers) => {
       const { domains } = answers;
       const known = domains[key] ?? usual(answers, around);
+      if (key === 'rrdp') say(fitTerminal(whySeparate, 2));
       const name = await askText({
         // Krill's certificates contain the names of its own repository.
         message: `${message}${hasRepository(answers) ? ' (permanent)' : ''}:`,
@@ -51,8 +52,15 @@ async function requireExpected(name: string, nodes: readonly Ip[], { resolve }: 
   if (!(await askChoice('Use this name?', choices))) throw new AskAgain();
 }
 
+/** "rrdp.example.net" for "krill.example.net", and "rrdp.rpki.example.net" for "rpki.example.net". */
+const nameFor = (service: Domain, other = ''): string =>
+  `${service}.${other.replace(/^(krill|rrdp)\.(?=.+\.)/, '')}`;
+
+const whySeparate =
+  'One name for all works, too. But only a service with its own name can move to a CDN later.';
+
 export const domains: readonly Ask[] = [
   domain('krill', "Domain name for Krill's interface", (_answers, { hostName }) => hostName),
-  domain('rrdp', 'Domain name for RRDP, may be the same', (answers) => answers.domains.krill),
-  domain('rsync', 'Domain name for rsync, may be the same', (answers) => answers.domains.rrdp),
+  domain('rrdp', 'Domain name for RRDP', (answers) => nameFor('rrdp', answers.domains.krill)),
+  domain('rsync', 'Domain name for rsync', (answers) => nameFor('rsync', answers.domains.rrdp)),
 ];

@@ -1,0 +1,41 @@
+import { weekendLifetimes } from '@krillmanager/core';
+import { askChoice } from '../../ask.ts';
+import type { Ask } from './surroundings.ts';
+
+const choices = [
+  {
+    name: "8 hours, Krill's default",
+    value: false,
+    description: 'After that, relying parties may drop your ROAs. Somebody has to be on call.',
+  },
+  {
+    name: '72 hours, a weekend',
+    value: true,
+    description: 'An attacker can then replay a removed ROA for up to 92 hours, instead of 28.',
+  },
+];
+
+export const lifetimes: readonly Ask[] = [
+  () => ({
+    // The operator's own lifetimes stay, and so do those of a backup.
+    when: ({ backup, krill: { settings = {} } }) =>
+      backup === null &&
+      (coversWeekend(settings) ||
+        !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
+    ask: async (answers) => {
+      const { settings: present = {}, ...krill } = answers.krill;
+      const wanted = await askChoice('ROAs outlive an outage of:', choices, coversWeekend(present));
+      const settings = Object.fromEntries([
+        ...Object.entries(present).filter(([key]) => !(key in weekendLifetimes)),
+        ...(wanted ? Object.entries(weekendLifetimes) : []),
+      ]);
+      return {
+        ...answers,
+        krill: { ...krill, ...(Object.keys(settings).length > 0 && { settings }) },
+      };
+    },
+  }),
+];
+
+const coversWeekend = (settings: Readonly<Record<string, unknown>>): boolean =>
+  Object.entries(weekendLifetimes).every(([key, hours]) => settings[key] === hours);
