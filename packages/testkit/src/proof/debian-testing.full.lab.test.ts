@@ -1,24 +1,16 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs, paths } from '@krillmanager/core';
+import { minuteMs, parseIp, paths } from '@krillmanager/core';
+import { tcpReaches } from '@krillmanager/host';
 import type { LabHost } from '../lab.ts';
-import { Cluster } from './cluster.ts';
 import { labBase } from './lab-base.ts';
 import { smallTestbed } from './small-testbed.ts';
+import { testSplitBrain } from './split-brain-proof.ts';
 import { describeSurvival } from './survival-proof.ts';
+import { UbuntuLikeCluster } from './ubuntu-like-cluster.ts';
 import { eventually } from './until.ts';
 
-/** The image store changes first, because a slave's agent loads its images as soon as it runs. */
-class ContainerdCluster extends Cluster {
-  override async install(host: LabHost): Promise<void> {
-    const stdin = JSON.stringify({ features: { 'containerd-snapshotter': true } });
-    const script = 'cat >/etc/docker/daemon.json; sync -f /etc; systemctl restart docker';
-    await this.lab.sh(host, script, { stdin });
-    await super.install(host);
-  }
-}
-
 const place = { dir: '/var/tmp/krillmanager-lab-testing', net: '10.98.0', net6: 'fd98::' };
-const cluster = new ContainerdCluster(place);
+const cluster = new UbuntuLikeCluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
@@ -38,16 +30,42 @@ test("the hosts have a recent Docker, with containerd's image store", async () =
   expect(docker).toContain('io.containerd.snapshotter');
 });
 
+test('they have Rust coreutils, whose sync reaches the kernel', async () => {
+  expect(await lab.sh('h1', 'stat --version')).toContain('uutils');
+  expect(await lab.sh('h1', 'strace -f -e syncfs sync --file-system /etc 2>&1')).toMatch(
+    /syncfs\(\d+\) += 0/,
+  );
+});
+
 test.each([
   ['RRDP', ''],
   ['rsync', '-R'],
 ])("the hosts' own rpki-client finds all ROAs over %s", async (_, option) => {
   const script = `cd "$(mktemp -d)"; mkdir cache out; cp ${paths.serving}/ta/ta.tal ${paths.serving}/tls/authority.pem .
     chown -R _rpki-client .; trap 'cat log >&2' EXIT
-    SSL_CERT_FILE=$PWD/authority.pem rpki-client -c ${option} -t $PWD/ta.tal -d cache out >log 2>&1
+    echo "$(hostname -I | cut -d' ' -f1) rrdp.lab rsync.lab krill.lab" >hosts
+    SSL_CERT_FILE=$PWD/authority.pem unshare --mount sh -c 'mount --bind hosts /etc/hosts; exec "$@"' sh \
+      rpki-client -c ${option} -t $PWD/ta.tal -d cache out >log 2>&1
     grep fallback log || grep -c '^AS[0-9]' out/csv`;
   const isAll = (said: string) => Number(said) === smallTestbed.cas * smallTestbed.roas;
   for (const host of hosts) await eventually(() => lab.sh(host, script), isAll, 3 * minuteMs);
 });
 
+testSplitBrain(cluster);
+
 describeSurvival(cluster, hosts);
+
+test.each(hosts)(
+  'after all that, ufw is on, and the world reaches only the services of %s',
+  async (host) => {
+    expect(await lab.sh(host, 'ufw status verbose')).toMatch(/Status: active.*deny \(incoming\)/s);
+    const ip = parseIp(cluster.publicIp(host));
+    const ports = [80, 443, 873, 2377, 9654, 24_007];
+    const isOpen = await Promise.all(ports.map((port) => tcpReaches(ip, port)));
+    expect(ports.filter((_, at) => isOpen[at])).toEqual([80, 443, 873]);
+    await cluster.rsyncFollows(host);
+    expect((await cluster.validate(host, 'rpki-client', 'rsync')).vrps).toEqual(
+      await cluster.vrpsOn(host),
+    );
+  },
+);
