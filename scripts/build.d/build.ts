@@ -7,6 +7,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -34,7 +35,9 @@ const images = values['executable-only'] ? null : buildImages(values.krill);
 const trial = images?.endsWith('-trial.tar') ? ' trial' : '';
 if (trial) console.error('! This Krill is not optimised. For real servers, run scripts/build.');
 
-const { main, workers } = await bundle(values.entry, version);
+const { main, workers, packages } = await bundle(values.entry, version);
+// For the SBOM.
+writeFileSync(`${dist}/.bundled-packages`, packages.join('\n'));
 // A release is named by its executable. Other pins must give another name, or `upgrade` does nothing.
 const krill = images === null ? '' : krillSuffix(images);
 const program = {

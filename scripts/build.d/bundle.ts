@@ -12,12 +12,19 @@ export type Bundle = {
  * Bundles the program, and each `*-worker.ts` of the packages as a separate asset `*-worker.cjs`.
  * `process.env.KRILLMANAGER_VERSION` becomes the version. It is not set if the program runs
  * unbuilt.
+ * @returns also the package.json of each npm package that has code in them
  */
-export async function bundle(entry: string, version: string): Promise<Bundle> {
-  const workers = await Promise.all(
-    workerFiles().map(async (file) => [`${basename(file, '.ts')}.cjs`, await one(file, version)]),
-  );
-  return { main: await one(entry, version), workers: Object.fromEntries(workers) };
+export async function bundle(
+  entry: string,
+  version: string,
+): Promise<Bundle & { readonly packages: readonly string[] }> {
+  const workers = await Promise.all(workerFiles().map((file) => one(file, version)));
+  const main = await one(entry, version);
+  return {
+    main: main.text,
+    workers: Object.fromEntries(workers.map(({ name, text }) => [name, text])),
+    packages: [...new Set([main, ...workers].flatMap(({ packages }) => packages))],
+  };
 }
 
 /** Only in src/: the node_modules of the packages link to each other in circles. */
@@ -30,11 +37,12 @@ function workerFiles(): readonly string[] {
   });
 }
 
-async function one(entry: string, version: string): Promise<string> {
-  const { outputFiles } = await build({
+async function one(entry: string, version: string) {
+  const { outputFiles, metafile } = await build({
     entryPoints: [entry],
     bundle: true,
     write: false,
+    metafile: true,
     platform: 'node',
     format: 'cjs',
     target: 'node24',
@@ -47,10 +55,15 @@ async function one(entry: string, version: string): Promise<string> {
   });
   // V8 keeps the whole text in memory, with two bytes for each character if a single one is outside
   // Latin-1. esbuild escapes those in strings, but not in regular expressions.
-  return (outputFiles[0]?.text ?? '').replaceAll(
+  const text = (outputFiles[0]?.text ?? '').replaceAll(
     /[\u0080-\uffff]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
+  const packages = Object.values(metafile.outputs)
+    .flatMap(({ inputs }) => Object.keys(inputs))
+    .flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? [])
+    .map((directory) => `${directory}/package.json`);
+  return { name: `${basename(entry, '.ts')}.cjs`, text, packages };
 }
 
 // dockerode loads the first ones for BuildKit sessions and for Docker over ssh. inquirer loads the

@@ -11,7 +11,7 @@ export function installTools(suites: readonly Suite[]): boolean {
     checks: true,
     unit: suites.length > 0,
     local: anyNeeds(suites, 'krill'),
-    faketime: suites.some(({ name }) => name === 'reissue'),
+    faketime: suites.some(({ name }) => name === 'reissue' || name === 'lifetimes'),
     hosts: onHosts.length > 0,
     lab: !onHosts.every(isInReadme),
     'all-suites': onHosts.some(needsAll),
@@ -22,7 +22,8 @@ export function installTools(suites: readonly Suite[]): boolean {
 
 export async function buildFor(suites: readonly Suite[], isFull: boolean): Promise<Tally> {
   const builds: (readonly [what: string, program: string, ...words: string[]])[] = [];
-  if (anyNeeds(suites, 'pebble')) builds.push(['pebble', 'scripts/go-tool', 'pebble']);
+  for (const tool of ['pebble', 'syft'] as const)
+    if (anyNeeds(suites, tool)) builds.push([tool, 'scripts/go-tool', tool]);
   if (anyNeeds(suites, 'hosts')) builds.push(['the release', 'scripts/build']);
   else if (anyNeeds(suites, 'krill')) {
     const how = process.env['KRILLMANAGER_TRIAL'] === '1' ? [] : ['--optimised'];

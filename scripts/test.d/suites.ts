@@ -6,7 +6,17 @@ import { z } from 'zod';
 /** suites.yaml explains each field. */
 const row = z.strictObject({
   needs: z.array(
-    z.enum(['root', 'krill', 'unpatched', 'hosts', 'vm', 'optimised', 'routinator', 'pebble']),
+    z.enum([
+      'root',
+      'krill',
+      'unpatched',
+      'hosts',
+      'vm',
+      'optimised',
+      'routinator',
+      'pebble',
+      'syft',
+    ]),
   ),
   releases: z.array(z.string()).default([]),
   releasesIfFull: z.array(z.string()).default([]),

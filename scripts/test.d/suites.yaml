@@ -1,7 +1,7 @@
 # All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if --ci leaves it out.
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
-#           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble: these are compiled first
+#           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
@@ -62,6 +62,13 @@ interrupted-krill:
   paths:
     - packages/krill-data/src/{start,check-data,empty-files,tasks}
     - packages/supervisor/src/testing/kill-at-write
+    - docker/{krill,images.lock.json}
+lifetimes:
+  needs: [root, krill]
+  minutes: 1
+  proves: With [the lifetimes for a weekend](../krill-settings.md#survive-a-weekend), rpki-client has a real Krill's ROAs 72 hours after the worst moment for an outage. With Krill's defaults it has none
+  paths:
+    - packages/core/src/services/krill-settings
     - docker/{krill,images.lock.json}
 local-node:
   needs: [krill]
@@ -179,6 +186,14 @@ serving:
 
 # One server
 
+apt-repository:
+  needs: [hosts, optimised, syft]
+  releases: ["9de533c8"]
+  minutes: 5
+  proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
+  paths:
+    - scripts/{package,go-tool,build.d/bundle}
+    - README.md
 backup:
   needs: [hosts, routinator]
   minutes: 3
@@ -294,10 +309,10 @@ debian13:
 debian-testing:
   needs: [hosts, routinator]
   minutes: 12
-  proves: Three nodes with Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A failover, a power cut, and a restore
+  proves: Three nodes behind NAT, with ufw, Rust coreutils, Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A split-brain, a failover, a power cut, and a restore
   paths:
-    - packages/{audit/src/rpki-client,storage/src/pool,docker}
-    - scripts/lab-base
+    - packages/{audit/src/rpki-client,storage/src/pool,storage/src/brick,host/src/firewall,docker}
+    - scripts/{lab-base,release}
 drain:
   needs: [hosts, routinator]
   minutes: 3

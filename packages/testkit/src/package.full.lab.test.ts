@@ -1,15 +1,12 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from './counts.ts';
 import { Lab } from './lab.ts';
 import { earlierRelease } from './proof/earlier-releases.ts';
-import { runProgram } from './run-program.ts';
+import { inNewDebian, root, runScript } from './run-script.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-package', net: '10.68.0', net6: 'fd68::' });
 const settings = '/var/lib/krillmanager/local/settings.json';
 let packages: readonly string[];
@@ -37,8 +34,8 @@ const everyChange = `
 jest.setTimeout(15 * minuteMs);
 
 beforeAll(async () => {
-  await run('scripts/build');
-  packages = (await run('scripts/package')).trim().split('\n');
+  await runScript('scripts/build');
+  packages = (await runScript('scripts/package')).trim().split('\n');
   await lab.down();
   await lab.up(1);
   for (const file of packages) await lab.push('h1', `${root}${file}`, `/root/${name(file)}.deb`);
@@ -51,8 +48,8 @@ test('two builds of a package are the same', async () => {
   const first = hashes();
   // Otherwise the build takes what it has made before.
   rmSync(`${root}dist/.inputs`, { recursive: true });
-  await run('scripts/build');
-  await run('scripts/package');
+  await runScript('scripts/build');
+  await runScript('scripts/package');
   expect(hashes()).toEqual(first);
 });
 
@@ -159,14 +156,3 @@ const sha256 = (data: Buffer): string => createHash('sha256').update(data).diges
 
 const version = (): string =>
   (JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }).version;
-
-/** Runs a shell command in a Debian that has only apt, with the files in its /root. */
-const inNewDebian = (suite: string, files: readonly string[], command: string): Promise<string> =>
-  run('scripts/package.d/try', suite, ...files.map((file) => resolve(root, file)), '--', command);
-
-async function run(script: string, ...argv: readonly string[]): Promise<string> {
-  const options = { env: process.env, deadlineMs: 15 * minuteMs };
-  const { code, stdout, stderr } = await runProgram(`${root}${script}`, argv, options);
-  if (code !== 0) throw new Error(`${script} exits with ${code}\n${stderr}`);
-  return stdout;
-}
