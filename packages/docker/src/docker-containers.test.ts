@@ -1,5 +1,6 @@
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { engineInfo } from './docker-containers.ts';
+import { engineInfo, loaded } from './docker-containers.ts';
 
 const version = { Version: '20.10.24', ApiVersion: '1.41' };
 
@@ -34,4 +35,14 @@ test.each([
     Swarm: { LocalNodeState: state },
   };
   expect(engineInfo(info, version).nftablesWithoutSwarm).toBe(expected);
+});
+
+test.each([
+  { errorDetail: { message: 'no space left on device' } },
+  { stream: 'Error unpacking image a:1: no space left on device\n' },
+])('a load has failed if it reports %j', async (last) => {
+  const lines = [{ stream: 'Loaded image: a:1\n' }, last].map(
+    (each) => `${JSON.stringify(each)}\r\n`,
+  );
+  await expect(loaded('loading', Readable.from(lines))).rejects.toThrow('no space left');
 });

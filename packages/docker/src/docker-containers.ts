@@ -167,11 +167,13 @@ export function engineInfo(info: Info, version: Version): EngineInfo {
  * the last line of the stream reports a failure.
  * @throws UserError with dockerd's message if it could not load the archive.
  */
-async function loaded(what: string, report: AsyncIterable<unknown>): Promise<void> {
+export async function loaded(what: string, report: AsyncIterable<unknown>): Promise<void> {
   let text = '';
   for await (const chunk of report) text += String(chunk);
   for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
-    const { error } = Object(JSON.parse(line));
+    const { errorDetail, stream = '' } = Object(JSON.parse(line));
+    // containerd's image store reports this failure only as progress.
+    const error = errorDetail?.message ?? /^Error unpacking image .*/m.exec(stream)?.[0];
     if (error === undefined) continue;
     throw new UserError(`${what}: Docker says: ${error}`, {
       hint: 'install the release again: its files may be damaged, or the disk is full',
