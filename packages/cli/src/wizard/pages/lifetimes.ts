@@ -1,5 +1,5 @@
 import { weekendLifetimes } from '@krillmanager/core';
-import { askChoice } from '../../ask.ts';
+import { askChoice, say } from '../../ask.ts';
 import type { Ask } from './surroundings.ts';
 
 const choices = [
@@ -16,7 +16,7 @@ const choices = [
 ];
 
 export const lifetimes: readonly Ask[] = [
-  () => ({
+  ({ isInitialised }) => ({
     // The operator's own lifetimes stay, and so do those of a backup.
     when: ({ backup, krill: { settings = {} } }) =>
       backup === null &&
@@ -25,6 +25,8 @@ export const lifetimes: readonly Ask[] = [
     ask: async (answers) => {
       const { settings: present = {}, ...krill } = answers.krill;
       const wanted = await askChoice('ROAs outlive an outage of:', choices, coversWeekend(present));
+      if (isInitialised && wanted !== coversWeekend(present))
+        say('  Afterwards, run "krillmanager reissue", so that this applies at once.');
       const settings = Object.fromEntries([
         ...Object.entries(present).filter(([key]) => !(key in weekendLifetimes)),
         ...(wanted ? Object.entries(weekendLifetimes) : []),
