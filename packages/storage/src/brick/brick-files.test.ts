@@ -14,6 +14,11 @@ test('a listing has the id and the hash of each file', async () => {
   expect([...listing]).toEqual([['krill/a b', `${id} ${hash}`]]);
 });
 
+test('a listing by attr 2.6 is the same', async () => {
+  const listing = await parseListing(Readable.from([`${listed.replace(': ', ': ./')}end\n`]));
+  expect([...listing]).toEqual([['krill/a b', `${id} ${hash}`]]);
+});
+
 test('a file without a GFID is not listed', async () => {
   expect((await parseListing(Readable.from([`${hash}  ./a\nend\n`]))).size).toBe(0);
 });

@@ -65,7 +65,8 @@ export async function parseListing(text: Readable): Promise<Listing> {
   const listing = new Map<string, string>();
   let [path, last] = ['', ''];
   for await (last of createInterface({ input: text })) {
-    path = /^# file: (.+)$/.exec(last)?.[1] ?? path;
+    // From version 2.6 on, getfattr keeps the "./".
+    path = /^# file: (?:\.\/)?(.+)$/.exec(last)?.[1] ?? path;
     const gfid = /^trusted\.gfid=0x(\w{32})$/.exec(last)?.[1];
     if (gfid !== undefined) listing.set(path, gfid);
     const [, hash, hashed = ''] = /^(\w{64}) {2}\.\/(.+)$/.exec(last) ?? [];
