@@ -137,7 +137,8 @@ export class Drill {
       await Promise.all(stops.map((stop) => stop()));
       const { two, late } = witness.testify();
       witness.stop();
-      this.history.record({ kind: 'krills', two, late: late.length });
+      const calls = late.map(({ line }) => line);
+      this.history.record({ kind: 'krills', two, late: late.length, calls });
     }
   }
 

@@ -24,7 +24,7 @@ export type Happening = Readonly<
   | { kind: 'served'; host: LabHost; session: string; serial: number; hash: string }
   | { kind: 'manifest'; host: LabHost; session: string; uri: string; number: number }
   /** How often two Krills could act, and how many writes came after those of a later Krill. */
-  | { kind: 'krills'; two: number; late: number }
+  | { kind: 'krills'; two: number; late: number; calls?: readonly string[] }
   /** The end of the wait after the faults. `problems` is empty if the cluster became well. */
   | { kind: 'settled'; problems: readonly string[] }
   /** A validator has lacked ROAs for minutes. `isNamed`: `status` has said so meanwhile. */

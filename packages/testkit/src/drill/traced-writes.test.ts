@@ -1,13 +1,24 @@
 import { expect, test } from '@jest/globals';
 import { parseTrace } from './traced-writes.ts';
 
-const path = '"/var/krill/data/.locks/tasks"';
+const path = '"/var/krill/data//tasks/a"';
+const [lock, scratch] = ['"/var/krill/data//.locks/a"', '"/var/krill/data//.tmp/a"'];
 
 test.each<[string, readonly string[], readonly string[]]>([
   ['a write', ['7 1.5 write(9</var/krill/data/x>, ""..., 2) = 2'], ['write']],
   ['a write elsewhere', ['7 1.5 write(9</tmp/x>, ""..., 2) = 2'], []],
   ['reading', [`7 1.5 openat(AT_FDCWD, ${path}, O_RDONLY|O_CLOEXEC) = 9`], []],
-  ['a lock', [`7 1.5 openat(AT_FDCWD, ${path}, O_RDWR|O_CREAT, 0666) = 9`], ['openat']],
+  ['a lock on the tmpfs', [`7 1.5 openat(AT_FDCWD, ${lock}, O_RDWR|O_CREAT, 0666) = 9`], []],
+  [
+    'a temporary file counts when it is renamed',
+    [
+      `7 1.5 openat(AT_FDCWD, ${scratch}, O_RDWR|O_CREAT|O_EXCL, 0600) = 9`,
+      '7 1.6 write(9</var/krill/data/.tmp/a>, ""..., 2) = 2',
+      `7 1.7 renameat(AT_FDCWD, ${scratch}, AT_FDCWD, ${path}) = ?`,
+    ],
+    ['renameat'],
+  ],
+  ['a new file', [`7 1.5 openat(AT_FDCWD, ${path}, O_RDWR|O_CREAT, 0666) = 9`], ['openat']],
   [
     'a failure',
     [`7 1.5 mkdir(${path}, 0777) = -1 ENOTCONN (Transport endpoint is not connected)`],

@@ -7,6 +7,8 @@ export interface TracedWrite {
   readonly at: number;
   readonly pid: number;
   readonly call: string;
+  /** As strace has written it. */
+  readonly line: string;
 }
 
 const calls =
@@ -17,8 +19,11 @@ const resumed = /^(\d+) +\d+\.\d+ <\.\.\. \w+ resumed>(.*)$/;
 /** The call changed nothing, e.g. because the bricks had already dropped this client. */
 const failed = / = -1 E[A-Z]+ \(/;
 const changing = /O_WRONLY|O_RDWR|O_CREAT/;
-/** Excludes the tmpfs over Krill's rsync tree, which is not on the volume. */
-const onVolume = /\/var\/krill\/(?!data\/repo\/rsync)/;
+/**
+ * Krill's rsync tree and its locks lie on a tmpfs. A file in .tmp has a random name, and becomes data
+ * only by a rename, which counts.
+ */
+const sharedData = /\/var\/krill\/(?!data\/+(repo\/rsync|\.locks|\.tmp\/))/;
 
 /** Runs strace on one Krill and its threads until it ends. */
 export class TracedWrites {
@@ -59,9 +64,9 @@ export function parseTrace(text: string): readonly Omit<TracedWrite, 'pid'>[] {
     if (ended && failed.test(outcome)) writes.delete(ended);
     open.delete(waiting);
     const [, thread = '', at, call = '', rest = ''] = began.exec(line) ?? [];
-    if (at === undefined || !onVolume.test(rest) || failed.test(rest)) continue;
+    if (at === undefined || !sharedData.test(rest) || failed.test(rest)) continue;
     if (call === 'openat' && !changing.test(rest)) continue;
-    const write = { at: Number(at), call };
+    const write = { at: Number(at), call, line };
     writes.add(write);
     if (rest.endsWith('<unfinished ...>')) open.set(thread, write);
   }
