@@ -21,18 +21,25 @@ record_executable() {
 }
 
 record_krill() {
-  local krill_version crate
+  local krill_version
   krill_version=$(jq -r .versions.krill "$release/images.json")
   if [[ $(jq -r .builds.krill "$release/images.json") == *+given.* ]]; then
     echo '! The SBOM lacks the crates of this Krill, because it was compiled elsewhere.' >&2
     printf '[[package]]\nname = "krill"\nversion = "%s"\n' "$krill_version" >"$1/Cargo.lock"
-    return
+  else
+    read_cargo_lock "$krill_version" >"$1/Cargo.lock"
   fi
+  # Without a source, Syft gives it no package URL.
+  sed -i '/^name = "krill"$/a source = "registry+https://github.com/rust-lang/crates.io-index"' "$1/Cargo.lock"
+}
+
+read_cargo_lock() {
+  # shellcheck source=/dev/null
+  source scripts/bootstrap.d/rust.sh
   # Downloads the crate, if cargo has dropped it from its cache.
-  (cd / && . "$OLDPWD/scripts/bootstrap.d/rust.sh" && use_rust && cargo info --quiet --registry crates-io "krill@$krill_version") >/dev/null ||
-    fail "cargo cannot get the source of Krill $krill_version, for the SBOM" 'run scripts/bootstrap, then this again'
-  crate=$(find "${CARGO_HOME:-$HOME/.cargo}/registry/cache" -name "krill-$krill_version.crate" -print -quit)
-  tar -xzf "$crate" -C "$1" --strip-components=1 "krill-$krill_version/Cargo.lock"
+  (cd / && use_rust && cargo info --quiet --registry crates-io "krill@$1" >/dev/null) ||
+    fail "cargo cannot get the source of Krill $1, for the SBOM" 'run scripts/bootstrap, then this again'
+  tar -xOzf "$(find "${CARGO_HOME:-$HOME/.cargo}/registry/cache" -name "krill-$1.crate" -print -quit)" "krill-$1/Cargo.lock"
 }
 
 # dpkg's database of each image. A later layer replaces that of an earlier one.
