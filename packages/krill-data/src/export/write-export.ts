@@ -135,7 +135,9 @@ async function archive(
 ): Promise<ReadonlySet<string>> {
   const listed = ['--quoting-style=literal', '--null', '--verbatim-files-from', '--files-from=-'];
   const input = Readable.from([names.map((name) => `${name}\0`).join('')]);
-  const argv = ['--create', `--directory=${directory}`, ...options, ...listed];
+  // A new file may get the inode of one that tar has read. tar would store it as a link to that one.
+  const create = ['--create', '--hard-dereference'];
+  const argv = [...create, `--directory=${directory}`, ...options, ...listed];
   const said = await runTar(argv, { input, take, accept });
   return new Set(said.match(/(?<=^tar: ).+?(?=: )/gm));
 }

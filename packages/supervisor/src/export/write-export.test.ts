@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, truncateSync } from 'node:fs';
+import { existsSync, renameSync, truncateSync, writeFileSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
@@ -54,6 +54,20 @@ async function copied(standStill: StandStill, begun = (): void => undefined): Pr
 
 const listOf = async (copy: string): Promise<ExportList> =>
   JSON.parse(await readFile(join(copy, exportList), 'utf8'));
+
+test('a task that gets the inode of a deleted file keeps its own content', async () => {
+  const [deleted, task] = ['cas/a/0', 'cas/a/1800000000000-sync_repo_a'];
+  await store(deleted, 'other');
+  // tar waits for its reader within this file.
+  await store('cas/a/1', 'x'.repeat(4_000_000));
+  await store(task, 'task');
+  const reuseInode = (): void => {
+    renameSync(join(data, deleted), join(data, task));
+    writeFileSync(join(data, task), 'task');
+  };
+  const copy = await copied(async () => ({ release: () => true }), reuseInode);
+  expect(await readFile(join(copy, task), 'utf8')).toBe('task');
+});
 
 test('only what changed is read again', async () => {
   await store('cas/a/command-0.json', '0');
