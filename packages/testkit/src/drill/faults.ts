@@ -129,8 +129,8 @@ const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
 });
 
 const data = `${paths.brick}/krill/data`;
-/** As if the copies were last compared a day ago. */
-const dayPasses = `echo '{"atMs":0}' >${paths.local}/compared.json`;
+/** As if the bricks were last compared a day ago, and the share with command-1.json were next. */
+const dayPasses = `echo '{"atMs":0,"nextShare":1}' >${paths.local}/compared.json`;
 
 /** Damages one copy of a file, which `script` gets as $file. */
 const damage = (name: string, path: string, script: string): Fault => ({
