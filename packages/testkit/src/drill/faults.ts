@@ -140,7 +140,11 @@ const damage = (name: string, path: string, script: string): Fault => ({
   strike: async (scene) => {
     const host = firstHolder(scene);
     await run(scene, host, `file=${data}/${path}; ${script}`);
-    return () => Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
+    return async () => {
+      await Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
+      // This agent compares. It also remembers its last run by the monotonic clock.
+      await run(scene, 'h1', 'systemctl restart krillmanager-agent');
+    };
   },
   remains: copiesDiffer(path, 'sha256sum $file; getfattr -e hex -n trusted.gfid $file'),
 });
