@@ -26,6 +26,8 @@ const symptoms: readonly FaultCode[] = [
   'krill-not-publishing',
   'krill-ends',
   'data-damaged',
+  // A backup reads old commands, which the daily comparison may not reach for weeks.
+  'backup-fails',
   'copies-differ',
   'copies-not-healing',
 ];
