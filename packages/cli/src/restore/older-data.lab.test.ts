@@ -77,7 +77,9 @@ afterAll(async () => {
 async function copyOf({ data, process }: Krill): Promise<string> {
   const copy = join(mkdtempSync(join(root, 'copy-')), 'data');
   process.freeze();
-  await copyForTrial(data, copy).finally(process.thaw);
+  await copyForTrial(data, `${copy}.linked`).finally(process.thaw);
+  // Tests damage commands, which that copy shares with the running Krill.
+  cpSync(`${copy}.linked`, copy, { recursive: true });
   return copy;
 }
 

@@ -55,7 +55,12 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     onLine: (line) => log.push(line),
   });
   const api = krillApi(overSocket(places.socket));
-  await awaitAnswer(api.health, AbortSignal.timeout(120_000));
+  await awaitAnswer(api.health, AbortSignal.timeout(120_000)).catch((cause: unknown) => {
+    krill.kill();
+    throw new Error(`Krill does not answer. Its log ends:\n${log.slice(-10).join('\n')}`, {
+      cause,
+    });
+  });
   const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
   return {
     ...places,
