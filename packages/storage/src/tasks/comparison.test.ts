@@ -52,12 +52,15 @@ test('a revert is compared at once, even if its heal ends between two looks', as
   expect(comparedAfter).toHaveLength(2);
 });
 
-test('a symptom lets any agent compare soon, and then less and less often', async () => {
-  const { keeper, comparedAfter, pass } = keeperOf();
-  keeper.shared.faults = [fault('volume-file-stale', '', '')];
-  await pass(hourMs, false, 5000);
-  expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
-});
+test.each(['volume-file-stale', 'backup-fails'] as const)(
+  '%s lets any agent compare soon, and then less and less often',
+  async (code) => {
+    const { keeper, comparedAfter, pass } = keeperOf();
+    keeper.shared.faults = [fault(code, '', '')];
+    await pass(hourMs, false, 5000);
+    expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
+  },
+);
 
 test('a repaired file is a note, and one without a majority is a fault', async () => {
   const mended = [{ node: parseIp('10.55.0.2'), path: 'a' }];
