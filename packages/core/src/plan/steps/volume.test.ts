@@ -14,7 +14,7 @@ function refusedReset(online: readonly Brick[]): Promise<unknown> {
   };
   const ports = {
     pool,
-    agents: { facts: async () => null },
+    agents: { facts: async () => ({}) },
     clock: { now: () => 0 },
   } as unknown as StepPorts;
   return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
