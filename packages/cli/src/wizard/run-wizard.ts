@@ -38,15 +38,16 @@ import { pagesFor } from './pages.ts';
  * no cluster. Without a terminal it never asks.
  */
 export async function needsWizard({ machine, options }: Context): Promise<boolean> {
-  const isTold =
-    Object.keys(options).length > 0 ||
-    Object.keys(machine.environment).some((name) => name.startsWith('KRILLMANAGER_'));
+  const isTold = Object.keys(options).length > 0 || ownVariables(machine).length > 0;
   if (isTold || !isTerminal()) return false;
   const text = await machine
     .readFile(paths.configuration)
     .catch((error) => error.code !== 'ENOENT');
   return text === false && (await presentSettings(machine)).settings === null;
 }
+
+const ownVariables = ({ environment }: CommandMachine): readonly string[] =>
+  Object.keys(environment).filter((name) => name.startsWith('KRILLMANAGER_'));
 
 const welcome = `
 This sets up Krill, your own RPKI certificate authority, and its repository.
@@ -89,6 +90,8 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     if (backup !== null) await bringData(context, backup);
     if (!options.dryRun)
       say(`\nThe same without questions:\n  ${repeating(file, secretFile, answers)}`);
+    for (const name of ownVariables(machine))
+      say(`! ${name} is not saved: set it for each "init".`);
     return code;
   }
 }

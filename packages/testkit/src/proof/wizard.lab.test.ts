@@ -65,6 +65,7 @@ test('the wizard takes a fresh server to a running Krill', async () => {
   shown.press('enter');
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
+  expect(shown.text).toContain('KRILLMANAGER_KRILL_BGP is not saved');
   expect((await cluster.awaitHealthy('h1')).krill.node).toBe(cluster.ip('h1'));
   expect(await lab.exec('h1', [...initWithoutBgp, '--dry-run'])).toContain('nothing to do');
   expect(await cluster.krillConf('h1')).toContain('bgp_riswhois_enabled = false');
