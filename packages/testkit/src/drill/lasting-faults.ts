@@ -32,7 +32,8 @@ const dropOneWay =
     const rules = [
       'add table inet drill',
       'add chain inet drill in { type filter hook input priority -300; }',
-      `add rule inet drill in ip saddr ${from} ${which} drop`,
+      // The resets of a shut-out have the other's address, but come over loopback and cross no link.
+      `add rule inet drill in iifname != lo ip saddr ${from} ${which} drop`,
     ];
     return between(`nft '${rules.join('; ')}'`, 'nft delete table inet drill')(scene);
   };
