@@ -39,6 +39,10 @@ test.each([
   60_000,
 );
 
-test('nothing is removed by a process that sees no GFIDs', async () => {
-  await expect(removeWithoutGfid(temporaryDirectory())).rejects.toThrow('cannot see the GFIDs');
+test.each([
+  ['sees no GFIDs', ''],
+  ['cannot read the attributes', 'missing'],
+])('nothing is removed by a process that %s', async (_, name) => {
+  const brick = join(temporaryDirectory(), name);
+  await expect(removeWithoutGfid(brick)).rejects.toThrow('cannot see the GFIDs');
 });

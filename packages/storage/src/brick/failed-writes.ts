@@ -14,10 +14,10 @@ const dumpGfid = [
   '--match=^trusted\\.gfid$',
 ] as const;
 
-/** False also if that is not known. */
-async function lacksGfid(path: string): Promise<boolean> {
+async function lookForGfid(path: string): Promise<'found' | 'missing' | 'unknown'> {
   const { exitCode, stdout } = await runCommand([...dumpGfid, path], { accept: [1] });
-  return exitCode === 0 && stdout === '';
+  if (exitCode !== 0) return 'unknown';
+  return stdout === '' ? 'missing' : 'found';
 }
 
 /**
@@ -26,7 +26,8 @@ async function lacksGfid(path: string): Promise<boolean> {
  * @returns their paths below the brick
  */
 export async function removeWithoutGfid(brick: string): Promise<readonly string[]> {
-  if (await lacksGfid(brick)) throw new Error(`this process cannot see the GFIDs of ${brick}`);
+  if ((await lookForGfid(brick)) !== 'found')
+    throw new Error(`this process cannot see the GFIDs of ${brick}`);
   const search = [
     ...['-path', `${recordsOf(brick)}*`, '-prune', '-o'],
     ...['(', '-type', 'd', '-o', '-links', '1', ')'],
@@ -40,7 +41,7 @@ export async function removeWithoutGfid(brick: string): Promise<readonly string[
   const withGfid = new Set(dump.stdout.match(/(?<=^# file: ).+/gm));
   const removed: string[] = [];
   for (const path of empty.split('\0').slice(0, -1)) {
-    if (withGfid.has(path) || !(await lacksGfid(path))) continue;
+    if (withGfid.has(path) || (await lookForGfid(path)) !== 'missing') continue;
     const found = await orWhenMissing(null, lstat(path));
     // A heal may have completed it meanwhile.
     if (found === null || Date.now() - found.ctimeMs < 15_000) continue;
