@@ -62,6 +62,16 @@ test.each(['volume-file-stale', 'backup-fails'] as const)(
   },
 );
 
+test.each([
+  [['backup-fails'], 2],
+  [['backup-fails', 'copies-differ'], 48],
+] as const)('%j that last lead to %i comparisons in two days', async (codes, times) => {
+  const { keeper, comparedAfter, pass } = keeperOf();
+  keeper.shared.faults = codes.map((code) => fault(code, '', ''));
+  await pass(4 * dayMs, false, 10 * minuteMs);
+  expect(comparedAfter.filter((ms) => ms >= 2 * dayMs)).toHaveLength(times);
+});
+
 test('a repaired file is a note, and one without a majority is a fault', async () => {
   const mended = [{ node: parseIp('10.55.0.2'), path: 'a' }];
   const { keeper, pass } = keeperOf({ mended, differing: ['krill/data/b'] });

@@ -43,8 +43,12 @@ export function comparisonTasks({
   let last: Comparison | null = null;
   const hasReplicas = (view: NodeView): boolean =>
     hasSettings(view) && (shared.storage.replicaCount ?? 0) > 1;
-  const hasSymptom = (): boolean =>
-    shared.faults.some(({ code }) => symptoms.some((each) => each === code));
+  const present = (): readonly FaultCode[] =>
+    symptoms.filter((symptom) => shared.faults.some(({ code }) => code === symptom));
+  const hasSymptom = (): boolean => present().length > 0;
+  // Backups mostly fail for other reasons, such as a full disk, and may do so for weeks.
+  const longestPauseMs = (): number =>
+    present().every((code) => code === 'backup-fails') ? dayMs : hourMs;
 
   const awaitsHeal = async (): Promise<boolean> =>
     last?.awaitsHeal === true &&
@@ -93,7 +97,7 @@ export function comparisonTasks({
   const forSymptom: Task = {
     name: 'comparison-for-symptom',
     roles: membersOnly,
-    everyMs: backOff(minuteMs / 2, hourMs),
+    everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     deadlineMs: 2 * hourMs,
     isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded,
     firstAfterMs: minuteMs / 4,
