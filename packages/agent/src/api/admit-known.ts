@@ -4,6 +4,7 @@ import {
   familyOf,
   type HostFiles,
   type Ip,
+  isLoopback,
   knownNetworks,
   parseIp,
 } from '@krillmanager/core';
@@ -70,5 +71,3 @@ export function mayAsk(caller: Caller, { cluster, servers, networks }: Acquainta
   }
   return known.check(ip, family);
 }
-
-const isLoopback = (ip: Ip): boolean => ip === '::1' || ip.startsWith('127.');

@@ -1,8 +1,15 @@
 // A ROA that covers the repository's own address can cut validators off from its own repair.
-import { type ClusterSettings, isIp, messageOf, prefixBits } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  isIp,
+  isLoopback,
+  messageOf,
+  parseIp,
+  prefixBits,
+} from '@krillmanager/core';
 import type { RoaPayload } from '@krillmanager/krill-api';
 import type { CommandMachine } from '../run/machine.ts';
-import { isLoopback, type Resolve } from '../status/check-names.ts';
+import type { Resolve } from '../status/check-names.ts';
 import type { RoaStep } from './plan-roas.ts';
 import { roaText } from './roa.ts';
 import { readServedRoas } from './served-roas.ts';
@@ -55,7 +62,9 @@ async function findCovering(
   const own = new Map<string, string>(nodes.map((ip) => [prefixBits(ip), ip]));
   const unchecked: string[] = [];
   for (const name of roas.length === 0 ? [] : new Set([domains.rrdp, domains.rsync])) {
-    const found = (await resolve(name).catch(() => [])).filter((ip) => isIp(ip) && !isLoopback(ip));
+    const found = (await resolve(name).catch(() => [])).filter(
+      (ip) => isIp(ip) && !isLoopback(parseIp(ip)),
+    );
     if (found.length === 0)
       unchecked.push(notChecked(`this server finds no public address for ${name}`));
     for (const ip of found) own.set(prefixBits(ip), ip);

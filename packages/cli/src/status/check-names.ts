@@ -3,6 +3,7 @@ import {
   familyOf,
   type Ip,
   isIp,
+  isLoopback,
   parseIp,
   withinResources,
 } from '@krillmanager/core';
@@ -56,7 +57,6 @@ export async function describeName(
   };
 }
 
-export const isLoopback = withinResources('127.0.0.0/8, ::1');
 /** RFC 1918, RFC 6598, and link-local addresses. */
 const isPrivate = withinResources(
   '10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, 169.254.0.0/16',

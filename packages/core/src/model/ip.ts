@@ -57,6 +57,8 @@ export function ipOfHost(name: string): Ip | null {
   return found === undefined ? null : parseIp(found);
 }
 
+export const isLoopback = (ip: Ip): boolean => ip === '::1' || ip.startsWith('127.');
+
 export type IpFamily = 'ipv4' | 'ipv6';
 
 export const familyOf = (ip: Ip): IpFamily => (ip.includes(':') ? 'ipv6' : 'ipv4');
