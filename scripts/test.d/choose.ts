@@ -99,7 +99,7 @@ function byNames(options: Options, table: readonly Suite[]): Plan {
   const known = [...allChecks, 'lab', ...table.map(({ name }) => name)];
   const unknown = named.find((name) => !known.includes(name));
   if (unknown !== undefined) throw wrongUsage(`there is no suite "${unknown}"`);
-  // "lab" stands for all suites with hosts or a real Krill, among them the lab's own.
+  // "lab" stands for all suites with hosts or a real Krill.
   const isInLab = (suite: Suite): boolean =>
     named.includes('lab') && suite.file !== null && (isForRelease(options) || !needsAll(suite));
   return {

@@ -153,7 +153,7 @@ host:
     - packages/host/src/{facts,files/confined-files,files/host-names,firewall,system/systemd-units}
     - packages/{cli/src/open-cluster-ports,storage/src/volume}
     - templates/units
-lab:
+lab-script:
   needs: [hosts]
   minutes: 1
   proves: "The lab itself: `down` leaves nothing, `up` repairs a crash, a host cannot write to the machine's files"
