@@ -1,5 +1,5 @@
 import { keyFault, wordsOfList } from '@krillmanager/core';
-import { askChoice, askText } from '../../ask.ts';
+import { askChoice, askText, say } from '../../ask.ts';
 import type { Ask } from './surroundings.ts';
 
 const everywhere = '0.0.0.0/0,::/0';
@@ -27,8 +27,8 @@ export const clients: readonly Ask[] = [
   ({ operator }) => ({
     when: (answers) => answers.clients.join() !== everywhere,
     ask: async (answers) => {
-      // Loopback is for a tunnel of SSH.
       const usual = answers.clients.join(', ') || (operator ?? '127.0.0.1');
+      if (usual === '127.0.0.1') say('With 127.0.0.1, you reach it only through an SSH tunnel.');
       const text = await askText({
         message: 'Their addresses or networks:',
         default: usual,
