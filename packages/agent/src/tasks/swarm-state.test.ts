@@ -28,26 +28,48 @@ test.each([
   },
 );
 
+/** The manager `a` has no leader. `degraded` has the nodes of each degraded part. */
+function withoutLeader(other = manager, degraded: readonly (readonly string[])[] = []) {
+  let hasLeft = false;
+  const { after } = tryTasks(repairSwarmState, {
+    swarm: {
+      leave: async () => {
+        hasLeft = true;
+      },
+    },
+    link: {
+      seen: () => ({ majority: true, nodes: { manager, other } }),
+      health: () => ({ faults: () => degraded.map((about) => ({ about })) }) as never,
+    },
+  });
+  const swarm = { state: 'active', manager: true, problem: 'no leader' };
+  return async (...steps: readonly number[]) => {
+    for (const ms of steps) await after(ms, { memory, addresses: ['a'], swarm });
+    return hasLeft;
+  };
+}
+
 test.each([true, false])(
   'a manager without a leader leaves only if the others have one: %s',
   async (haveLeader) => {
-    let hasLeft = false;
-    const other = { ...manager, manager: haveLeader };
-    const { after } = tryTasks(repairSwarmState, {
-      swarm: {
-        leave: async () => {
-          hasLeft = true;
-        },
-      },
-      link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
-    });
-    const view = { memory, swarm: { state: 'active', manager: true, problem: 'no leader' } };
-    for (const ms of [0, 60_000]) await after(ms, view);
-    expect(hasLeft).toBe(false);
-    await after(30_000, view);
-    expect(hasLeft).toBe(haveLeader);
+    const hasLeftAfter = withoutLeader({ ...manager, manager: haveLeader });
+    expect(await hasLeftAfter(0, 60_000)).toBe(false);
+    expect(await hasLeftAfter(30_000)).toBe(haveLeader);
   },
 );
+
+test('a manager stays while its link to the leader fails, and then has time to find it', async () => {
+  const degraded = [['a', 'b']];
+  const hasLeftAfter = withoutLeader(manager, degraded);
+  expect(await hasLeftAfter(0, 90_000, 600_000)).toBe(false);
+  degraded.pop();
+  expect(await hasLeftAfter(0, 60_000)).toBe(false);
+  expect(await hasLeftAfter(30_000)).toBe(true);
+});
+
+test('another degraded node does not keep a manager from rejoining', async () => {
+  expect(await withoutLeader(manager, [['b']])(0, 90_000)).toBe(true);
+});
 
 test("dockerd's data root is remembered while dockerd can be asked", async () => {
   const roots: string[] = [];

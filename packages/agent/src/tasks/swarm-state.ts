@@ -56,13 +56,20 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     explain: failsAs('swarm-state-outdated', `${outdated.what}: `, outdated.todo),
   };
 
+  // Rejoining does not help then, and the shut-out of a link would end without this manager's vote.
+  const isDegradedHere = ({ addresses }: NodeView): boolean =>
+    (link.health()?.faults() ?? []).some(({ about }) =>
+      about?.some((ip) => addresses.includes(ip)),
+    );
+
   // The others know this manager by an earlier or a later id.
   const leftOut: Task = {
     name: 'swarm-left-out',
     roles: membersOnly,
     everyMs: leftOutMs,
     deadlineMs: 10 * minuteMs,
-    isNeeded: (view) => hasSettings(view) && lacksLeader(view) && othersHaveQuorum(view),
+    isNeeded: (view) =>
+      hasSettings(view) && lacksLeader(view) && othersHaveQuorum(view) && !isDegradedHere(view),
     firstAfterMs: leftOutMs,
     run: async () => {
       say('only this node has no Swarm leader: leaving the Swarm, to rejoin it');
