@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { clockAwaitedMs, parseIp } from '@krillmanager/core';
 import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillBuild } from '@krillmanager/supervisor/testing/krill-build';
 import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
 import { RelyingParty } from '../proof/relying-party.ts';
 import { eventually } from '../proof/until.ts';
@@ -37,12 +38,15 @@ while True:
     server.sendto(bytes([0x24, 1, 4, 0xEC]) + bytes(8) + b"LOCL" + now + asked[40:] + now + now, client)
 `;
 
+const krill = krillBuild('patched');
+const patches = `KRILLMANAGER_KRILL_PATCHES=${krill.environment.KRILLMANAGER_KRILL_PATCHES}`;
+
 const collectPrograms = `
   node_modules/.bin/esbuild ${import.meta.dirname}/guest-node.ts --bundle --platform=node --format=esm --log-level=error \\
     --banner:js='const require = process.getBuiltinModule("module").createRequire("/");' --outfile=${dir}/guest-node.mjs
   cp dist/krillsync ${dir}/
   cp ${quickKeys()} ${dir}/quick-keys.so
-  ls ${dir}/* "$(scripts/cargo-tool krill)"/* ${process.execPath}`;
+  ls ${dir}/* "${krill.programs}"/* ${process.execPath}`;
 
 const service = (name: string, command: string): string => `
   printf '%s\\n' '[Service]' 'ExecStart=${command}' Restart=always '[Install]' WantedBy=multi-user.target \\
@@ -57,7 +61,7 @@ const setUp = `set -e
   echo '{"id":"1"}' >${places.permit}
   echo secret >${places.token}
   cat >/root/ntp.py
-  ${service('krill', 'env LD_PRELOAD=/usr/local/bin/quick-keys.so node /usr/local/bin/guest-node.mjs')}
+  ${service('krill', `env ${patches} LD_PRELOAD=/usr/local/bin/quick-keys.so node /usr/local/bin/guest-node.mjs`)}
   ${service('krillsync', `krillsync https://rrdp.lab/rrdp/notification.xml --source-uri-base=${places.data}/repo/rrdp/ --state-dir=/publish/state --rrdp-dir=/publish/rrdp --rsync-dir=/publish/rsync --rsync-skip-bad --watch`)}`;
 
 const krillc = `KRILL_CLI_SERVER=unix://${places.socket} krillc`;
