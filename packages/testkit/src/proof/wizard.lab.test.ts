@@ -38,6 +38,7 @@ async function answerPages(argv: readonly string[]): Promise<Terminal> {
   shown.press('down');
   await shown.answer("from the cluster's own TLS CA");
   await shown.answer('Who may');
+  await shown.shows('only through an SSH tunnel');
   await shown.answer('Their addresses');
   await shown.shows('outage of:');
   shown.press('down');
