@@ -275,6 +275,9 @@ async function killedUp(afterMs: number): Promise<void> {
   up.kill('SIGKILL');
 }
 
+/** The directory of another suite's lab may begin with the same letters. */
+const namesLab = (line: string) => new RegExp(`${place.dir}(?![\\w-])`).test(line);
+
 /** Everything that the lab has left on this machine. */
 async function traces(bridge: string): Promise<readonly string[]> {
   const id = bridge.replace('kmb', '');
@@ -286,17 +289,13 @@ async function traces(bridge: string): Promise<readonly string[]> {
   return [
     ...processes.map((pid) => `process ${pid}`),
     ...(existsSync(place.dir) ? [place.dir] : []),
-    ...readFileSync('/proc/self/mounts', 'utf8')
-      .split('\n')
-      .filter((line) => line.includes(place.dir)),
+    ...readFileSync('/proc/self/mounts', 'utf8').split('\n').filter(namesLab),
     ...readdirSync('/sys/class/net').filter((name) => name.startsWith('km') && name.includes(id)),
-    ...(await lines('losetup', ['-nlO', 'NAME,BACK-FILE'])).filter((line) =>
-      line.includes(place.dir),
-    ),
+    ...(await lines('losetup', ['-nlO', 'NAME,BACK-FILE'])).filter(namesLab),
     ...(await lines('find', ['/sys/fs/cgroup', '-maxdepth', '2', '-name', `*-lab-${id}`])).filter(
       Boolean,
     ),
-    ...(await lines('lsns', ['-rno', 'NS,COMMAND'])).filter((line) => line.includes(place.dir)),
+    ...(await lines('lsns', ['-rno', 'NS,COMMAND'])).filter(namesLab),
     ...(await lines('nft', ['list', 'tables'])).filter((line) => line.includes(id)),
     ...(await lines('ip', ['netns', 'list'])).filter((line) => line.includes(id)),
   ];
