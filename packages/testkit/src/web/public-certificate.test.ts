@@ -103,6 +103,21 @@ const served = () => tree.get(onVolume.certificate) ?? '';
 const change = (more: Partial<ClusterSettings>) =>
   tree.set(onVolume.settings, JSON.stringify({ ...settings, ...more }));
 
+/** Even at 0%, Pebble reuses one authorization in a hundred. A new account has none. */
+async function useNewAccount() {
+  const made = await opensslCertificates({ scratch: dir }).accountKey();
+  const key = made.key.reveal();
+  account = { key, thumbprint: made.thumbprint };
+  tree.set(
+    onVolume.acmeAccount,
+    JSON.stringify({ key, authority: pebble.authority, eabKey: null }),
+  );
+  for (const node of nodes) {
+    await node.write('tls/thumbprint.conf', `set $thumbprint "${account.thumbprint}";\n`);
+    await node.reload();
+  }
+}
+
 describe('a certificate of a public authority', () => {
   test('replaces the one of the cluster, which is kept, and stays until it is due', async () => {
     expect(await obtain()).toBe('issued');
@@ -174,6 +189,7 @@ describe('a certificate of a public authority', () => {
   });
 
   test('is tried again later if the authority cannot reach a name', async () => {
+    await useNewAccount();
     resolve = (name) => (name === 'rrdp.lab' ? null : (second ?? null));
     await expect(obtain()).rejects.toThrow(/^no certificate from 127\.0\.18\.9:14000: rrdp\.lab: /);
     expect(served()).toBe(before.server);
