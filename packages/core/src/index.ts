@@ -102,3 +102,4 @@ export { missingModules, originOptions, originsForNginx, originsOf } from './ser
 export * from './services/proxy.ts';
 export * from './services/services.ts';
 export * from './services/serving-spec.ts';
+export * from './services/stay-current.ts';

@@ -13,6 +13,7 @@ import {
   removesRefusedObjects,
   serviceSettings,
   shutsOutDegraded,
+  staysCurrent,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { readGivenFiles } from '../configuration/given-files.ts';
@@ -42,6 +43,7 @@ export async function configShow(context: Context): Promise<number> {
     ? {
         ...given,
         storage: { ...given.storage, shutOutDegraded: shutsOutDegraded(settings) },
+        serving: { stayCurrent: staysCurrent(settings) },
         krill: { ...given.krill, bgp, removeRefusedObjects },
         hold: { ...given.hold, maxDelayMinutes, passRenewals },
       }

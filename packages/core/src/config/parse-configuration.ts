@@ -136,6 +136,7 @@ function plainValue(document: Document.Parsed, file: NamedText | null): unknown 
 /** All keys with their effective values, as a file that can be read again. */
 export function configurationYaml(configuration: Configuration): string {
   // A mirror has no use for these.
-  const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...ofMirror } = configuration;
+  const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...others } = configuration;
+  const { serving: _v, ...ofMirror } = others;
   return stringify(configuration.publication.mode === 'mirror' ? ofMirror : configuration);
 }

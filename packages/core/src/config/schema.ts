@@ -243,6 +243,17 @@ export const configurationSchema = z.strictObject({
     .describe('number of Swarm managers; if not set, 3, or 5 with seven nodes or more'),
   krill: krill.prefault({ mode: 'own' }),
   publication: publication.prefault({ mode: 'files' }),
+  // Not in `publication`: every release takes stored settings with that section for a mirror's.
+  serving: z
+    .strictObject({
+      stayCurrent: z
+        .boolean()
+        .optional()
+        .describe(
+          'a node without the volume follows its peers over HTTPS, and one that cannot be current refuses clients; if not set, on in a new cluster, and off in one that release 1.2 or earlier formed',
+        ),
+    })
+    .optional(),
   tls,
   ports: section({
     http: port('NGINX listens for HTTP', 80),

@@ -59,3 +59,11 @@ test('the limit of a hold never blocks a rollback', () => {
   expect(ignoredSettings(settings, itsSchema)).toEqual([]);
   expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });
+
+test('serving.stayCurrent never blocks a rollback', () => {
+  const before = configurationSchema.omit({ serving: true });
+  const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
+  const settings = settingsOf({ serving: { stayCurrent: true } });
+  expect(ignoredSettings(settings, itsSchema)).toEqual([]);
+  expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
+});

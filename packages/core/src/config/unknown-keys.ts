@@ -54,9 +54,14 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const { maxDelayMinutes: _, ...hold } = settings.hold;
   // Nor is it one that an earlier release only waits for a degraded node.
   const { shutOutDegraded: _s, ...storage } = settings.storage;
-  return unknownIn({ ...servicesOf(settings), krill, hold, storage }, [], [schema]).flatMap(
-    ({ path, value, isChoice }) =>
-      isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
+  // Or that such a node serves what it has.
+  const { stayCurrent: _c, ...serving } = settings.serving ?? {};
+  return unknownIn(
+    { ...servicesOf(settings), krill, hold, storage, serving },
+    [],
+    [schema],
+  ).flatMap(({ path, value, isChoice }) =>
+    isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
   );
 }
 

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 type OfKrill = Pick<ClusterSettings, 'krill' | 'defaultsVersion'>;
 
 /** A cluster keeps the defaults with which it was formed, so that an upgrade changes no traffic. */
-export const defaultsVersion = 4;
+export const defaultsVersion = 5;
 
 /** Since version 2: the comparison with BGP, and deltas for four hours. */
 export const hasNewDefaults = (settings: OfKrill): boolean => (settings.defaultsVersion ?? 1) >= 2;
