@@ -23,7 +23,7 @@ find_host_pid() {
   local pid groups
   host_pid=
   pid=$(contents "$LAB_DIR/$1/pid")
-  [[ -n $pid ]] || return 0
+  is_process_running "$pid" || return 0
   groups=$(contents "/proc/$pid/cgroup")
   [[ $groups$'\n' == *"/$lab_cgroup/$1"[/$'\n']* ]] || return 0
   host_pid=$pid

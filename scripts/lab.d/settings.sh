@@ -25,6 +25,14 @@ contents() {
   printf '%s' "${text%$'\n'}"
 }
 
+# is_process_running PID: false for a zombie too, because a container's first process may never reap it.
+# The state is that of the main thread, so the other threads must have exited as well.
+is_process_running() {
+  local status=''
+  { read -r -d '' status <"/proc/$1/status"; } 2>/dev/null || true
+  [[ -n $status && $status != *$'\nState:\t'[ZX]*$'\nThreads:\t'[01]$'\n'* ]]
+}
+
 check_settings() {
   [[ $LAB_DIR =~ ^/[^[:space:],:\\]+$ && $LAB_DIR != */../* && $LAB_DIR != */.. ]] ||
     wrong_usage "LAB_DIR must be an absolute path without blanks, commas or colons: $LAB_DIR"

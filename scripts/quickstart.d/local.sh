@@ -6,7 +6,7 @@ local_program=packages/testkit/src/local/main.ts
 # After a reboot, another process may have that id.
 local_runs() { grep -qsF "$local_program" "/proc/$(contents "$local_state/pid")/cmdline"; }
 local_has_ended() { ! local_runs; }
-local_is_settled() { [[ -s $local_state/result || ! -d /proc/$(contents "$local_state/pid") ]]; }
+local_is_settled() { [[ -s $local_state/result ]] || ! is_process_running "$(contents "$local_state/pid")"; }
 
 start_local() {
   "$root/scripts/bootstrap" local

@@ -39,6 +39,13 @@ ca-life:
     - packages/{audit,krillsync/src/checks}
     - docker/{krill,images.lock.json}
     - packages/supervisor/src/{publishers,suspensions,reissue}
+container:
+  needs: []
+  minutes: 2
+  proves: The tests that kill Krill's supervisor pass below a process that reaps no orphans, as in a plain container
+  paths:
+    - packages/host/src/system/is-process-running
+    - packages/supervisor/src/{supervise,watch-krill,krill-process,export/export-port,testing/krill-stage,testing/stage}
 hundred-backups:
   needs: [root, krill, optimised]
   minutes: 3

@@ -65,6 +65,7 @@ export {
   servedBelow,
 } from './served-files.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
+export { isProcessRunning } from './system/is-process-running.ts';
 export { keepMemorySmall } from './system/memory-keeper.ts';
 export { mostOpenFiles } from './system/open-files.ts';
 export { rarely } from './system/rarely.ts';

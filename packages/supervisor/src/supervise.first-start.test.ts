@@ -3,8 +3,9 @@ import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { isProcessRunning } from '@krillmanager/host';
 import { waitUntil } from '../../testkit/src/proof/until.ts';
-import { isAlive, KrillStage } from './testing/krill-stage.ts';
+import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
 
@@ -96,7 +97,7 @@ describe('the first start', () => {
     await supervisor.says('its initialisation failed: ');
     expect(supervisor.said).toContain(because);
     expect(await stage.locksAreFree()).toBe(true);
-    expect((await stage.krills()).filter(isAlive)).toEqual([]);
+    expect((await stage.krills()).filter(isProcessRunning)).toEqual([]);
     expect(await stage.state()).toEqual({ state: 'initialising', mode: 'own' });
     expect(await stage.refusal()).toMatchObject({ startOver: false });
   });

@@ -5,11 +5,12 @@ import { mkdir, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { isProcessRunning } from '@krillmanager/host';
 import { waitUntil } from '../../testkit/src/proof/until.ts';
 import { renewalOverdueMs } from './policy.ts';
 import { readReissue } from './reissue/reissue-record.ts';
 import { killHolderOf } from './testing/holders-of.ts';
-import { adminToken, isAlive, KrillStage } from './testing/krill-stage.ts';
+import { adminToken, KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
 
@@ -58,7 +59,7 @@ describe('a running Krill', () => {
     expect(supervisor.said).toContain('Krill is killed: a process that holds a lock has exited');
     expect(await supervisor.ended).not.toBe(0);
     expect(performance.now() - before).toBeLessThan(10_000);
-    expect(isAlive(krill)).toBe(false);
+    expect(isProcessRunning(krill)).toBe(false);
     expect(await stage.log()).not.toContain('term');
   });
 
@@ -72,7 +73,7 @@ describe('a running Krill', () => {
     const [, seconds] = /no lock could be renewed for ([\d.]+) s/.exec(supervisor.said) ?? [];
     expect(Number(seconds) * 1000).toBeGreaterThanOrEqual(renewalOverdueMs);
     expect(performance.now() - before).toBeLessThan(renewalOverdueMs + 10_000);
-    expect(isAlive(krill)).toBe(false);
+    expect(isProcessRunning(krill)).toBe(false);
     expect(await readFile(stage.places.killed, 'utf8')).toContain('no lock could be renewed');
     foreign.stdin.end();
   });
@@ -81,7 +82,7 @@ describe('a running Krill', () => {
     const { supervisor, krill } = await stage.running();
     const before = performance.now();
     supervisor.kill('SIGKILL');
-    await waitUntil(() => !isAlive(krill), 'the death of Krill');
+    await waitUntil(() => !isProcessRunning(krill), 'the death of Krill');
     await waitUntil(() => stage.locksAreFree(), 'the locks');
     expect(performance.now() - before).toBeLessThan(20_000);
   });
@@ -92,7 +93,7 @@ describe('a running Krill', () => {
     await pause(renewalOverdueMs + 500);
     const before = performance.now();
     supervisor.kill('SIGCONT');
-    await waitUntil(() => !isAlive(krill), 'the death of Krill');
+    await waitUntil(() => !isProcessRunning(krill), 'the death of Krill');
     expect(performance.now() - before).toBeLessThan(5000);
     expect(await supervisor.ended).not.toBe(0);
     expect(supervisor.said).toContain('Krill is killed: no lock could be renewed for');

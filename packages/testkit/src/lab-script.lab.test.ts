@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isProcessRunning } from '@krillmanager/host';
 import { Lab, type LabHost } from './lab.ts';
 import { waitUntil } from './proof/until.ts';
 import { runProgram } from './run-program.ts';
@@ -161,7 +162,7 @@ describe('a running lab', () => {
       await lab.sh('h2', 'echo lost > /etc/unsynced; echo lost > /srv/unsynced');
       await lab.kill('h2');
       expect(await stateOf('h2')).toBe('off');
-      expect(existsSync(`/proc/${pid}`)).toBe(false);
+      expect(pid !== null && isProcessRunning(pid)).toBe(false);
       expect((await lab.tryExec('h2', ['true'])).code).toBe(125);
       await lab.boot('h2');
       expect(await lab.exec('h2', ['cat', '/etc/probe', '/srv/probe'])).toBe('kept\nkept\n');
@@ -198,7 +199,7 @@ describe('a running lab', () => {
     expect(await traces(bridge)).not.toEqual([]);
     await lab.down();
     expect(await traces(bridge)).toEqual([]);
-    for (const { pid } of hosts) expect(existsSync(`/proc/${pid}`)).toBe(false);
+    for (const { pid } of hosts) expect(pid !== null && isProcessRunning(pid)).toBe(false);
     await lab.down();
   });
 });
@@ -304,7 +305,7 @@ async function traces(bridge: string): Promise<readonly string[]> {
 /** Empty for a process that has ended, even if the machine's pid 1 has not yet reaped it. */
 function cgroupsOf(pid: string): string {
   try {
-    if (/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))) return '';
+    if (!isProcessRunning(Number(pid))) return '';
     return readFileSync(`/proc/${pid}/cgroup`, 'utf8');
   } catch {
     return '';

@@ -1,6 +1,11 @@
 import { hostname } from 'node:os';
 import { minuteMs, repairOfBricks, UserError, waitAWhile } from '@krillmanager/core';
-import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
+import {
+  type HeldLock,
+  isProcessRunning,
+  type LockHolder,
+  type RefusedLock,
+} from '@krillmanager/host';
 import type { HeldVolumeLock } from '@krillmanager/storage/volume/volume-lock';
 import type { CommandMachine } from './machine.ts';
 
@@ -92,10 +97,5 @@ async function take<Held extends HeldLock>(
 
 /** A separate process holds the lock on the volume. It ends a moment after the command. */
 function isGone({ host, pid }: LockHolder): boolean {
-  if (host !== hostname()) return false;
-  try {
-    return !process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
-  }
+  return host === hostname() && !isProcessRunning(pid);
 }

@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { makeZombie } from '../../../testkit/src/zombie.ts';
 import { withWorkDirectory } from './work-directory.ts';
 
 test('a work directory goes with its command, also if that was killed', async () => {
@@ -24,4 +25,12 @@ test('a work directory goes with its command, also if that was killed', async ()
   const failed = withWorkDirectory(parent, () => Promise.reject(new Error('no')));
   await expect(failed).rejects.toThrow('no');
   expect((await readdir(parent)).toSorted()).toEqual(others.toSorted());
+});
+
+test('the work directory of a killed command is removed while that is still a zombie', async () => {
+  const parent = temporaryDirectory();
+  await using zombie = await makeZombie();
+  await mkdir(join(parent, `.krillmanager-${hostname()}-${zombie.pid}-a`));
+  await withWorkDirectory(parent, async () => undefined);
+  expect(await readdir(parent)).toEqual([]);
 });

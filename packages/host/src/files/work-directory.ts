@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { isProcessRunning } from '../system/is-process-running.ts';
 
 /**
  * Gives `use` an empty directory that only this user can read, and removes it afterwards. Commands
@@ -16,7 +17,7 @@ export async function withWorkDirectory<T>(
   const prefix = `.krillmanager-${hostname()}-`;
   for (const name of await readdir(parent)) {
     const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
-    if (pid > 0 && !isRunning(pid)) removeTree(join(parent, name));
+    if (pid > 0 && !isProcessRunning(pid)) removeTree(join(parent, name));
   }
   const work = await mkdtemp(join(parent, `${prefix}${process.pid}-`));
   try {
@@ -28,11 +29,3 @@ export async function withWorkDirectory<T>(
 
 /** It blocks, but takes a fraction of the time for the 100,000 files of an old Krill. */
 export const removeTree = (path: string): void => rmSync(path, { recursive: true, force: true });
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code !== 'ESRCH';
-  }
-}

@@ -4,8 +4,9 @@ import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { isProcessRunning } from '@krillmanager/host';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
-import { isAlive, KrillStage } from '../testing/krill-stage.ts';
+import { KrillStage } from '../testing/krill-stage.ts';
 
 let stage: KrillStage;
 beforeEach(async () => {
@@ -51,5 +52,5 @@ test('Krill goes on if the reader disappears, and ends with its supervisor', asy
   process.kill(krill, 'SIGSTOP');
   await waitUntil(() => stateOf(krill) === 'T', 'the standstill');
   supervisor.kill('SIGKILL');
-  await waitUntil(() => !isAlive(krill), 'the end of a Krill that stands still');
+  await waitUntil(() => !isProcessRunning(krill), 'the end of a Krill that stands still');
 });

@@ -3,7 +3,7 @@ import { chmod, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
-import { ownAddresses } from '@krillmanager/host';
+import { isProcessRunning, ownAddresses } from '@krillmanager/host';
 import { waitUntil } from '../../../testkit/src/proof/until.ts';
 import { type Places, placesBelow } from '../paths.ts';
 import { TwoLocks } from '../two-locks.ts';
@@ -162,16 +162,11 @@ export class KrillStage {
   async end(): Promise<void> {
     for (const supervisor of this.#started) supervisor.kill('SIGKILL');
     await Promise.all(this.#started.map(({ ended }) => ended));
-    await waitUntil(async () => !(await this.krills()).some(isAlive), 'the end of every Krill');
+    await waitUntil(
+      async () => !(await this.krills()).some(isProcessRunning),
+      'the end of every Krill',
+    );
     await rm(this.root, { recursive: true });
-  }
-}
-
-export function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
   }
 }
 
