@@ -195,7 +195,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["9de533c8"]
+  releases: ["89c7cb31"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
@@ -381,7 +381,7 @@ nodes:
   paths:
     - packages/core/src/execute/observe
     - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
-    - packages/agent/src/reconcile/{next-membership,is-removed}
+    - packages/agent/src/reconcile/{next-membership,membership-watch}
 own-settings:
   needs: [hosts, routinator, pebble]
   releases: ["85a6ef85"]
@@ -417,7 +417,7 @@ recover:
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
-    - packages/agent/src/reconcile/{next-membership,is-removed}
+    - packages/agent/src/reconcile/{next-membership,membership-watch}
 replace:
   needs: [hosts, routinator]
   minutes: 9
@@ -453,18 +453,18 @@ security:
   paths:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
-    - packages/{agent/src/machine/recruitment,host/src/firewall,peers/src/cluster-port}
-    - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,take-trust}
+    - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
+    - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,listen,take-trust}
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - docs/after-a-theft.md
-    - packages/agent/src/tasks/{firewall,closed-ports}
+    - packages/agent/src/tasks/{firewall,closed-ports,krill-port,peers}
 sequence:
   needs: [hosts, routinator]
   minutes: 11
   proves: "[Nodes come and go](#sequence)"
   paths:
     - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
-    - packages/{cli/src/leave,agent/src/reconcile/is-removed}
+    - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
     - packages/cli/src/commands/leave
 to-debian13:
   needs: [hosts, routinator]
@@ -476,7 +476,7 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["9de533c8"]
+  releases: ["89c7cb31"]
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
@@ -489,9 +489,9 @@ upgrade:
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340"]
+  releasesIfFull: ["5c30b340", "9de533c8"]
   minutes: 12
-  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, and 5c30b340 with its rollback
+  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, and 9de533c8
   paths:
     - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"

@@ -18,28 +18,29 @@ import {
   notifySystemd,
   readServedVersion,
 } from '@krillmanager/host';
-import { askForRecord, busyMs, httpAgents } from '@krillmanager/peers/agents-client';
+import { askPlain } from '@krillmanager/peers/plain-port';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
 import { seeLog } from '@krillmanager/tasks';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import { admitKnown } from './api/admit-known.ts';
-import { agentRoutes } from './api/agent-routes.ts';
+import { agentRoutes, decisiveRoutes } from './api/agent-routes.ts';
 import { agentStatus, type Known, spareNow } from './api/agent-status.ts';
 import { clusterRoutes } from './api/cluster-routes.ts';
 import { healthRoute } from './api/health-route.ts';
+import { listenOnSocket, listenWhenFree } from './api/listen.ts';
 import { krillMetrics } from './api/metrics/krill-metrics.ts';
 import { monitoringRoutes } from './api/metrics/monitoring-routes.ts';
 import { serviceUsage } from './api/metrics/service-usage.ts';
 import { readyRoute } from './api/ready-route.ts';
-import { serveHttp } from './api/serve.ts';
+import { httpServer } from './api/serve.ts';
 import { statusPage } from './api/status-page/status-page.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
-import { removalWatch } from './reconcile/is-removed.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
+import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillsEnd } from './reconcile/watch-krills-end.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
@@ -58,17 +59,40 @@ export async function runAgent(
   log: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const known: Known = { tick: null, blind: null, doing: 'starting', recruitedOver: null };
+  const known: Known = {
+    tick: null,
+    blind: null,
+    doing: 'starting',
+    recruitedOver: null,
+    portFaults: () => [],
+  };
   const wakeUp = new WakeUp();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', () => wakeUp.request(), { once: true });
   const shared = newShared();
-  const ports = agentPorts(machine, release, known, shared);
+  const ports = agentPorts(machine, release, known, shared, () => link.withKrillPortTaken());
   await prepareHost(machine, log);
   const reverts = revertWatch(machine, false, (line) => log.warn(line));
-  const link = clusterLink(
+  const routes = agentRoutes({
+    machine,
+    release: release.release,
+    wakeUp,
+    status: () => status(),
+    doing: () => known.doing,
+    recruited: (over) => {
+      known.recruitedOver = over ?? known.recruitedOver;
+    },
+    heartbeats: async () => ({
+      ...link.seen(),
+      cluster: known.tick?.view?.memory.cluster ?? null,
+      serves: await readServedVersion(),
+      hostname: hostname(),
+    }),
+    spare: () => spareNow(machine, known.tick),
+  });
+  const link: ClusterLink = clusterLink(
     ports,
-    { ...clusterRoutes(machine, release), ...reverts.routes },
+    { ...clusterRoutes(machine, release, decisiveRoutes(routes)), ...reverts.routes },
     log,
     () => wakeUp.request(),
   );
@@ -86,23 +110,6 @@ export async function runAgent(
     release: () => release.release,
     say: (line) => log.info(line),
     warn: (line) => log.warn(line),
-  });
-  const routes = agentRoutes({
-    machine,
-    release: release.release,
-    wakeUp,
-    status,
-    doing: () => known.doing,
-    recruited: (over) => {
-      known.recruitedOver = over ?? known.recruitedOver;
-    },
-    heartbeats: async () => ({
-      ...link.seen(),
-      cluster: known.tick?.view?.memory.cluster ?? null,
-      serves: await readServedVersion(),
-      hostname: hostname(),
-    }),
-    spare: () => spareNow(machine, known.tick),
   });
   const monitoring = monitoringRoutes({
     status,
@@ -123,8 +130,9 @@ export async function runAgent(
     clock: machine.clock,
     doing: () => known.doing,
     self: () => ownAddress(nodes(), machine.addresses()),
-    status: httpAgents().status,
-    history: (ip) => askForRecord(historySchema, ip, agentPort, '/history', busyMs),
+    status: async (ip) => (await machine.agents.plainStatus(ip))?.unverified ?? null,
+    history: async (ip) =>
+      (await askPlain(historySchema, ip, agentPort, '/history'))?.unverified ?? null,
     ownHistory: () => shared.history,
   });
   const ready = readyRoute({
@@ -136,17 +144,19 @@ export async function runAgent(
     doing: () => known.doing,
     clock: machine.clock,
   });
-  const server = await serveHttp(
+  const server = httpServer(
     {
       ...routes,
       ...ready,
       ...monitoring,
       ...page,
-      ...healthRoute({ ...machine, status, agents: httpAgents() }),
+      ...healthRoute({ ...machine, status }),
     },
-    agentPort,
     admitKnown({ ...machine, admitted: () => known.tick?.view?.volume?.admitted ?? [] }),
   );
+  known.portFaults = await listenWhenFree(server, agentPort, signal);
+  const ownServer = httpServer(decisiveRoutes(routes));
+  await listenOnSocket(ownServer, paths.agentSocket);
   await notifySystemd('READY=1');
   const watch = loopWatch(monotonicMs);
   const endFeeding = feedWatchdog(watch, log);
@@ -183,6 +193,7 @@ export async function runAgent(
   endWatching();
   await link.close();
   server.close();
+  ownServer.close();
 }
 
 function learn(known: Known, done: Tick | FailedLook, doing: string): void {
@@ -197,13 +208,20 @@ const agentPorts = (
   release: InstalledRelease,
   known: Readonly<Known>,
   shared: Shared,
+  withKrillPortTaken: NodePorts['withKrillPortTaken'],
 ): NodePorts & LinkPorts => ({
   ...machine,
   recruitedOver: () => known.recruitedOver,
-  removal: removalWatch(httpAgents(), { now: monotonicMs }, () => shared.peers.isOutdated),
+  membership: membershipWatch({
+    ...machine.peers,
+    pool: machine.pool,
+    monotonicMs,
+    isOutdated: () => shared.peers.isOutdated,
+  }),
+  withKrillPortTaken,
+  isKrillPortTaken: () => shared.isKrillPortTaken,
   lag: () => shared.peers.lag,
   volume: machine.files,
-  agents: httpAgents(),
   nginxStatus: nginxHealth,
   greetRsyncd,
   images: Object.values(release.images),

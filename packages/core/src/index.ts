@@ -53,6 +53,7 @@ export * from './model/secret.ts';
 export * from './model/server-faults.ts';
 export * from './model/storage-trust.ts';
 export * from './model/units.ts';
+export * from './model/unverified.ts';
 export * from './model/user-error.ts';
 export { wrapText } from './model/wrap-text.ts';
 export * from './paths.ts';

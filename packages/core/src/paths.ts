@@ -43,6 +43,8 @@ export const paths = {
   /** Access logs on their way to `log.remote`. */
   upload: '/var/log/krillmanager/upload',
   run: '/run/krillmanager',
+  /** Where the agent answers the commands of its own server. */
+  agentSocket: '/run/krillmanager/agent.sock',
   /** Krill's supervisor reports here to its node's agent, e.g. why it does not start Krill. */
   supervisor: '/run/krillmanager/supervisor',
   /** The agent reports its heartbeats here to Krill's supervisor. */
@@ -73,7 +75,7 @@ export const onVolume = {
   member: (node: string): string => `nodes/${node}/member.json`,
   /** Written by `init`. The node's agent leaves the cluster when it sees this file. */
   evicted: (node: string): string => `nodes/${node}/evicted.json`,
-  /** The certificate that the node's agent presents to the others. Its key stays on the node. */
+  /** The certificate that an agent from before 1.3.0 has requested. Its key stays on the node. */
   agentCertificate: (node: string): string => `nodes/${node}/agent.pem`,
   /** The node's next certificate for GlusterFS. */
   keyOffer: (node: string): string => `nodes/${node}/key-offer.json`,
@@ -175,6 +177,8 @@ export const agentReports = {
   clock: 'clock.json',
   /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
   krillSeen: 'krill-seen',
+  /** Exists while the cluster may have gone on without this node. Krill must not start then. */
+  krillBlocked: 'krill-blocked',
 } as const;
 
 export const volumeName = 'krillmanager';

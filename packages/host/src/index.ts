@@ -1,5 +1,10 @@
 export * from './facts/local-facts.ts';
-export { allListeningPorts, countConnections, unacknowledgedPeers } from './facts/net-tables.ts';
+export {
+  allListeningPorts,
+  countConnections,
+  listenerUids,
+  unacknowledgedPeers,
+} from './facts/net-tables.ts';
 export { countRetransmissions } from './facts/retransmissions.ts';
 export { confinedFiles, partsOf } from './files/confined-files.ts';
 export { filesBelow } from './files/files-below.ts';
@@ -32,6 +37,7 @@ export {
 } from './firewall/open-cluster-ports.ts';
 export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
 export {
+  type FormerCluster,
   type LocalStore,
   localStore,
   type Memory,

@@ -30,7 +30,7 @@ test.each([1, 2, 3, 4])(
     found.set(`${paths.local}/kept-backup.json`, '{}');
     found.set(`${paths.local}/audit-cache`, '');
     found.set(`${paths.local}/docker-root`, '');
-    await expect(store.leave({ cluster: 'c1' })).rejects.toThrow('killed');
+    await expect(store.leave('c1')).rejects.toThrow('killed');
     expect(await store.recall()).toEqual({ ...nothing, left: 'c1' });
     await store.forget();
     expect(await store.recall()).toEqual({ ...nothing, left: null });

@@ -5,6 +5,7 @@ import {
   clusterSchema,
   field,
   type HostFiles,
+  type Ip,
   notAMember,
   openSettings,
   paths,
@@ -24,6 +25,8 @@ export interface Memory {
   readonly left: string | null;
   /** Set if that cluster went on without this node while it was away. */
   readonly outlived?: true;
+  /** Whom it can ask then whether it is a member after all. An agent before 1.3.0 has not kept that. */
+  readonly former?: FormerCluster;
   /** The hash of the configuration that NGINX last loaded. */
   readonly loaded: string | null;
 }
@@ -32,12 +35,20 @@ const at = (name: string): string => `${paths.local}/${name}`;
 
 const nothing = { cluster: null, settings: null, serving: null, loaded: null } as const;
 
-interface Departure {
-  readonly cluster: string;
-  readonly outlived?: true;
+export interface FormerCluster {
+  /** With the epoch that did not list this node. Nodes of an older one cannot take it back. */
+  readonly cluster: ClusterRecord;
+  readonly nodes: readonly Ip[];
 }
 
-const departureSchema = recordOf<Departure>(() => ({ cluster: field.text }));
+interface Departure extends Pick<Memory, 'outlived' | 'former'> {
+  readonly cluster: string;
+}
+
+const departureSchema = recordOf<Departure>(() => ({
+  cluster: field.text,
+  former: field.object({ cluster: field.record(clusterSchema), nodes: field.texts }).optional(),
+}));
 
 const loadedSchema = recordOf<{ readonly hash: string }>(() => ({ hash: field.text }));
 
@@ -47,7 +58,7 @@ export function localStore(files: HostFiles) {
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
-    const ofTasks = ['history', 'compared', 'kept-backup'];
+    const ofTasks = ['history', 'compared', 'kept-backup', 'known-nodes'];
     for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
@@ -58,16 +69,17 @@ export function localStore(files: HostFiles) {
   return {
     recall: async (): Promise<Memory> => {
       const departure = await read('left.json', departureSchema);
-      const left = departure?.cluster ?? null;
-      // Files that a crashed agent did not remove yet are no longer valid.
-      if (left !== null)
-        return { ...nothing, left, ...(departure?.outlived && { outlived: true }) };
+      // The other files wait for their removal, or for the node's return.
+      if (departure !== null) {
+        const { cluster: left, outlived, former } = departure;
+        return { ...nothing, left, ...(outlived && { outlived }), ...(former && { former }) };
+      }
       const settings = await read('settings.json', settingsSchema);
       return {
         cluster: await read('cluster.json', clusterSchema),
         settings: settings && openSettings(settings),
         serving: await read('serving.json', servingSchema),
-        left,
+        left: null,
         loaded: (await read('loaded.json', loadedSchema))?.hash ?? null,
       };
     },
@@ -76,10 +88,18 @@ export function localStore(files: HostFiles) {
       await write('cluster.json', cluster);
     },
     /** Records the departure first, so that the agent continues it after a crash. */
-    leave: async (departure: Departure): Promise<void> => {
-      await write('left.json', departure);
+    leave: async (cluster: string): Promise<void> => {
+      await write('left.json', { cluster } satisfies Departure);
       await forgetCluster();
     },
+    /** Keeps all files, so that `resume` can undo it. */
+    suspend: (former: FormerCluster): Promise<void> =>
+      write('left.json', {
+        cluster: former.cluster.id,
+        outlived: true,
+        former,
+      } satisfies Departure),
+    resume: (): Promise<void> => files.remove(at('left.json')),
     forget: async (): Promise<void> => {
       await forgetCluster();
       await files.remove(at('left.json'));

@@ -1,93 +1,109 @@
-import type { PeerReport, RecordSchema } from '@krillmanager/core';
+/**
+ * Asks agents so that their answers can be trusted: this server's own over a socket in root's
+ * directory, the others over the mutual TLS of the cluster port.
+ *
+ * Invariant: a plain answer leaves this file as `Unverified`, with one exception. An agent from before
+ * 1.3.0 answers only on the plain port. It has to prove that by a 404 over mutual TLS, for each
+ * request. Such an agent cannot run without the plain port, so no other program has that port then.
+ */
 import {
   type Agents,
   agentPort,
   bracketed,
-  clusterSchema,
+  clusterPort,
   factsSchema,
   type Ip,
+  isIp,
+  isLoopback,
+  membershipSchema,
+  type PeerQueries,
+  parseIp,
   paths,
   peerReportSchema,
-  recallRecord,
+  type RecordSchema,
   statusSchema,
 } from '@krillmanager/core';
-import { askHttp, hostFiles } from '@krillmanager/host';
+import { askHttp, errorCode, hostFiles, ownAddresses } from '@krillmanager/host';
+import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
+import { busyMs, connectsWithinMs, parseAnswer } from './agent-answer.ts';
+import { dial, noPlainHeader } from './cluster-port/cluster-port.ts';
+import { type Identity, readIdentity } from './cluster-port/identity.ts';
+import { lastIfLate } from './limit-answers.ts';
+import { askPlain, plainAgents } from './plain-port.ts';
 
-export const clusterHeader = 'krillmanager-cluster';
-
-/** By this header, agents recognise a server whose address is in no list, e.g. a removed one. */
-async function clusterHeaders(): Promise<Readonly<Record<string, string>>> {
-  const path = `${paths.local}/cluster.json`;
-  const cluster = await recallRecord(hostFiles(), path, clusterSchema).catch(() => null);
-  return cluster === null ? {} : { [clusterHeader]: cluster.id };
+export interface AgentEndpoints {
+  readonly socketPath: string;
+  readonly clusterPort: number;
+  readonly plainPort: number;
+  readonly isOwn: (ip: Ip) => boolean;
+  /** Null without a certificate, and for an account that may not read its key. */
+  readonly identity: () => Promise<Identity | null>;
 }
 
-/** Within this time, a server that is up accepts a connection. */
-const connectsWithinMs = 2000;
-/**
- * The time limit after the agent has accepted the connection, because its server may be busy. It is
- * longer than the agent's own time limits for NGINX, rsyncd, Docker and the volume.
- */
-export const busyMs = 6000;
+/** A node whose disk stalls still has to ask its peers. */
+const diskTimeoutMs = 250;
 
-/** Asks the agents of the nodes. A silent or slow agent, or an invalid answer, counts as absent. */
-export const httpAgents = (port: number = agentPort): Agents => ({
-  facts: (ip, withinMs = busyMs) => askForRecord(factsSchema, ip, port, '/facts', withinMs),
-  recruit: (ip, nodes = [], pool) => {
-    const record = pool === undefined ? '' : `&pool=${encodeURIComponent(JSON.stringify(pool))}`;
-    return askForRecord(factsSchema, ip, port, `/recruit?nodes=${nodes.join()}${record}`, busyMs);
-  },
-  offerTrust: (ip, { trust, seal }) => {
-    const query = new URLSearchParams({ trust: JSON.stringify(trust), ...(seal && { seal }) });
-    return askForRecord(factsSchema, ip, port, `/recruit?${query}`, busyMs);
-  },
-  status: (ip, withinMs = busyMs) => askForRecord(statusSchema, ip, port, '/status', withinMs),
+const realEndpoints = (): AgentEndpoints => ({
+  socketPath: paths.agentSocket,
+  clusterPort,
+  plainPort: agentPort,
+  isOwn: (ip) => isLoopback(ip) || ownAddresses().includes(ip),
+  identity: lastIfLate(() => readIdentity(hostFiles()).catch(() => null), diskTimeoutMs),
 });
 
-/** What another agent reports with its heartbeats; null if it does not answer. */
-export const askPeer = (ip: Ip): Promise<PeerReport | null> =>
-  askForRecord(peerReportSchema, ip, agentPort, '/heartbeats');
+/** OpenSSL's reasons to refuse a certificate. A server that refuses ours resets the connection. */
+const tlsFailure = /CERT|^UNABLE_TO_|^ERR_SSL_.*ALERT|^ECONNRESET$|^EPIPE$/;
 
-/** True if the agent refuses this server: it belongs to a cluster that does not know this one. */
-export const isForeign = (ip: Ip, port: number = agentPort): Promise<boolean> =>
-  askHttp(urlOf(ip, port, '/facts'), { withinMs: busyMs, connectsWithinMs }).then(
-    ({ status }) => status === 403,
-    () => false,
-  );
+/** A silent or slow agent, or an invalid answer, counts as absent. */
+export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agents & PeerQueries {
+  const { socketPath, plainPort, isOwn } = endpoints;
+  const contextOf = keptContext();
 
-/** More than a jumbo frame, so that the request fills a packet with any MTU. */
-const padding = { 'krillmanager-padding': 'x'.repeat(9300) };
+  /** @throws Error if the connection or its handshake fails */
+  const askOverTls = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, withinMs: number) => {
+    const identity = await endpoints.identity();
+    const name = identity && inspectCertificate(identity.certificate).names.find(isIp);
+    if (!identity || !name) return null;
+    const self = parseIp(name);
+    const peer = isOwn(ip) ? self : ip;
+    const { status, headers, body } = await askHttp(`https://${bracketed(peer)}${path}`, {
+      ...dial({ self, peer, port: endpoints.clusterPort, identity }, contextOf),
+      withinMs,
+      connectsWithinMs,
+    });
+    const isOlderAgent = status === 404 && headers[noPlainHeader] === undefined;
+    if (isOlderAgent)
+      return (await askPlain(schema, peer, plainPort, path, withinMs))?.unverified ?? null;
+    // With a 403, a former member gets the membership.
+    return status === 200 || status === 403 ? parseAnswer(schema, body) : null;
+  };
 
-/** True if the agent answers small requests, and twice no large one between them. */
-export async function losesLargePackets(ip: Ip, port: number = agentPort): Promise<boolean> {
-  const answers = (headers = {}) =>
-    askHttp(urlOf(ip, port, '/live'), { withinMs: 3000, connectsWithinMs, headers }).then(
-      () => true,
-      () => false,
-    );
-  for (let round = 0; round < 2; round++) {
-    if (!(await answers()) || (await answers(padding))) return false;
-  }
-  return answers();
-}
+  const ask = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, withinMs = busyMs) => {
+    try {
+      if (isOwn(ip)) {
+        const { body } = await askHttp(`http://agent${path}`, { socketPath, withinMs });
+        return parseAnswer(schema, body);
+      }
+    } catch (error) {
+      // After a rollback, this server's agent has no socket.
+      if (!['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '')) return null;
+    }
+    return askOverTls(schema, ip, path, withinMs).catch(() => null);
+  };
 
-const urlOf = (ip: Ip, port: number, path: string): string =>
-  `http://${bracketed(ip)}:${port}${path}`;
-
-/** Null unless the agent gives a valid answer in time. */
-export async function askForRecord<T>(
-  isValid: RecordSchema<T>,
-  ip: Ip,
-  port: number,
-  path: string,
-  withinMs = connectsWithinMs,
-): Promise<T | null> {
-  try {
-    const headers = await clusterHeaders();
-    const answer = await askHttp(urlOf(ip, port, path), { withinMs, connectsWithinMs, headers });
-    const value: unknown = JSON.parse(answer.body.toString());
-    return answer.status === 200 && isValid(value) ? value : null;
-  } catch {
-    return null;
-  }
+  return {
+    ...plainAgents(plainPort),
+    facts: (ip, withinMs) => ask(factsSchema, ip, '/facts', withinMs),
+    status: (ip, withinMs) => ask(statusSchema, ip, '/status', withinMs),
+    report: async (ip) =>
+      (await ask(peerReportSchema, ip, '/heartbeats')) ??
+      askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectsWithinMs),
+    membership: (ip) =>
+      askOverTls(membershipSchema, ip, '/status', busyMs).catch((error: unknown) =>
+        tlsFailure.test(errorCode(error) ?? '')
+          ? askPlain(membershipSchema, ip, plainPort, '/status')
+          : null,
+      ),
+  };
 }

@@ -110,8 +110,13 @@ const settingsSchema = recordOf<object>(() => ({
 }));
 const permitSchema = recordOf<object>(() => ({}));
 
-/** @throws Refusal if the state on the volume and the data do not allow a start. */
+/** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
 export async function permission(places: Places): Promise<Permission> {
+  if ((await orWhenMissing(null, stat(places.blocked))) !== null) {
+    throw new Refusal('node-doubted', 'the cluster may have gone on without this server', {
+      todo: 'see "krillmanager status" here, and on the other servers',
+    });
+  }
   const record = await readGuarded(places.state, krillStateSchema);
   const settings = await readGuarded(places.settings, settingsSchema);
   // In every mode, an initialised Krill has a CA, unless the operator has deleted it.

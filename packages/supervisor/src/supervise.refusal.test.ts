@@ -28,6 +28,12 @@ describe('Krill is not started', () => {
       'belongs to cluster x',
       'krill-foreign-volume',
     ],
+    [
+      'while the agent doubts that this server is a member',
+      () => mkdir(stage.places.blocked, { recursive: true }),
+      'may have gone on without this server',
+      'node-doubted',
+    ],
     ['without a sentinel', () => rm(stage.places.sentinel), 'no sentinel', 'krill-unprepared'],
     [
       'without a permit',

@@ -61,6 +61,12 @@ export function agentRoutes(agent: AgentAnswers): Routes {
   };
 }
 
+/** Agents and commands act on these, so they ask for them over an authenticated connection. */
+export const decisiveRoutes = (routes: Routes): Routes =>
+  Object.fromEntries(
+    Object.entries(routes).filter(([path]) => ['/facts', '/status', '/heartbeats'].includes(path)),
+  );
+
 const spareProblems = ({ problems, losses }: Spare): readonly string[] => [
   ...problems.map(({ message, hint }) => `${message}; ${hint}`),
   ...losses.map((loss) => `${loss} while this server is off`),

@@ -9,7 +9,6 @@ import {
   ownAddress,
   type Spare,
 } from '@krillmanager/core';
-import { httpAgents } from '@krillmanager/peers/agents-client';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
@@ -25,21 +24,25 @@ export interface Known {
   blind: Fault | null;
   doing: string;
   recruitedOver: IpFamily | null;
+  portFaults: () => readonly Fault[];
 }
 
 /** Whether this server can be spared; null if it is in no cluster. */
-export async function spareNow({ pool }: Machine, tick: Tick | null): Promise<Spare | null> {
+export async function spareNow(
+  { pool, agents }: Machine,
+  tick: Tick | null,
+): Promise<Spare | null> {
   const { settings = null } = tick?.view.memory ?? {};
   const self = ownAddress(settings?.nodes ?? [], tick?.view.addresses ?? []);
   if (settings === null || self === null) return null;
   const { nodes } = settings;
   const cluster = { nodes, settings, managers: managersFor(settings, nodes.length) };
-  return checkSpare(self, await observeDrainSafety({ pool, agents: httpAgents() }, cluster));
+  return checkSpare(self, await observeDrainSafety({ pool, agents }, cluster));
 }
 
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
-  { tick, blind, doing }: Known,
+  { tick, blind, doing, portFaults }: Known,
   { machine, release, tasks, link, serving }: Reporters,
 ): Promise<NodeStatus | null> {
   if (tick === null) return null;
@@ -55,7 +58,12 @@ export async function agentStatus(
     serving,
     swarmDrained: link.swarmDrained(),
     fields: { ...found.fields, ...(shutOut && { shutOut }) },
-    faults: [...(health?.faults() ?? []), ...(blind === null ? [] : [blind]), ...found.faults],
+    faults: [
+      ...(health?.faults() ?? []),
+      ...(blind === null ? [] : [blind]),
+      ...portFaults(),
+      ...found.faults,
+    ],
     notes: distance === null ? found.notes : [...found.notes, distance],
   });
   tasks.learn(status);

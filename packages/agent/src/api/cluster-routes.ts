@@ -5,12 +5,20 @@ import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import type { Machine } from '../machine/machine.ts';
+import { type Routes, send } from './serve.ts';
 
 /** What the agent answers to other nodes on port 9654, behind mutual TLS. */
 export const clusterRoutes = (
   machine: Machine,
   release: Release,
+  answers: Routes,
 ): Readonly<Record<string, Route>> => ({
+  ...Object.fromEntries(
+    Object.entries(answers).map(([path, route]): [string, Route] => [
+      path,
+      async (query, response) => send(response, await route(null, query), false),
+    ]),
+  ),
   '/logs': logsRoute(machine),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),

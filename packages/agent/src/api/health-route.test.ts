@@ -11,10 +11,11 @@ const running = (ip: Ip): NodeStatus => {
 };
 
 const ask = (status: (ip: Ip) => Promise<NodeStatus | null>) =>
-  healthRoute({ status: () => status(h1), agents: { status }, clock: Date })['/health']?.(
-    null,
-    new URLSearchParams(),
-  );
+  healthRoute({
+    status: () => status(h1),
+    agents: { plainStatus: (ip) => status(ip).then((unverified) => unverified && { unverified }) },
+    clock: Date,
+  })['/health']?.(null, new URLSearchParams());
 
 test('/health is 200 only if the whole cluster is well', async () => {
   expect(await ask(async (ip) => running(ip))).toEqual({

@@ -3,7 +3,7 @@ import {
   type Clock,
   describeFault,
   type NodeStatus,
-  statusOfAll,
+  plainStatusOfAll,
   summarise,
 } from '@krillmanager/core';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
@@ -15,7 +15,7 @@ const answerForMs = 1000;
 interface HealthPorts {
   /** Null before the agent's first look at its node. */
   readonly status: () => Promise<NodeStatus | null>;
-  readonly agents: Pick<Agents, 'status'>;
+  readonly agents: Pick<Agents, 'plainStatus'>;
   readonly clock: Pick<Clock, 'now'>;
 }
 
@@ -26,7 +26,7 @@ export function healthRoute({ status, agents, clock }: HealthPorts): Pick<Routes
     if (own === null) {
       return { status: 503, body: { ok: false, problems: ['the agent has just started'] } };
     }
-    const { ok, faults } = summarise(own, await statusOfAll(own.nodes, agents));
+    const { ok, faults } = summarise(own, (await plainStatusOfAll(own, agents)).unverified);
     const problems = faults.map((each) =>
       [each.nodes.join(', '), describeFault(each)].filter(Boolean).join(': '),
     );

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
-import { familyOfLocal, serveHttp } from './serve.ts';
+import { familyOfLocal, httpServer } from './serve.ts';
 
 test.each([
   ['fd55::1', 'ipv6'],
@@ -17,7 +17,7 @@ test.each([
 });
 
 test('a flood of connections is cut off, and those before it and other addresses are served', async () => {
-  const server = await serveHttp({ '/live': () => ({ status: 200, body: {} }) }, 0);
+  const server = httpServer({ '/live': () => ({ status: 200, body: {} }) }).listen(0);
   const { port } = server.address() as AddressInfo;
   const call = async () => {
     const socket = connect(port, '127.0.0.1');
@@ -40,7 +40,7 @@ test('a flood of connections is cut off, and those before it and other addresses
 test.each(['GET /live HTTP/1.0', 'GET /live HTTP/1.1', 'HEAD /live HTTP/1.1'])(
   '%s is answered without a Host header, as balancers send it',
   async (line) => {
-    const server = await serveHttp({ '/live': () => ({ status: 200, body: {} }) }, 0);
+    const server = httpServer({ '/live': () => ({ status: 200, body: {} }) }).listen(0);
     const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
     socket.write(`${line}\r\n\r\n`);
     expect(String((await once(socket, 'data'))[0])).toContain('200 OK');
@@ -54,7 +54,7 @@ test('a refused client is told in which key its address belongs', async () => {
   const admits = (path: string, { cluster }: { cluster: string | undefined }) =>
     path === '/live' || cluster === 'c1';
   const route = () => ({ status: 200, body });
-  const server = await serveHttp({ '/live': route, '/facts': route }, 0, admits);
+  const server = httpServer({ '/live': route, '/facts': route }, admits).listen(0);
   const { port } = server.address() as AddressInfo;
   const ask = (path: string, headers = {}) => fetch(`http://127.0.0.1:${port}${path}`, { headers });
   expect((await ask('/live')).status).toBe(200);

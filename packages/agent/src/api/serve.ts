@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import type { Ip, IpFamily } from '@krillmanager/core';
-import { clusterHeader } from '@krillmanager/peers/agents-client';
+import { clusterHeader } from '@krillmanager/peers/plain-port';
 import type { Caller } from './caller.ts';
 import { addressOf } from './caller.ts';
 
@@ -33,14 +33,10 @@ const maxHeaderSize = 96 * 1024;
 export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean>;
 
 /**
- * The agent's plain-HTTP port for load balancers and other nodes. It needs no Host header, does not
+ * The agent's plain-HTTP port for people, load balancers and enrolment. It needs no Host header, does not
  * redirect or cache, and accepts no body. Only /recruit changes anything (docs/security.md).
  */
-export function serveHttp(
-  routes: Routes,
-  port: number,
-  admits: Admits = () => true,
-): Promise<Server> {
+export function httpServer(routes: Routes, admits: Admits = () => true): Server {
   const server = createServer(
     { requestTimeout: 10_000, headersTimeout: 5000, requireHostHeader: false, maxHeaderSize },
     (request, response) => {
@@ -52,11 +48,7 @@ export function serveHttp(
   );
   server.maxHeadersCount = 50;
   limitConnections(server);
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    // Without a host, it listens on both families, or on IPv4 alone if the kernel has no IPv6.
-    server.listen({ port }, () => resolve(server));
-  });
+  return server;
 }
 
 /**
@@ -91,7 +83,7 @@ async function answer(request: IncomingMessage, routes: Routes, admits: Admits):
 const notKnown =
   'only the servers of the cluster, access.balancers and access.monitoring may read this; every client may read /live and /ready';
 
-function send(response: ServerResponse, answered: Answer, headOnly: boolean): void {
+export function send(response: ServerResponse, answered: Answer, headOnly: boolean): void {
   const { status, body, type, headers } = answered;
   if (body instanceof Readable) {
     response.writeHead(status, { 'content-type': type, 'cache-control': 'no-store' });

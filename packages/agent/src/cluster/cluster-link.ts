@@ -4,6 +4,7 @@ import {
   type Fault,
   type Ip,
   isFresh,
+  type Membership,
   onVolume,
   ownAddress,
   paths,
@@ -27,6 +28,7 @@ import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import type { SeenByHeartbeats } from '@krillmanager/tasks';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
+import { nodesRead } from '../reconcile/nodes-read.ts';
 import type { View } from '../reconcile/view.ts';
 import { healthProtocol } from './degraded/health-frames.ts';
 import { type HealthPorts, type HealthWatch, watchHealth } from './degraded/health-watch.ts';
@@ -37,7 +39,10 @@ import { leadership, requestAnswers } from './leadership.ts';
 import { writeMajority } from './majority-record.ts';
 import { type ReadmissionPorts, readmission } from './readmission.ts';
 
-export type LinkPorts = IdentityPorts & LabelPorts & ReadmissionPorts & HealthPorts;
+export type LinkPorts = IdentityPorts &
+  LabelPorts &
+  ReadmissionPorts &
+  HealthPorts & { readonly isKrillPortTaken: () => boolean };
 
 /** A good certificate is checked again after this time; a missing one at every look. */
 const identityEveryMs = 600_000;
@@ -71,15 +76,23 @@ export function clusterLink(
   let filesHash = '';
   let nodes: readonly Ip[] = [];
   let self: Ip | null = null;
-  let state: Omit<NodeState, 'majority'> = { volume: false, manager: false };
+  let lastView: View | null = null;
+  /** The nodes without Krill's port, as the loop last heard of them. */
+  let avoided = '';
   let server: ClusterPort | null = null;
   let heartbeats: Heartbeats | null = null;
   let health: HealthWatch | null = null;
 
   const majority = (): boolean => heartbeats?.seesMajority() ?? false;
+  const ownState = (): NodeState => ({
+    volume: lastView?.volume != null,
+    manager: lastView !== null && managesSwarm(lastView),
+    majority: majority(),
+    ...(ports.isKrillPortTaken() && { krillPortTaken: true }),
+  });
   const seenNodes = (): readonly SeenNode[] =>
     nodes.map((ip) => {
-      if (ip === self) return { ip, seen: true, majority: majority(), skewMs: 0, ...state };
+      if (ip === self) return { ip, seen: true, skewMs: 0, ...ownState() };
       const sighting = heartbeats?.sight.of(ip);
       if (!sighting) return { ip, seen: false, volume: false, majority: false, skewMs: 0 };
       const seen = heartbeats?.sight.isSeen(ip, monotonicMs()) === true;
@@ -91,6 +104,9 @@ export function clusterLink(
         ...sighting.state,
       };
     });
+
+  const withKrillPortTaken = (): readonly Ip[] =>
+    seenNodes().flatMap(({ ip, krillPortTaken }) => (krillPortTaken ? [ip] : []));
 
   const withDegraded = (seen: readonly SeenNode[]): readonly SeenNode[] =>
     seen.map((node) => ({ ...node, isDegraded: health?.unfit().includes(node.ip) === true }));
@@ -148,7 +164,8 @@ export function clusterLink(
       routes,
       protocols: { [healthProtocol]: (socket) => health?.answer(socket) },
       isNode: (ip) => nodes.includes(ip),
-      state: () => ({ ...state, majority: majority() }),
+      state: ownState,
+      membership: () => lastView && membershipIn(lastView, ports.clock.now()),
     });
     heartbeats ??= startHeartbeats({
       way,
@@ -157,6 +174,9 @@ export function clusterLink(
         tellSupervisor(record);
         // A failover may wait for the new leader's agent.
         if (heartbeats?.sight.expectsElection(monotonicMs())) lookSoon();
+        const taken = withKrillPortTaken().join();
+        if (taken !== avoided) lookSoon();
+        avoided = taken;
       },
       say,
     });
@@ -191,13 +211,14 @@ export function clusterLink(
     follow,
     close,
     majority,
+    withKrillPortTaken,
     swarmDrained: () => swarmDrained,
     /** Null while the node has no heartbeats. */
     health: (): Pick<HealthWatch, 'metrics' | 'faults' | 'shutOut'> | null => health,
     roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
     /** Heartbeats tell this at once, even while `follow` waits for the volume. */
     announce: (view: View): void => {
-      state = { volume: view.volume !== null, manager: managesSwarm(view) };
+      lastView = view;
     },
     /** A mirror has no other node to compare its clock with. */
     sharesTime: ({ role }: Pick<View, 'role'>) => role === 'mirror' || sharesTime(seenNodes()),
@@ -215,6 +236,12 @@ export function clusterLink(
     },
   };
 }
+
+const membershipIn = (view: View, nowMs: number): Membership => ({
+  cluster: view.memory.cluster,
+  nodes: view.memory.settings?.nodes ?? [],
+  ...nodesRead(view, nowMs),
+});
 
 const managesSwarm = ({ swarm }: View): boolean =>
   swarm?.state === 'active' && swarm.manager && swarm.problem === null;

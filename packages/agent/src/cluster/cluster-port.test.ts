@@ -46,6 +46,7 @@ const openAt = (self: Ip, identity: Identity, at = 0): Promise<ClusterPort> =>
     port: at,
     identity,
     isNode: (ip) => ip === first || ip === second,
+    membership: () => ({ cluster: null, nodes: [first] }),
     state: () => state,
     routes: { '/hello': async (query, to) => void to.end(`hello ${query.get('who')}`) },
   });
@@ -74,7 +75,6 @@ describe('the cluster port', () => {
 
   test.each<[string, () => Promise<RequestOptions>]>([
     ['who shows nothing', async () => ({ host: first, port, ca: authority.certificate })],
-    ['a node that is not in the cluster any more', async () => from(stranger, identities[2])],
     ["another node's certificate", async () => from(second, identities[0])],
     [
       'the certificate of another authority',
@@ -144,4 +144,11 @@ describe('heartbeats', () => {
     heartbeats.close();
     other.close();
   });
+});
+
+test('a former member gets the membership in place of a route, and no heartbeats', async () => {
+  const way = dial({ self: stranger, peer: first, port, identity: identities[2] as Identity });
+  expect(JSON.parse(await ask(way))).toEqual({ cluster: null, nodes: [first] });
+  const headers = { connection: 'Upgrade', upgrade: 'krillmanager-heartbeat' };
+  expect(await ask({ ...way, headers })).toMatch(/^refused/);
 });

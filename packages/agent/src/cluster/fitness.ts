@@ -1,7 +1,13 @@
 import { type Fault, fault, type Ip } from '@krillmanager/core';
 
 /** Whether Krill may run on a node, or what the node has lost: the value of its label. */
-export type Fitness = 'ok' | 'lost-volume' | 'lost-quorum' | 'wrong-clock' | 'degraded';
+export type Fitness =
+  | 'ok'
+  | 'lost-volume'
+  | 'lost-quorum'
+  | 'wrong-clock'
+  | 'degraded'
+  | 'port-taken';
 
 export interface SeenNode {
   readonly ip: Ip;
@@ -14,6 +20,7 @@ export interface SeenNode {
   readonly skewMs: number;
   /** It is shut out, or has a failing link. That has lasted already. */
   readonly isDegraded?: boolean;
+  readonly krillPortTaken?: true;
 }
 
 /** Certificates and manifests depend on the time. With a larger difference, a node may not sign. */

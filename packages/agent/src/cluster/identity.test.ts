@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { dayMs, onVolume, parseIp, paths, Secret, type VolumeFiles } from '@krillmanager/core';
 import {
   type IdentityPorts,
+  isGood,
   keepIdentity,
   readIdentity,
 } from '@krillmanager/peers/cluster-port/identity';
@@ -56,80 +57,63 @@ async function newAuthority(): Promise<void> {
 const sign = () => signCertificate(ports, ip);
 const keep = () => keepIdentity(ports, ip);
 
-async function enrol() {
-  expect(await keep()).toBeNull();
-  await sign();
-  return keep();
-}
-
 describe('the identity of an agent', () => {
-  test('is asked for, signed, taken; then nothing is left to do', async () => {
-    const identity = await enrol();
-    expect(identity).not.toBeNull();
-    expect([...volume.keys()].filter((path) => path.startsWith(onVolume.requests))).toEqual([]);
-    const before = [...volume, ...disk];
+  test('needs no other node, and writes nothing to the volume; then nothing is left to do', async () => {
+    const onTheVolume = [...volume];
+    const identity = await keep();
+    expect(identity && isGood(identity, ip, nowMs)).toBe(true);
+    const onTheDisk = [...disk];
     expect(await keep()).toEqual(identity);
-    expect([...volume, ...disk]).toEqual(before);
+    expect([...volume, ...disk]).toEqual([...onTheVolume, ...onTheDisk]);
   });
 
-  test('its key is on no other disk', async () => {
-    await keep();
-    const key = disk.get(`${paths.identity}/key.pem`) ?? '';
-    expect(key).toContain('PRIVATE KEY');
-    await sign();
-    expect([...volume.values()].some((text) => text.includes(key))).toBe(false);
-  });
-
-  test('is renewed when a third of its time is left, and used until then', async () => {
-    const first = await enrol();
-    nowMs += 59 * dayMs;
-    expect(await keep()).toEqual(first);
-    nowMs += 2 * dayMs;
-    expect(await keep()).toEqual(first);
-    expect(volume.has(`${onVolume.requests}/${ip}.certificate`)).toBe(true);
-  });
-
-  test('is requested again if it was issued by a clock that was ahead', async () => {
-    const first = await enrol();
-    nowMs -= dayMs;
-    expect(await keep()).toEqual(first);
-    expect(volume.has(`${onVolume.requests}/${ip}.certificate`)).toBe(true);
+  test.each([
+    ['stays while more than a third of its time is left', 59, true],
+    ['is renewed when a third of its time is left', 61, false],
+    ['is renewed after it has expired', 100, false],
+    ['is renewed if it was issued by a clock that was ahead', -1, false],
+  ])('%s', async (_what, days, stays) => {
+    const first = await keep();
+    nowMs += days * dayMs;
+    const second = await keep();
+    expect(second?.certificate === first?.certificate).toBe(stays);
+    expect(second?.key.reveal()).toBe(first?.key.reveal());
   });
 
   test.each(['key', 'certificate'])('is created again if its %s is damaged', async (half) => {
-    const first = await enrol();
+    const first = await keep();
     disk.set(`${paths.identity}/${half}.pem`, '');
-    volume.delete(onVolume.agentCertificate(ip));
-    const second = await enrol();
+    await keep();
+    const second = await readIdentity(ports.local);
     expect(second?.key.reveal()).toContain('PRIVATE KEY');
     expect(second?.certificate).not.toBe(first?.certificate);
   });
 
-  test('is requested again after the disk was replaced', async () => {
-    const first = await enrol();
-    disk.clear();
-    const second = await enrol();
-    expect(second?.certificate).not.toBe(first?.certificate);
-  });
-
-  test('an old request of another key does no harm', async () => {
-    await keep();
-    disk.clear();
-    await keep();
-    await sign();
-    expect(await enrol()).not.toBeNull();
-  });
-
-  test('follows a new authority', async () => {
-    const first = await enrol();
+  test('follows a new authority with a new key, once both of its files are there', async () => {
+    const first = await keep();
+    const formerKey = volume.get(onVolume.authorityKey) ?? '';
     await newAuthority();
+    volume.set(onVolume.authorityKey, formerKey);
     expect(await keep()).toEqual(first);
+    await newAuthority();
+    const second = await keep();
+    expect(second?.authority).toBe(volume.get(onVolume.authority));
+    expect(second?.key.reveal()).not.toBe(first?.key.reveal());
+  });
+
+  test('is signed by the leader for an agent from before 1.3.0', async () => {
+    const key = await ports.nodeCertificates.newKey();
+    const path = `${onVolume.requests}/${ip}.certificate`;
+    volume.set(path, await ports.nodeCertificates.request(key, ip));
     await sign();
-    expect((await keep())?.authority).toBe(volume.get(onVolume.authority));
+    const certificate = volume.get(onVolume.agentCertificate(ip)) ?? '';
+    const authority = volume.get(onVolume.authority) ?? '';
+    expect(isGood({ key, certificate, authority }, ip, nowMs)).toBe(true);
+    expect(volume.has(path)).toBe(false);
   });
 
   test('is read without the volume', async () => {
-    const identity = await enrol();
+    const identity = await keep();
     ports = { ...ports, volume: unreachable };
     expect(await readIdentity(ports.local)).toEqual(identity);
     expect(identity?.key).toBeInstanceOf(Secret);

@@ -66,6 +66,8 @@ export function labelKeeper(
 
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
     const lasting = new Map(lastingFitness(fitnessNow(nodes), nowMs));
+    // At once, because no Krill runs there that this could end.
+    for (const { ip, krillPortTaken } of nodes) if (krillPortTaken) lasting.set(ip, 'port-taken');
     const degraded = nodes.filter(({ isDegraded }) => isDegraded);
     for (const { ip } of degraded) lasting.set(ip, 'degraded');
     const justLost = nodes.filter(

@@ -96,7 +96,7 @@ interface SigningPorts {
   readonly nodeCertificates: NodeCertificates;
 }
 
-/** Signs a certificate that a node requested. Only this node uses the authority's key. */
+/** Signs the certificate of an agent from before 1.3.0. Later ones issue their own. */
 export async function signCertificate(ports: SigningPorts, ip: Ip): Promise<void> {
   const { volume, nodeCertificates } = ports;
   const path = requestPath({ ip, wants: 'certificate' });

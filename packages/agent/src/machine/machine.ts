@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import type { Role } from '@krillmanager/core';
+import type { Agents, PeerQueries, Role } from '@krillmanager/core';
 import { type NodeFacts, onVolume, paths, Secret } from '@krillmanager/core';
 import {
   containerLogs,
@@ -19,6 +19,7 @@ import {
   systemdUnits,
   thisHolder,
 } from '@krillmanager/host';
+import { agentsClient } from '@krillmanager/peers/agents-client';
 import { ownBrick } from '@krillmanager/storage/brick/own-brick';
 import { glusterd } from '@krillmanager/storage/glusterd/glusterd-options';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
@@ -46,8 +47,11 @@ export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout =
   const adapters = openAdapters(role, timeout);
   const { selfSigned } = adapters.nodeCertificates;
   const tls = storageTls({ ...adapters, selfSigned });
+  const client = agentsClient();
   return {
     ...adapters,
+    agents: client as Agents,
+    peers: client as PeerQueries,
     storageTls: tls,
     becomeMirror: () => becomeMirror(tls),
     isAcmeDue: () => isAcmeDue(adapters),

@@ -71,6 +71,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     swarm: { clusterId: membership?.clusterId ?? null, state },
     cluster: memory.cluster,
     ...(memory.left !== null && { leaving: true }),
+    ...(memory.outlived && { outlived: true }),
     ...(terms !== null && { recruit: recruitFacts(terms, machine, ports) }),
     // While Docker does not answer, the listening programs may be the product's own.
     takenPorts: running === null ? [] : listening.filter((port) => !ours.includes(port)),

@@ -1,5 +1,6 @@
 import type { WantedServing } from '@krillmanager/core';
 import {
+  agentReports,
   type ClusterRecord,
   type ClusterSettings,
   type ContainerSpec,
@@ -19,7 +20,7 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { loadImages } from '@krillmanager/docker';
-import type { LocalStore } from '@krillmanager/host';
+import type { FormerCluster, LocalStore } from '@krillmanager/host';
 import { makeAccessLog } from '@krillmanager/logs/log-rotation';
 import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import type { NodePorts } from './node-ports.ts';
@@ -49,7 +50,10 @@ export type Action =
   | { readonly do: 'askToJoin'; readonly as: Ip }
   | { readonly do: 'record'; readonly member: MemberRecord }
   | { readonly do: 'adopt'; readonly wanted: WantedServing }
-  | { readonly do: 'leave'; readonly cluster: string; readonly outlived?: true }
+  | { readonly do: 'leave'; readonly cluster: string }
+  | { readonly do: 'suspend'; readonly former: FormerCluster }
+  | { readonly do: 'resume' }
+  | { readonly do: 'blockKrill'; readonly isBlocked: boolean }
   | { readonly do: 'forget' };
 
 /** Whether the node can do nothing by itself now. */
@@ -179,14 +183,28 @@ const handlers: {
   },
   leave: {
     says: ({ cluster }) => `leaving cluster ${cluster}`,
-    // Stops serving, then disconnects from the cluster, and removes the data last.
-    does: async ({ do: _, ...departure }, { containers, swarm, mount, local }, store) => {
-      for (const { name } of await containers.list()) await containers.remove(name);
-      await swarm.leave();
-      await mount.unmount();
-      await store.leave(departure);
-      await removeServed(local);
+    does: async ({ cluster }, ports, store) => {
+      await disconnect(ports);
+      await store.leave(cluster);
+      await removeServed(ports.local);
     },
+  },
+  suspend: {
+    says: () => 'stopping all services, because the cluster went on without this node',
+    does: async ({ former }, ports, store) => {
+      await disconnect(ports);
+      await store.suspend(former);
+    },
+  },
+  resume: {
+    says: () => 'returning to the cluster, which lists this node',
+    does: (_action, _ports, store) => store.resume(),
+  },
+  blockKrill: {
+    says: ({ isBlocked }) =>
+      isBlocked ? 'keeping Krill from starting here' : 'letting Krill start here again',
+    does: ({ isBlocked }, { local }) =>
+      isBlocked ? local.write(krillBlockedFile, '', readableToAll) : local.remove(krillBlockedFile),
   },
   forget: {
     says: () => 'deleting the data of the cluster that removed it',
@@ -201,6 +219,14 @@ const handlers: {
     },
   },
 };
+
+export const krillBlockedFile = `${paths.heartbeats}/${agentReports.krillBlocked}`;
+
+async function disconnect({ containers, swarm, mount }: NodePorts): Promise<void> {
+  for (const { name } of await containers.list()) await containers.remove(name);
+  await swarm.leave();
+  await mount.unmount();
+}
 
 async function removeServed(local: NodePorts['local']): Promise<void> {
   for (const path of [paths.serving, paths.publish, paths.probeCache]) await local.remove(path);

@@ -72,8 +72,8 @@ const rows: readonly Row[] = [
   ],
   [
     'removed while it was without power: the volume is closed to it, and the others say so',
-    { mount: unmounted, volume: null, pool, removed: true },
-    { do: 'leave', cluster: 'c1', outlived: true },
+    { mount: unmounted, volume: null, pool, standing: { is: 'removed', epoch: 2 } },
+    { do: 'suspend', former: { cluster: { id: 'c1', epoch: 2 }, nodes: expect.any(Array) } },
   ],
   ['evicted', { volume: volume({ evicted: true }) }, { do: 'leave', cluster: 'c1' }],
   [

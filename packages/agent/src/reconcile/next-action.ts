@@ -11,7 +11,13 @@ import type { View } from './view.ts';
  * dockerd. Then follows the table of joining, from the volume's creation to the member's record.
  */
 export function nextAction(view: View): Action {
-  return nextDeparture(view) ?? nextStay(view);
+  return nextDeparture(view) ?? nextBlock(view) ?? nextStay(view);
+}
+
+/** It comes before the mount, without which Krill cannot start. */
+function nextBlock({ standing, isKrillBlocked, tried }: View): Action | null {
+  const action = { do: 'blockKrill', isBlocked: standing.is === 'doubted' } as const;
+  return action.isBlocked === isKrillBlocked || hasFailed(action, tried) ? null : action;
 }
 
 function nextStay(view: View): Action {
@@ -25,19 +31,29 @@ function nextStay(view: View): Action {
   return nextRenewal(view) ?? member;
 }
 
-/** A removed node deletes its cluster data. It does not rejoin while the old pool lists it. */
-function nextDeparture({ memory, volume, pool, removed }: View): Action | null {
+/**
+ * A node that the volume tells to leave deletes its cluster data. It does not rejoin while the old pool
+ * lists it. One that only hears of its removal keeps all files.
+ */
+function nextDeparture({ memory, volume, pool, standing }: View): Action | null {
+  if (memory.outlived) {
+    return standing.is === 'listed'
+      ? { do: 'resume' }
+      : { do: 'refuse', because: describeFault(outlived) };
+  }
   if (memory.left !== null) {
-    if (memory.outlived) return { do: 'refuse', because: describeFault(outlived) };
     if (pool === null || pool.peers.length > 0) {
       return { do: 'wait', for: 'the storage pool to remove this node' };
     }
     return { do: 'forget' };
   }
-  const cluster = memory.cluster?.id;
-  const evicted = volume?.evicted === true && volume.cluster?.id === cluster;
-  if (cluster === undefined || !(evicted || removed)) return null;
-  return { do: 'leave', cluster, ...(!evicted && { outlived: true }) };
+  const { cluster, settings } = memory;
+  if (cluster === null) return null;
+  if (volume?.evicted && volume.cluster?.id === cluster.id)
+    return { do: 'leave', cluster: cluster.id };
+  if (standing.is !== 'removed') return null;
+  const former = { cluster: { ...cluster, epoch: standing.epoch }, nodes: settings?.nodes ?? [] };
+  return { do: 'suspend', former };
 }
 
 /** Its glusterd still lists the old peers, and none of them removes it. */

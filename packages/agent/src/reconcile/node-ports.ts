@@ -1,7 +1,7 @@
-import type { Agents, IpFamily, VolumeFiles } from '@krillmanager/core';
+import type { Agents, Ip, IpFamily, VolumeFiles } from '@krillmanager/core';
 import type { Machine } from '../machine/machine.ts';
-import type { RemovalWatch } from './is-removed.ts';
 import type { Lag } from './lag.ts';
+import type { MembershipWatch } from './membership-watch.ts';
 
 /** Everything that the agent's actions use. */
 export interface NodePorts
@@ -14,7 +14,9 @@ export interface NodePorts
   /** Rejects unless rsyncd on this port sends its greeting. */
   readonly greetRsyncd: (port: number) => Promise<void>;
   /** Detects that the cluster removed this node while it was away. */
-  readonly removal: Pick<RemovalWatch, 'look'>;
+  readonly membership: MembershipWatch;
+  /** The nodes on which another program has Krill's port. */
+  readonly withKrillPortTaken: () => readonly Ip[];
   /** How far this node is behind the others; null if it is not. */
   readonly lag: () => Lag | null;
   /** The address family over which a master called to add this server; null if none did. */

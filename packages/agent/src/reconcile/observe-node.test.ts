@@ -2,13 +2,20 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { type Release, type ServingSpec, servingSpec, usualSettings } from '@krillmanager/core';
+import {
+  parseIp,
+  type Release,
+  type ServingSpec,
+  servingSpec,
+  usualSettings,
+} from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { readServedVersion, templateRenderer } from '@krillmanager/host';
 import { cluster, h2 } from '../../../tasks/src/testing/settled-view.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
-import { drainedSpec, observeLag, observeNode, withoutIpv6 } from './observe-node.ts';
+import { observeLag, observeNode } from './observe-node.ts';
 import { settled } from './testing/settled-node.ts';
 
 const follows = [{ from: 'tls/server.pem', to: 'tls/server.pem', mode: 0o644 }];
@@ -22,7 +29,8 @@ const ports = {
   recruitedOver: () => null,
   lag: () => null,
   hasIpv6: () => true,
-  removal: { look: async () => false },
+  membership: { look: async () => ({ is: 'unchanged' }) },
+  withKrillPortTaken: () => [],
   mount: { state: async () => settled.mount },
   swarm: { membership: async () => settled.swarm },
   names: { named: async () => settled.named },
@@ -148,4 +156,17 @@ test('reads the version from the beginning of a long notification', async () => 
   const version = inDirectory(files, (dir) => readServedVersion(join(dir, 'notification.xml')));
   expect(await version).toEqual({ session, serial: 7 });
   expect(await readServedVersion('/nowhere')).toBeNull();
+});
+
+test.each([
+  [['10.0.0.1'], ['10.0.0.1:3000']],
+  [['fd00::2'], ['[fd00::2]:3000']],
+  [['10.0.0.1', '10.0.0.11', 'fd00::2'], []],
+])("with Krill's port taken on %j, NGINX has the backups %j", (taken, backups) => {
+  const servers = ['10.0.0.1', '10.0.0.11', '[fd00::2]'].map(
+    (ip) => `server ${ip}:3000 max_fails=0;`,
+  );
+  const files = [{ path: 'nginx.conf', content: `upstream krill {\n${servers.join('\n')}\n}` }];
+  const [file] = avoidingNodes({ ...ownSpec(), files }, taken.map(parseIp)).files;
+  expect(file?.content.match(/\S+(?= max_fails=0 backup;)/g) ?? []).toEqual(backups);
 });

@@ -26,6 +26,8 @@ import { readHeldUpdate, readReport } from '@krillmanager/host';
 import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
+import { krillBlockedFile } from './action.ts';
+import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
 import { servingFiles } from './serving-files.ts';
 import type { LagView, PoolView, RecruitView, TlsView, View, VolumeView } from './view.ts';
@@ -50,7 +52,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     ? await seeVolume(ports, memory, out).then(seen, unseen)
     : seen(null);
   const reachable = volume === null ? null : ports.volume;
-  const given = memory.serving?.spec ?? null;
+  const given = memory.serving && avoidingNodes(memory.serving.spec, ports.withKrillPortTaken());
   const reached = given === null || ports.hasIpv6() ? given : withoutIpv6(given);
   const spec =
     reached !== null && isDrained({ memory, addresses }) ? drainedSpec(reached) : reached;
@@ -62,12 +64,13 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     memory.cluster === null || inactive
       ? during('reading which masters may add this server', seeTerms(ports, volume))
       : null;
+  const isKrillBlocked = (await ports.local.read(krillBlockedFile)) !== null;
   // Each of these may take long while the node is busy, so none waits for another.
   const [
     { files, volumeProblem },
     named,
     recruit,
-    removed,
+    standing,
     family,
     storageTls,
     pool,
@@ -78,7 +81,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     seeFiles(spec, ports.local, reachable),
     during('reading the names of the nodes', ports.names.named()),
     terms,
-    ports.removal.look({ memory, self, seesVolume: volume !== null }),
+    ports.membership.look({ memory, addresses, seesVolume: volume !== null, isKrillBlocked }),
     during("reading glusterd's options", ports.glusterd.family()),
     during("reading GlusterFS's certificates", seeTls(ports, memory)),
     // A question to glusterd starts a process, so it is asked only if the answer matters.
@@ -95,7 +98,8 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     addresses,
     named,
     recruit,
-    removed,
+    standing,
+    isKrillBlocked,
     family,
     storageTls,
     pool,
@@ -224,22 +228,6 @@ const during = <T>(what: string, look: Promise<T>): Promise<T> =>
   look.catch((cause: unknown) => {
     throw new Error(`${what}: ${messageOf(cause)}`, { cause });
   });
-
-/** Without IPv6 in the kernel ("ipv6.disable=1"), NGINX does not start if it is to listen on it. */
-export const withoutIpv6 = (spec: ServingSpec): ServingSpec =>
-  replaceInFiles(spec, /^[ \t]*listen \[::\]:.*\n/gm, '');
-
-/**
- * NGINX answers as before, but ends each connection after one request: by "Connection: close", or
- * GOAWAY in HTTP/2. Otherwise a load balancer could keep its old connections for a long time.
- */
-export const drainedSpec = (spec: ServingSpec): ServingSpec =>
-  replaceInFiles(spec, /^([ \t]*keepalive_requests) \d+;/gm, '$1 1;');
-
-const replaceInFiles = (spec: ServingSpec, found: RegExp, by: string): ServingSpec => ({
-  ...spec,
-  files: spec.files.map((file) => ({ ...file, content: file.content.replaceAll(found, by) })),
-});
 
 /** krillsync checks its source every second, but not while it processes an update. */
 const workingAfterMs = 10_000;

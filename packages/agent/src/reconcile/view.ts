@@ -12,6 +12,7 @@ import type {
 import type { NodeView, VolumeRecords } from '@krillmanager/tasks';
 import type { Seal } from '../machine/recruitment.ts';
 import type { Lag } from './lag.ts';
+import type { Standing } from './membership-watch.ts';
 
 /** A file of the serving stack whose local copy is missing or outdated. It may contain a key. */
 export interface FileChange {
@@ -91,8 +92,9 @@ export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
   readonly named: readonly Ip[];
-  /** The other nodes report that the cluster removed this node. */
-  readonly removed: boolean;
+  /** What the other nodes say of this node's membership. */
+  readonly standing: Standing;
+  readonly isKrillBlocked: boolean;
   /** The address family of the local glusterd. */
   readonly family: IpFamily;
   /** Null if the operator has given GlusterFS certificates of their own. */

@@ -4,6 +4,7 @@ import {
   type FaultCode,
   fault,
   heldFault,
+  type Ip,
   refusalFault,
 } from '@krillmanager/core';
 import { selfOf, volumeFault } from '@krillmanager/tasks';
@@ -21,6 +22,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
   const refused = krillRefusal === null ? [] : [refusalFault(krillRefusal)];
   if (memory.serving === null) return refused;
   const found = [
+    view.standing.is === 'doubted' ? doubtedBy(view.standing.by) : null,
     ...refused,
     ...(memory.settings?.stopped === true ? [] : contentFaults(sources)),
     containers === null ? dockerDown : null,
@@ -35,6 +37,13 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
   const isUntold = stuck && !found.some(({ what }) => what.includes(doing));
   return isUntold ? [...found, actionFault(doing)] : found;
 }
+
+const doubtedBy = (ip: Ip): Fault =>
+  fault(
+    'node-doubted',
+    `${ip} says that the cluster went on without this server, but cannot be authenticated: Krill does not start here`,
+    `if that is true, run "krillmanager leave --force" here. If not, stop what answers on port 9655 of ${ip}`,
+  );
 
 const dockerDown = fault(
   'docker-down',

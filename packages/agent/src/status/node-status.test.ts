@@ -1,9 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
 import { h1, settings } from '../../../tasks/src/testing/settled-view.ts';
+import { nodesRead } from '../reconcile/nodes-read.ts';
 import { settled, volume } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
-import { nodeStatus, nodesRead } from './node-status.ts';
+import { nodeStatus } from './node-status.ts';
 import type { StatusSources } from './status-sources.ts';
 
 const content = {
@@ -26,6 +27,7 @@ function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStat
     volumeProblem: null,
     swarm: inNoSwarm,
     storageTls: null,
+    standing: { is: 'unchanged' },
     ...seen,
   } as unknown as View;
   const known = { release: 'r', krillAnswers: false, held: null, krillRefusal: null };

@@ -4,7 +4,8 @@ import type { Fault, HeldUpdate, NodeStatus } from '@krillmanager/core';
 import { readHeldUpdate, readRsyncVersion } from '@krillmanager/host';
 import type { Machine } from '../machine/machine.ts';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
-import { nodeStatus, nodesRead } from './node-status.ts';
+import { nodesRead } from '../reconcile/nodes-read.ts';
+import { nodeStatus } from './node-status.ts';
 import { hasServices, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
 import {

@@ -30,6 +30,7 @@ import { keepFirewall } from './firewall.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
+import { checkKrillPort } from './krill-port.ts';
 import { checkKrillReport } from './krill-report.ts';
 import { recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
@@ -50,6 +51,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   repairSwarmState,
   recordKrillSeen,
   checkKrillService,
+  checkKrillPort,
   keepLink,
   checkPeers,
   checkClosedPorts,

@@ -1,10 +1,15 @@
 import {
+  addressesSchema,
   allRoles,
+  type HostFiles,
   type Ip,
   ipOfHost,
   knownNetworks,
   minuteMs,
   type PoolPeer,
+  paths,
+  recallRecord,
+  rootOnly,
   servedPorts,
   usualSettings,
 } from '@krillmanager/core';
@@ -41,7 +46,13 @@ export function keepFirewall({
     // A member's ports are open to no other addresses.
     const scope = wantedScope(record, { nodes: settings?.nodes ?? null, admitted, pool });
     const present = settings ?? usualSettings;
-    return { scope, call, ports: servedPorts(present), networks: knownNetworks(present.access) };
+    return {
+      scope,
+      call,
+      nodes: settings?.nodes,
+      ports: servedPorts(present),
+      networks: knownNetworks(present.access),
+    };
   };
 
   return {
@@ -60,7 +71,9 @@ export function keepFirewall({
       const gone = (await readLetIn(local)).filter(
         (ip) => scope === 'world' || !scope.includes(ip),
       );
-      await firewall.apply(scope, { ports, networks, gone });
+      const known = await rememberNodes(local, view.memory.settings?.nodes ?? []);
+      const former = scope === 'world' ? [] : known.filter((ip) => !scope.includes(ip));
+      await firewall.apply(scope, { ports, networks, gone, former });
       await writeLetIn(local, scope);
       applied = JSON.stringify(wanted);
       say(`cluster ports are open to ${scope === 'world' ? 'the world' : scope.join(', ')}`);
@@ -71,6 +84,17 @@ export function keepFirewall({
       'run "open-cluster-ports" on this server, and see what it says',
     ),
   };
+}
+
+const knownNodesFile = `${paths.local}/known-nodes.json`;
+
+/** @returns all nodes that this one has shared its cluster with */
+async function rememberNodes(local: HostFiles, nodes: readonly Ip[]): Promise<readonly Ip[]> {
+  const stored = (await recallRecord(local, knownNodesFile, addressesSchema)) ?? [];
+  const known = [...new Set([...stored, ...nodes])];
+  if (known.length > stored.length)
+    await local.write(knownNodesFile, JSON.stringify(known), rootOnly);
+  return known;
 }
 
 interface Neighbours {

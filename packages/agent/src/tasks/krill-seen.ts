@@ -1,5 +1,7 @@
 import {
   agentReports,
+  hasPart,
+  type Ip,
   krillPortOf,
   membersOnly,
   minuteMs,
@@ -16,9 +18,10 @@ const file = `${paths.heartbeats}/${agentReports.krillSeen}`;
 
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
 export function recordKrillSeen({
+  agents,
   answers,
   local,
-}: Pick<TaskPorts, 'answers' | 'local'>): readonly Task[] {
+}: Pick<TaskPorts, 'agents' | 'answers' | 'local'>): readonly Task[] {
   let isSeen = false;
   const usual = { roles: membersOnly, everyMs: 1000, deadlineMs: minuteMs };
   const find: Task = {
@@ -27,9 +30,10 @@ export function recordKrillSeen({
     isNeeded: (view) => !isSeen && hasSettings(view) && view.volume !== null,
     run: async (view) => {
       const settings = settingsOf(view);
-      const found = await Promise.all(
-        settings.nodes.map((ip) => answers(ip, krillPortOf(settings))),
-      );
+      // Another program may have Krill's port.
+      const runsKrill = async (ip: Ip): Promise<boolean> =>
+        (await answers(ip, krillPortOf(settings))) && hasPart(await agents.status(ip), 'krill');
+      const found = await Promise.all(settings.nodes.map(runsKrill));
       if (!found.includes(true)) return;
       await local.write(file, '', readableToAll);
       isSeen = true;

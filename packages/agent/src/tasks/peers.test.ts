@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PeerReport } from '@krillmanager/core';
+import type { PeerReport, Unverified } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
@@ -17,7 +17,7 @@ const report = (id: string, serial: number, epoch = 1): PeerReport => ({
   serves: version(serial),
 });
 
-async function watched(reports: readonly (PeerReport | null)[]) {
+async function watched(reports: readonly (PeerReport | Unverified<PeerReport> | null)[]) {
   let nowMs = 0;
   const watch = tryTasks(checkPeers, {
     askPeer: async (ip: Ip) => reports[nodes.indexOf(ip) - 1] ?? null,
@@ -63,3 +63,15 @@ test('the host names of the other nodes are noted', async () => {
   const { shared } = await watched([{ ...report('old', 5), hostname: 'rpki-b' }, report('old', 5)]);
   expect(shared.hostnames).toEqual({ '10.0.0.2': 'rpki-b' });
 });
+
+test.each([
+  ['another cluster', report('new', 7), /cluster old, .* cluster new/],
+  ['a later serial', report('old', 7), /10.0.0.2 answers on port 9655, but is not authenticated/],
+])(
+  'plain answers with %s raise a fault, and change nothing',
+  async (_what, unverified, problem) => {
+    const watch = await watched([{ unverified }, { unverified }]);
+    expect(problemIn(watch)).toMatch(problem);
+    expect(watch.shared.peers).toMatchObject({ isForeign: false, lag: null });
+  },
+);

@@ -2,9 +2,12 @@ import {
   type ClusterRecord,
   type Fault,
   fault,
+  type Ip,
+  isUnverified,
   membersOnly,
   minuteMs,
   ownAddress,
+  type PeerReport,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
@@ -19,6 +22,7 @@ export function checkPeers({
   shared,
 }: Pick<TaskPorts, 'askPeer' | 'served' | 'monotonicMs' | 'shared'>): Task {
   const trackLag = lagTracker();
+  const trackUnverified = unverifiedTracker();
   return {
     name: 'peers',
     roles: membersOnly,
@@ -28,24 +32,61 @@ export function checkPeers({
       const nodes = settings?.nodes ?? [];
       const self = ownAddress(nodes, addresses);
       const others = cluster === null || self === null ? [] : nodes.filter((ip) => ip !== self);
-      const reports = await Promise.all(others.map((ip) => askPeer(ip)));
+      const answers = await Promise.all(others.map((ip) => askPeer(ip)));
+      const reports = answers.map((answer) => (answer && isUnverified(answer) ? null : answer));
+      // These raise faults, and make the agent ask for proof. They decide nothing.
+      const claims = answers.map((answer) =>
+        answer && isUnverified(answer) ? answer.unverified : null,
+      );
       const count = others.length + 1;
-      const clusters = reports.flatMap((each) => each?.cluster ?? []);
-      const foreign = cluster && otherCluster(cluster, clusters, count);
-      const ours = reports.filter((each) => each?.cluster?.id === cluster?.id);
-      const isOutdated = ours.some((each) => (each?.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0));
+      const foreignBy = (some: readonly (PeerReport | null)[]): Fault | null =>
+        cluster &&
+        otherCluster(
+          cluster,
+          some.flatMap((each) => each?.cluster ?? []),
+          count,
+        );
+      const isOurs = (report: PeerReport | null | undefined) => report?.cluster?.id === cluster?.id;
+      const ours = reports.filter(isOurs);
+      const isOutdated = [...ours, ...claims.filter(isOurs)].some(
+        (each) => (each?.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0),
+      );
+      const unverified = trackUnverified(
+        others.filter((_ip, at) => isOurs(claims[at])),
+        monotonicMs(),
+      );
       const versions = ours.flatMap((each) => each?.serves ?? []);
       const lag = trackLag(await served.rrdp(), versions, { count, nowMs: monotonicMs() });
-      shared.peers = { lag, isOutdated, isForeign: foreign !== null };
+      shared.peers = { lag, isOutdated, isForeign: foreignBy(reports) !== null };
       shared.hostnames = Object.fromEntries(
         others.flatMap((ip, at) => {
           const hostname = reports[at]?.hostname;
           return hostname === undefined ? [] : [[ip, hostname]];
         }),
       );
-      const worst = foreign ?? (lag && lagFault(lag));
-      return { faults: worst === null ? [] : [worst] };
+      const worst = foreignBy([...reports, ...claims]) ?? (lag && lagFault(lag));
+      return { faults: worst === null ? unverified : [worst, ...unverified] };
     },
+  };
+}
+
+/** An agent opens port 9654 after its first look, and `replace-keys` reaches the nodes one by one. */
+const unverifiedAfterMs = 30_000;
+
+/** Reports the nodes that have answered only on port 9655 for a while. */
+function unverifiedTracker() {
+  let sinceMs = new Map<Ip, number>();
+  return (nodes: readonly Ip[], nowMs: number): readonly Fault[] => {
+    sinceMs = new Map(nodes.map((ip) => [ip, sinceMs.get(ip) ?? nowMs]));
+    return [...sinceMs]
+      .filter(([, atMs]) => nowMs - atMs >= unverifiedAfterMs)
+      .map(([ip]) =>
+        fault(
+          'node-unverified',
+          `${ip} answers on port 9655, but is not authenticated on port 9654: agents and commands take it for down`,
+          'see whether its agent runs, its clock is right, and port 9654 is open between the nodes',
+        ),
+      );
   };
 }
 

@@ -9,6 +9,7 @@ import {
   hasClusterTable,
   installationOf,
   installedRelease,
+  listenerUids,
   planClusterPorts,
   readTimeSync,
   resolveName,
@@ -19,7 +20,6 @@ import {
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { logRotation } from '@krillmanager/logs/log-rotation';
 import { requestCounts } from '@krillmanager/logs/request-counts';
-import { askPeer, httpAgents } from '@krillmanager/peers/agents-client';
 import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
 import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-options';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
@@ -31,8 +31,8 @@ import { raftState } from './raft-state.ts';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
 export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown>) => ({
-  agents: httpAgents(),
-  askPeer,
+  askPeer: machine.peers.report,
+  listenerUids,
   resolve: resolveName,
   reaches: tcpReaches,
   answers: tcpAnswers,

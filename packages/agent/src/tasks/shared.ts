@@ -10,13 +10,14 @@ export const newShared = () => ({
   peers: {
     /** Null if this node is not behind the others. */
     lag: null as Lag | null,
-    /** Most servers of this node's list are in another cluster. */
+    /** Most servers of this node's list are in another epoch, by authenticated answers. */
     isForeign: false,
-    /** Another node has a newer epoch of this cluster: it was recovered. */
+    /** Another node claims a newer epoch of this cluster: it may have been recovered. */
     isOutdated: false,
   },
   /** Of the other nodes that answer. */
   hostnames: {} as Hostnames,
+  isKrillPortTaken: false,
   disks: [] as readonly DiskRoom[],
   installation: null as Installation | null,
   history: null as History | null,

@@ -1,8 +1,8 @@
 import {
   type Answers,
   type Ip,
+  plainStatusOfAll,
   type ServedCertificate,
-  statusOfAll,
   timeText,
 } from '@krillmanager/core';
 import { table } from '../render/table.ts';
@@ -11,8 +11,8 @@ import { ownStatus } from '../status/cluster-status.ts';
 
 /** Exits with 1 if a node presents no certificate, or does not answer. */
 export async function certsCommand({ machine: { agents }, print }: Context): Promise<number> {
-  const { nodes } = await ownStatus(agents);
-  const found = certificatesOf(nodes, await statusOfAll(nodes, agents));
+  const own = await ownStatus(agents);
+  const found = certificatesOf(own.nodes, (await plainStatusOfAll(own, agents)).unverified);
   print(found, certificatesText(found));
   return found.every(({ notAfter }) => notAfter !== null) ? 0 : 1;
 }

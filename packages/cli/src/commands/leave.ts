@@ -1,4 +1,4 @@
-import { type Agents, type Ip, statusOfAll, UserError } from '@krillmanager/core';
+import { answersOf, type Ip, isUnverified, type PeerQueries, UserError } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import {
   copyLeft,
@@ -19,7 +19,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const nodes = settings?.nodes ?? [];
   const self = nodes.find((ip) => machine.addresses().includes(ip)) ?? null;
   if (options.force !== true && self !== null) {
-    await requireUnwanted({ self, nodes }, machine.agents);
+    await requireUnwanted({ self, nodes }, machine.peers);
   }
   const exit = await poolExit(machine, outlived);
   const hasCopy = !['absent', 'empty'].includes(await machine.brickState());
@@ -53,11 +53,14 @@ export async function leaveCommand(context: Context): Promise<number> {
 /** @throws UserError if another of the remembered nodes lists this one, or if none answers. */
 export async function requireUnwanted(
   { self, nodes }: { readonly self: Ip; readonly nodes: readonly Ip[] },
-  agents: Pick<Agents, 'status'>,
+  peers: Pick<PeerQueries, 'membership'>,
 ): Promise<void> {
   if (!nodes.includes(self)) return;
   const others = nodes.filter((ip) => ip !== self);
-  const answers = await statusOfAll(others, agents);
+  const answers = await answersOf(others, async (ip) => {
+    const answer = await peers.membership(ip);
+    return answer && isUnverified(answer) ? null : answer;
+  });
   const counting = others.filter((ip) => answers.get(ip)?.nodes.includes(self));
   if (counting.length > 0) {
     throw new UserError(`${counting.join(', ')} still have ${self} in their list of nodes`, {

@@ -6,7 +6,7 @@ const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, 
 const nodes = [a, b, c];
 
 const agents = (told: Partial<Record<Ip, readonly Ip[]>>) => ({
-  status: async (ip: Ip) => {
+  membership: async (ip: Ip) => {
     const listed = told[ip];
     return listed === undefined ? null : ({ nodes: listed } as NodeStatus);
   },

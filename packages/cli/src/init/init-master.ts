@@ -14,6 +14,7 @@ import {
   type Release,
   Secret,
   serviceSettings,
+  statusOfAll,
   UserError,
   waitAWhile,
   withFinish,
@@ -69,6 +70,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     before: async (desired, look) => {
       if (desired.settings.publication) return;
       await awaitGlusterd(context, desired.nodes);
+      await awaitReturns(context, desired.nodes);
       const before = async (): Promise<void> => {
         const observed = await look();
         const isReadyHere = preflightHere(observed, desired).length === 0;
@@ -114,6 +116,23 @@ async function awaitGlusterd(
     return starting.length === 0;
   };
   await waitAWhile(areStarted, { clock, withinMs: patienceMs.peerJoin });
+}
+
+/** A node that took itself for removed returns as soon as the other agents tell it otherwise. */
+async function awaitReturns(
+  { machine: { agents, clock, pool }, say }: Context,
+  nodes: readonly Ip[],
+) {
+  const peers = await pool.peers().catch(() => []);
+  const claims = await answersOf(
+    nodes.filter((ip) => isMember(peers, ip)),
+    agents.plainFacts,
+  );
+  const away = [...claims].flatMap(([ip, { unverified }]) => (unverified.outlived ? [ip] : []));
+  if (away.length === 0) return;
+  say(`Waiting for ${away.join(', ')} to return to the cluster …`);
+  const areBack = async () => (await statusOfAll(away, agents)).size === away.length;
+  await waitAWhile(areBack, { clock, withinMs: patienceMs.peerJoin });
 }
 
 /** The command ends when clients get the certificate and the repository. */

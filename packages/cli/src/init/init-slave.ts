@@ -44,25 +44,40 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
   await refuseMember(machine);
   // The release contains the agent. If it is missing, nothing is changed.
   await machine.release();
+  const store = localStore(machine.local);
+  const { outlived } = await store.recall();
   if (options.dryRun) {
-    const steps = stepsOf(terms, await isClosedToOthers(machine.local));
+    const steps = outlived ? returnSteps : stepsOf(terms, await isClosedToOthers(machine.local));
     const plan = { version: 1, steps: steps.map(([kind]) => ({ kind })) };
     print(plan, steps.map(([, line]) => `${line}\n`).join(''));
     return 0;
   }
-  const firewall = { local: machine.local, apply: machine.network.openPorts };
-  await (terms.master === null ? openAgain(firewall) : closeToOthers(terms.master, firewall));
-  await writeTerms(machine.local, terms);
-  await machine.storageTls.close();
+  // A returning node keeps its keys for GlusterFS, and its firewall.
+  await (outlived ? store.resume() : prepareEnrolment(machine, terms));
   await startAgent(machine, parseIp('127.0.0.1'), 'of this server');
   print({ initialized: true }, 'Slave initialized\n');
-  if (terms.secret === null && !options.json) say(withoutSecret(terms));
+  const warning = outlived ? returning : terms.secret === null && withoutSecret(terms);
+  if (warning && !options.json) say(warning);
   if (terms.waitSeconds === null) return 0;
   if (!options.json) say('Waiting for the master to add this server …');
   await awaitMembership(machine, terms.waitSeconds);
   print({ member: true }, 'Member of the cluster\n');
   return 0;
 }
+
+async function prepareEnrolment(machine: Context['machine'], terms: SlaveTerms): Promise<void> {
+  const firewall = { local: machine.local, apply: machine.network.openPorts };
+  await (terms.master === null ? openAgain(firewall) : closeToOthers(terms.master, firewall));
+  await writeTerms(machine.local, terms);
+  await machine.storageTls.close();
+}
+
+const returnSteps = [
+  ['cluster.return', 'return to the former cluster, if it still lists this server'],
+] as const;
+
+const returning =
+  '! It returns to its former cluster, if that still lists it. To add it as a new server, run "krillmanager leave" first.';
 
 const withoutSecret = ({ master }: SlaveTerms): string =>
   `! It has no join secret, so it obeys ${master === null ? 'the first master that reaches it' : `whoever can send from ${master}`}. That master runs programs here as root.\n  Unless you trust the network between the servers, run this again with --join-secret-file.`;

@@ -76,7 +76,7 @@ export async function waitForSlaves(
     lossy = await filterAsync(strangers, losesLargePackets);
     refuseLossy(self, lossy);
     const found = await Promise.all(
-      strangers.map(async (ip) => ({ ip, facts: await agents.recruit(ip) })),
+      strangers.map(async (ip) => ({ ip, facts: (await agents.recruit(ip))?.unverified ?? null })),
     );
     for (const { ip, facts } of found) {
       if ((facts?.gluster?.family ?? familyOf(ip)) !== familyOf(ip)) restarting.add(ip);

@@ -43,7 +43,7 @@ import {
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
-import { httpAgents, isForeign, losesLargePackets } from '@krillmanager/peers/agents-client';
+import { isForeign, losesLargePackets } from '@krillmanager/peers/plain-port';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
@@ -74,15 +74,14 @@ export const openCommandMachine = (role?: Role): CommandMachine => ({
 });
 
 function openParts(machine: Machine) {
-  const [agents, bricks] = [httpAgents(), clusterBricks(machine)];
+  const bricks = clusterBricks(machine);
   const presentData = async (): Promise<string> => {
     const { settings } = await localStore(machine.local).recall();
-    const isGood = settings !== null && (await hasGoodBrick(settings, { ...machine, agents }));
+    const isGood = settings !== null && (await hasGoodBrick(settings, machine));
     return join(isGood ? paths.brick : paths.volume, onVolume.krillData);
   };
   return {
     ...machine,
-    agents,
     facts: (release: string) => collectFacts(machine, release),
     brickState: () => brickState(paths.brick),
 
@@ -146,7 +145,7 @@ function openParts(machine: Machine) {
     ...backupAdapters(machine),
     backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
     krillData: openKrillData(paths.volume, machine.files, {
-      shared: sharedFiles({ ...machine, agents, bricks }),
+      shared: sharedFiles({ ...machine, bricks }),
       readable: presentData,
     }),
     otherParties: async (address: string) => findOtherParties(await presentData(), address),

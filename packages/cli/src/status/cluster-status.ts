@@ -3,7 +3,7 @@ import {
   type ClusterSummary,
   type NodeStatus,
   parseIp,
-  statusOfAll,
+  plainStatusOfAll,
   summarise,
   UserError,
 } from '@krillmanager/core';
@@ -22,11 +22,10 @@ export async function clusterStatus(
   resolve?: Resolve,
 ): Promise<ClusterStatus> {
   const [answers, notes] = await Promise.all([
-    // This node has just answered.
-    statusOfAll(own.nodes, { status: async (ip) => (ip === own.ip ? own : agents.status(ip)) }),
+    plainStatusOfAll(own, agents),
     own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
   ]);
-  const summary = summarise(own, answers);
+  const summary = summarise(own, answers.unverified);
   return { ...summary, notes: [...notes, ...summary.notes] };
 }
 

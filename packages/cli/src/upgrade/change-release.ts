@@ -32,7 +32,6 @@ import {
   runCommand,
   runTar,
 } from '@krillmanager/host';
-import { httpAgents } from '@krillmanager/peers/agents-client';
 
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
 export async function runReleaseChange(): Promise<number> {
@@ -43,7 +42,7 @@ export async function runReleaseChange(): Promise<number> {
     await changeRelease(change, {
       install: (order) => installOrdered(order, machine),
       reinstall: installKept,
-      agents: httpAgents(),
+      agents: machine.agents,
       clock: machine.clock,
       record: (now) => local.write(changeFile, JSON.stringify(now), rootOnly),
     });

@@ -34,7 +34,7 @@ async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
       onlineBricks: async () => Promise.reject(new Error('glusterd is busy')),
       ...pool,
     },
-    agents: { facts, status: async () => null },
+    agents: { facts, plainFacts: async () => null, status: async () => null },
     clock: { now: () => 0, sleep: async () => undefined },
   } as unknown as Ports;
   const ownFacts = async () => factsOf(h1);

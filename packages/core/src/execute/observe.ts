@@ -76,20 +76,26 @@ export async function observe(observation: Observation): Promise<Observed> {
   const leaving = leavingNodes({ contents: seen.contents, peers }, { nodes });
   const everybody = [...new Set([...nodes, ...known, ...leaving])];
   const others = everybody.filter((ip) => ip !== self);
+  const clusterId = (seen.contents?.cluster ?? facts.cluster)?.id;
   const answers = answersOf(everybody, (ip) => statusOf(ip, observation));
   // An agent that answers late would have a status but no facts, and escape their checks.
   if (observation.asksAgents) await answers;
   const [met, status, online, services] = await Promise.all([
-    meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, ports),
+    meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, clusterId, ports),
     answers,
     // A removal is refused without this answer.
     onlineBricks(volume, ports, leaving.length > 0 && lost === undefined ? 3 : 1),
     manager ? swarm.services().catch(explainWithout(before)) : [],
   ]);
   const strangers = leaving.filter((ip) => isAnothers(ip, met, { nodes, known }));
-  const present = met.filter(({ ip }) => !strangers.includes(ip));
   // Read after the facts, or a node that joins in between seems to belong to another Swarm.
   const swarmNodes = manager ? await swarm.nodes() : [];
+  // The Swarm authenticates its nodes. While it hears the old server, no new one has that address.
+  const isImpostor = ({ ip, isPlain }: (typeof met)[number]): boolean =>
+    isPlain &&
+    !seen.contents?.evicted.includes(ip) &&
+    swarmNodes.some(({ id, ready }) => ready && id === seen.contents?.members.get(ip)?.swarmNodeId);
+  const present = met.filter((each) => !strangers.includes(each.ip) && !isImpostor(each));
   // Listing the nodes waits for a leader. Once there is one, the first membership is outdated.
   const hasLeaderNow = manager && before.problem !== null;
   const membership = hasLeaderNow ? await swarm.membership() : before;
@@ -185,21 +191,31 @@ async function onlineBricks(volume: VolumeState | null, { pool, clock }: Ports, 
 async function meet(
   nodes: readonly Ip[],
   { known, leaving }: Record<'known' | 'leaving', readonly Ip[]>,
+  clusterId: string | undefined,
   { agents, clock }: Ports,
 ) {
+  const fetchFacts = async (ip: Ip, withinMs: number | undefined) => {
+    const facts = await agents.facts(ip, withinMs);
+    if (facts !== null) return { facts, isPlain: false };
+    // Only a server outside this cluster lacks a certificate. It is enrolled, or refused.
+    const claim = (await agents.plainFacts(ip, withinMs))?.unverified;
+    const isOutside =
+      claim !== undefined && (claim.cluster === null || claim.cluster.id !== clusterId);
+    return isOutside ? { facts: claim, isPlain: true } : null;
+  };
   const asked = nodes.map(async (ip) => {
     // A leaving node that does not answer is removed by force, and keeps all its cluster data.
     const leaves = leaving.includes(ip);
     const withinMs = leaves ? patienceMs.lastWord : undefined;
-    let facts = await agents.facts(ip, withinMs);
+    let answer = await fetchFacts(ip, withinMs);
     // A member may be down. A new server must be observed, even if it is slow.
     const matters = leaves || !known.includes(ip);
-    for (let again = 2; again > 0 && facts === null && matters; again -= 1) {
+    for (let again = 2; again > 0 && answer === null && matters; again -= 1) {
       // The agent may be starting.
       if (leaves) await clock.sleep(askAgainMs);
-      facts = await agents.facts(ip, withinMs);
+      answer = await fetchFacts(ip, withinMs);
     }
-    return facts === null ? [] : [{ ip, facts, skewMs: facts.clockMs - clock.now() }];
+    return answer === null ? [] : [{ ip, ...answer, skewMs: answer.facts.clockMs - clock.now() }];
   });
   return (await Promise.all(asked)).flat();
 }

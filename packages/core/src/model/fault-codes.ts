@@ -85,6 +85,17 @@ const table = {
     manual: 'troubleshooting.md#a-removed-node-boots-again',
     explains: ['no-cluster', 'service-missing'],
   },
+  'node-doubted': {
+    means:
+      'An answer that cannot be authenticated says that the cluster went on without this server',
+    manual: 'troubleshooting.md#a-removed-node-boots-again',
+    explains: ['node-unverified', 'krill-not-running'],
+  },
+  'node-unverified': {
+    means: 'A node answers on port 9655, but not over the mutual TLS of port 9654',
+    manual: 'troubleshooting.md#a-node-is-not-authenticated',
+    ofCluster: true,
+  },
   'node-outdated': {
     means: 'Most nodes of its list are in another cluster or epoch',
     manual: 'troubleshooting.md#a-server-comes-back-to-a-new-cluster',
@@ -121,7 +132,7 @@ const table = {
   'link-fails': {
     means: 'Two nodes that are up lose all packets between them, or the large ones',
     manual: 'troubleshooting.md#a-node-is-degraded',
-    explains: [...ofWaitingVolume, 'service-surplus'],
+    explains: [...ofWaitingVolume, 'service-surplus', 'node-unverified'],
     explainsThere: [...ofShutOut, 'node-down', 'node-cut-off'],
     ofCluster: true,
   },
@@ -180,6 +191,10 @@ const table = {
   'firewall-fails': {
     means: 'The agent cannot set the firewall',
     manual: 'reference.md#ports',
+  },
+  'port-taken': {
+    means: "Another program listens on Krill's port or on the agent's",
+    manual: 'troubleshooting.md#another-program-has-a-port',
   },
   'port-closed': {
     means: 'A firewall closes a port of another node',

@@ -29,6 +29,8 @@ export interface NodeFacts {
   readonly cluster: { readonly id: string; readonly epoch: number } | null;
   /** The node was removed from its cluster, and waits until the storage pool removes it. */
   readonly leaving?: true;
+  /** It has only heard of its removal from other nodes. It returns if they list it. */
+  readonly outlived?: true;
   /** `broken`: the directory cannot be read, e.g. because the disk fails. */
   readonly brick: 'absent' | 'empty' | 'used' | 'foreign' | 'broken';
   /** The brick counts as empty, but has a seed that has not joined the volume. */

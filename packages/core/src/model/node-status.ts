@@ -82,6 +82,8 @@ export interface NodeStatus {
   readonly parts: readonly PartStatus[];
   /** Why Krill does not start although Swarm placed it here; absent if nothing prevents it. */
   readonly krillRefusal?: KrillRefusal;
+  /** Another program listens on Krill's port here. */
+  readonly krillPortTaken?: true;
   /** The empty files in the data of the Krill that runs or ran here, in words. */
   readonly krillDamage?: string;
   /** The progress of a Krill that starts here and does not answer yet. */

@@ -52,6 +52,14 @@ export function checkUnfinished(observed: Observed, desired: Desired) {
   const renewed = replacedNodes(observed, desired);
   return desired.nodes.flatMap((ip) => {
     const isTold = contents?.evicted.includes(ip) === true && !renewed.includes(ip);
+    if (!isTold && facts.get(ip)?.outlived) {
+      return finding(
+        `${ip} has stopped serving, because it heard that the cluster went on without it`,
+        {
+          hint: 'if it is still a node, run "krillmanager --slave=1 init" there. If it was removed, run "krillmanager leave" there first',
+        },
+      );
+    }
     const evicted = isTold || facts.get(ip)?.leaving === true;
     return evicted ? finding(`the removal of ${ip} has begun and is not finished`, { hint }) : [];
   });

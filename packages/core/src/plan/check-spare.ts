@@ -197,7 +197,8 @@ function checkServices(node: Ip, seen: SpareView, isKrillLost: boolean): readonl
 }
 
 /** Without the volume, the status lists no copies. */
-const canRunKrill = ({ swarm, copies, krillRefusal }: NodeStatus): boolean =>
+const canRunKrill = ({ swarm, copies, krillRefusal, krillPortTaken }: NodeStatus): boolean =>
+  krillPortTaken !== true &&
   (swarm === 'manager' || swarm === 'worker') &&
   copies !== undefined &&
   (krillRefusal === undefined || krillRefusal.waits === true);

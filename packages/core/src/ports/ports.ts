@@ -4,6 +4,8 @@ import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus } from '../model/node-status.ts';
 import type { Secret } from '../model/secret.ts';
 import type { StorageTrust, TrustOffer } from '../model/storage-trust.ts';
+import type { Unverified } from '../model/unverified.ts';
+import type { Membership, PeerReport } from '../records/agent-answers.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';
@@ -15,18 +17,33 @@ export interface Clock {
   sleep(ms: number): Promise<void>;
 }
 
-/** The agents of all nodes, over HTTP; null if an agent does not connect within 2 s, or is late. */
-export interface Agents {
+/** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
+export interface Agents extends PlainAgents {
+  /** These two are authenticated. So only this server and the members of its cluster answer. */
   facts(ip: Ip, withinMs?: number): Promise<NodeFacts | null>;
+  status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
+}
+
+/** Over port 9655, which needs no certificate and proves nothing. */
+export interface PlainAgents {
+  plainFacts(ip: Ip, withinMs?: number): Promise<Unverified<NodeFacts> | null>;
+  plainStatus(ip: Ip): Promise<Unverified<NodeStatus> | null>;
   /**
    * Returns the server's facts. If it is in no cluster, it also learns the address family of its
    * master, and the names of these nodes. With a pool, it takes the place of its lost member with
    * this address.
    */
-  recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<NodeFacts | null>;
+  recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<Unverified<NodeFacts> | null>;
   /** Tells a server that is in no cluster whom its GlusterFS shall trust. It may refuse. */
-  offerTrust(ip: Ip, offer: TrustOffer): Promise<NodeFacts | null>;
-  status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
+  offerTrust(ip: Ip, offer: TrustOffer): Promise<Unverified<NodeFacts> | null>;
+}
+
+/** What only agents ask each other. */
+export interface PeerQueries {
+  /** Unverified if only port 9655 answers. */
+  report(ip: Ip): Promise<PeerReport | Unverified<PeerReport> | null>;
+  /** Unverified only if port 9654 is open, and one side refuses the other's certificate. */
+  membership(ip: Ip): Promise<Membership | Unverified<Membership> | null>;
 }
 
 /** This server's part in the TLS of GlusterFS. */

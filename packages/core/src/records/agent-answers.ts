@@ -61,3 +61,12 @@ export const peerReportSchema = recordOf<PeerReport>(() => ({
   serves: object(version).nullish(),
   hostname: text.optional(),
 }));
+
+/** The part of a status that says who is in the cluster. A former member gets only this. */
+export type Membership = Pick<NodeStatus, 'cluster' | 'nodes' | 'nodesReadAgoMs'>;
+
+export const membershipSchema = recordOf<Membership>(() => ({
+  cluster: record(clusterSchema).nullable(),
+  nodes: texts,
+  nodesReadAgoMs: number.optional(),
+}));

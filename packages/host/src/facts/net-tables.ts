@@ -42,6 +42,17 @@ export async function allListeningPorts(): Promise<readonly number[]> {
   return distinct((await tables()).flatMap(listeningPorts));
 }
 
+/** The user ids of the programs that listen on this port, at any address. */
+export async function listenerUids(port: number): Promise<readonly number[]> {
+  return (await tables())
+    .flatMap(rowsOf)
+    .filter(([, local = '', , state]) => state === listening && portIn(local) === port)
+    .map((row) => Number(row[7]));
+}
+
+const portIn = (endpoint: string): number =>
+  Number.parseInt(endpoint.slice(endpoint.lastIndexOf(':') + 1), 16);
+
 /** The number of clients that are connected to a port of this machine. */
 export async function countConnections(port: number): Promise<number> {
   const ports = (await tables()).flatMap((table) => localPorts(table, established));
@@ -80,7 +91,7 @@ function tables(): Promise<readonly string[]> {
 function localPorts(table: string, wanted: string): readonly number[] {
   return rowsOf(table)
     .filter(([, , , state]) => state === wanted)
-    .map(([, local = '']) => Number.parseInt(local.slice(local.lastIndexOf(':') + 1), 16));
+    .map(([, local = '']) => portIn(local));
 }
 
 const distinct = (ports: readonly number[]): readonly number[] =>

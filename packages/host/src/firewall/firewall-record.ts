@@ -68,4 +68,6 @@ export interface FirewallWish {
   readonly networks?: readonly string[];
   /** Addresses that are no longer admitted, whose rules in ufw and firewalld must be deleted. */
   readonly gone: readonly Ip[];
+  /** Former members of the cluster, which may reach the agent's cluster port. */
+  readonly former?: readonly Ip[];
 }

@@ -1,5 +1,6 @@
 import {
   agentPort,
+  clusterPort,
   type Ip,
   type PortRange,
   type ServedPorts,
@@ -9,6 +10,9 @@ import {
 
 /** Which addresses may reach the ports between the cluster's servers. */
 export type Scope = 'world' | readonly Ip[];
+
+/** A removed node learns of its removal there. The agent tells it nothing else. */
+export const formerMembersPort: PortRange = { protocol: 'tcp', first: clusterPort };
 
 /** Works even if there is no table: a missing table cannot be deleted, so it is created first. */
 export const withoutTable = `table inet krillmanager
@@ -25,12 +29,13 @@ export function nftRuleset(
   scope: Scope,
   ports: ServedPorts = usualSettings.ports,
   networks: readonly string[] = [],
+  former: readonly Ip[] = [],
 ): string {
   return `${withoutTable}table inet krillmanager {
   chain input {
     type filter hook input priority filter - 5; policy accept;
     iifname "lo" accept
-    ${[...rulesOf(scope, worldPorts(ports), serverPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
+    ${[...peerRules(former, [formerMembersPort]), ...rulesOf(scope, worldPorts(ports), serverPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
   }
   chain output {
     type filter hook output priority filter - 5; policy accept;

@@ -12,7 +12,14 @@ import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 import { type Argv, runCommand } from '../run.ts';
 import type { FirewallWish } from './firewall-record.ts';
-import { nftRuleset, rangeText, type Scope, withoutTable, worldPorts } from './nft-ruleset.ts';
+import {
+  formerMembersPort,
+  nftRuleset,
+  rangeText,
+  type Scope,
+  withoutTable,
+  worldPorts,
+} from './nft-ruleset.ts';
 
 /** The changes for this machine, as a value that can also be printed. */
 export interface FirewallPlan {
@@ -31,7 +38,8 @@ export async function planClusterPorts(
 ): Promise<FirewallPlan> {
   const commands = await commandsHere(scope ?? [], wish);
   const closed = commands.length > 0 ? [] : await closedHere();
-  const ruleset = scope === null ? withoutTable : nftRuleset(scope, wish.ports, wish.networks);
+  const ruleset =
+    scope === null ? withoutTable : nftRuleset(scope, wish.ports, wish.networks, wish.former);
   return { ruleset, commands, closed };
 }
 
@@ -82,7 +90,7 @@ type Change = (port: PortRange, peer?: Ip) => Argv;
 /** The same rules for a firewall that denies all other traffic. All changes can be repeated. */
 function changes(
   scope: Scope,
-  { ports, gone }: FirewallWish,
+  { ports, gone, former = [] }: FirewallWish,
   { add, remove }: { readonly add: Change; readonly remove: Change },
 ): readonly Argv[] {
   const between = serverPorts(ports);
@@ -92,7 +100,12 @@ function changes(
     scope === 'world'
       ? between.map((port) => add(port))
       : [...forPeers(add, scope), ...between.map((port) => remove(port))];
-  return [...worldPorts(ports).map((port) => add(port)), ...forServers, ...forPeers(remove, gone)];
+  return [
+    ...worldPorts(ports).map((port) => add(port)),
+    ...forServers,
+    ...forPeers(remove, gone),
+    ...former.map((ip) => add(formerMembersPort, ip)),
+  ];
 }
 
 /** For ufw. If a rule to delete does not exist, ufw reports that with exit code 0. */

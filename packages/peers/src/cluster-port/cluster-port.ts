@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type RequestOptions } from 'node:https';
-import { type AddressInfo, isIP } from 'node:net';
+import { createServer, type RequestOptions, type Server } from 'node:https';
+import { type AddressInfo, isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
-import { type Ip, messageOf, parseIp } from '@krillmanager/core';
+import { type Ip, type Membership, messageOf, parseIp } from '@krillmanager/core';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import { echo, framesOf, type NodeState, questionBytes } from './heartbeat-frame.ts';
@@ -14,8 +14,9 @@ interface ClusterPortOptions {
   readonly self: Ip;
   readonly port: number;
   readonly identity: Identity;
-  /** Connections from other addresses are refused, even with an old certificate of a node. */
   readonly isNode: (ip: Ip) => boolean;
+  /** All that a former member gets, whatever it asks: it has a certificate, but is no node. */
+  readonly membership?: () => Membership | null;
   readonly state: () => NodeState;
   readonly routes: Readonly<Record<string, Route>>;
   /** Further lasting connections, by their protocol. Each gives the reader for one connection. */
@@ -32,8 +33,10 @@ export type Route = (
 ) => Promise<void>;
 
 export const heartbeatProtocol = 'krillmanager-heartbeat';
-/** Two lasting ones for each of up to 64 nodes, and those of commands. */
-const atMostConnections = 192;
+/** Tells a 404 from that of an agent before 1.3.0, after which the caller asks on the plain port. */
+export const noPlainHeader = 'krillmanager-no-plain';
+/** Connections that have not proven a node yet. Each of up to 64 nodes may open two at once. */
+const maxStrangers = 128;
 const abandonedMs = 30_000;
 
 /** TLS with certificates on both sides. The cluster's own authority signs each node's address. */
@@ -52,11 +55,13 @@ export async function openClusterPort(options: ClusterPortOptions) {
     { ...secured(options.identity), requestCert: true, handshakeTimeout: 5000 },
     (request, response) => void answer(options, request, response),
   );
-  server.maxConnections = atMostConnections;
+  const admit = limitStrangers(server);
   /** Includes sockets that were upgraded to heartbeats, which the server no longer tracks. */
   const sockets = new Set<TLSSocket>();
   server.on('secureConnection', (socket: TLSSocket) => {
-    if (!isWelcome(socket, options)) return void socket.destroy();
+    const caller = callerOf(socket);
+    if (caller === null) return void socket.destroy();
+    if (options.isNode(caller)) admit(socket);
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });
@@ -78,16 +83,46 @@ export async function openClusterPort(options: ClusterPortOptions) {
   };
 }
 
-function isWelcome(socket: TLSSocket, { isNode }: ClusterPortOptions): boolean {
+/**
+ * Any account on a node can open connections. Above the limit the oldest one ends, so that idle ones
+ * cannot keep the nodes out.
+ * @returns a function that exempts a connection
+ */
+function limitStrangers(server: Server): (socket: Socket) => void {
+  const strangers = new Map<string, Socket>();
+  const endpointOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
+  server.on('connection', (socket: Socket) => {
+    const endpoint = endpointOf(socket);
+    strangers.set(
+      endpoint,
+      socket.once('close', () => strangers.delete(endpoint)),
+    );
+    const [oldest] = strangers;
+    if (strangers.size <= maxStrangers || oldest === undefined) return;
+    strangers.delete(oldest[0]);
+    oldest[1].destroy();
+  });
+  return (socket) => void strangers.delete(endpointOf(socket));
+}
+
+/** The caller's address, if it has the certificate of the agent there. */
+function callerOf(socket: TLSSocket): Ip | null {
   const certificate = socket.getPeerX509Certificate();
   const from = remoteIp(socket.remoteAddress);
-  return certificate !== undefined && from !== null && isNode(from) && isAgentOf(certificate, from);
+  return certificate !== undefined && from !== null && isAgentOf(certificate, from) ? from : null;
+}
+
+/** The handshake has checked the certificate. A connection that failed that check is destroyed. */
+function isFromNode({ socket }: IncomingMessage, { isNode }: ClusterPortOptions): boolean {
+  const from = remoteIp(socket.remoteAddress);
+  return !socket.destroyed && from !== null && isNode(from);
 }
 
 function upgrade(options: ClusterPortOptions, request: IncomingMessage, socket: Duplex): void {
   const { state, protocols = {} } = options;
   const protocol = request.headers.upgrade ?? '';
   socket.on('error', () => socket.destroy());
+  if (!isFromNode(request, options)) return void socket.destroy();
   const read =
     protocol === heartbeatProtocol
       ? framesOf(questionBytes, (asked) => socket.write(echo(asked, Date.now(), state())))
@@ -103,17 +138,21 @@ function upgrade(options: ClusterPortOptions, request: IncomingMessage, socket: 
 }
 
 async function answer(
-  { routes }: ClusterPortOptions,
+  options: ClusterPortOptions,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   request.resume();
+  if (!isFromNode(request, options)) {
+    const membership = JSON.stringify(options.membership?.() ?? null);
+    return void response.writeHead(403, { connection: 'close' }).end(membership);
+  }
   const gone = new AbortController();
   response.once('close', () => gone.abort());
   try {
     const { pathname, searchParams } = new URL(request.url ?? '/', 'https://agent');
-    const route = request.method === 'GET' ? routes[pathname] : undefined;
-    if (route === undefined) return void response.writeHead(404).end();
+    const route = request.method === 'GET' ? options.routes[pathname] : undefined;
+    if (route === undefined) return void response.writeHead(404, { [noPlainHeader]: '1' }).end();
     await route(searchParams, response, gone.signal);
   } catch (error) {
     if (!response.headersSent) response.writeHead(500);

@@ -6,6 +6,8 @@ export interface NodeState {
   readonly majority: boolean;
   /** It is a manager of the Swarm, and the Swarm works. */
   readonly manager: boolean;
+  /** Another program listens on Krill's port. */
+  readonly krillPortTaken?: true;
 }
 
 export interface Echo {
@@ -30,7 +32,13 @@ export function echo(asked: Buffer, clockMs: number, state: NodeState): Buffer {
   const frame = Buffer.allocUnsafe(echoBytes);
   asked.copy(frame, 0, 0, questionBytes);
   frame.writeDoubleLE(clockMs, 8);
-  frame.writeUInt8((state.volume ? 1 : 0) | (state.majority ? 2 : 0) | (state.manager ? 4 : 0), 16);
+  frame.writeUInt8(
+    (state.volume ? 1 : 0) |
+      (state.majority ? 2 : 0) |
+      (state.manager ? 4 : 0) |
+      (state.krillPortTaken ? 128 : 0),
+    16,
+  );
   return frame;
 }
 
@@ -43,6 +51,7 @@ export function parseEcho(frame: Buffer): Echo {
       volume: (flags & 1) !== 0,
       majority: (flags & 2) !== 0,
       manager: (flags & 4) !== 0,
+      ...((flags & 128) !== 0 && { krillPortTaken: true }),
     },
   };
 }

@@ -7,7 +7,6 @@ import {
   isLasting,
   onVolume,
   paths,
-  readableToAll,
   rootOnly,
   Secret,
   type VolumeFiles,
@@ -15,7 +14,6 @@ import {
 import { inspectCertificate, isSignedBy } from '@krillmanager/tls/certificates/certificate-names';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { requestPath } from './requests.ts';
 
 /** The agent's key and certificate, and the authority that it trusts; on the local disk. */
 export interface Identity {
@@ -25,14 +23,12 @@ export interface Identity {
 }
 
 const keyFile = `${paths.identity}/key.pem`;
-/** For another authority. The present key stays in use until this one has its certificate. */
-const nextKeyFile = `${paths.identity}/next-key.pem`;
 const certificateFile = `${paths.identity}/certificate.pem`;
 const authorityFile = `${paths.identity}/authority.pem`;
 
 /** Null also if the file has no valid key. A new key then replaces it. */
-async function readKey(local: HostFiles, file = keyFile): Promise<Secret | null> {
-  const text = await local.read(file);
+async function readKey(local: HostFiles): Promise<Secret | null> {
+  const text = await local.read(keyFile);
   try {
     return text === null || !createPrivateKey(text) ? null : new Secret(text);
   } catch {
@@ -66,45 +62,28 @@ export interface IdentityPorts {
 }
 
 /**
- * Does the next missing step towards a certificate that need not be renewed yet. The first step
- * creates the key, which never leaves this disk. The next one writes a request to the volume. The
- * last one adopts the certificate that a manager's agent signed.
- * @returns the identity to use now, even if it expires soon; null if there is none
+ * Issues this node's certificate if it lacks a good one. Its key never leaves this disk. That needs
+ * only the volume, so commands also reach a node whose certificate expired while the Swarm was down.
+ * @returns the identity to use now; null if there is none
  */
 export async function keepIdentity(ports: IdentityPorts, ip: Ip): Promise<Identity | null> {
-  const { local, volume, clock } = ports;
+  const { local, volume, nodeCertificates, clock } = ports;
   const held = await readIdentity(local);
   const authority = await volume.read(onVolume.authority);
   if (authority === null) return held;
   if (held?.authority === authority && isGood(held, ip, clock.now())) return held;
+  const authorityKey = await volume.read(onVolume.authorityKey);
+  // `replace-keys` may be between the two files.
+  if (authorityKey === null || !isPair(authority, authorityKey)) return held;
   // An authority is replaced if a stranger may have read the keys.
-  const isReplaced = held !== null && !isSignedBy(authority, held.certificate);
-  const isChanging = isReplaced || (await readKey(local, nextKeyFile)) !== null;
-  const key = await ownKey(ports, isChanging ? nextKeyFile : keyFile);
-  const certificate = await volume.read(onVolume.agentCertificate(ip));
-  const offered = certificate === null ? null : { key, certificate, authority };
-  if (offered !== null && isGood(offered, ip, clock.now())) {
-    // The authority is written first, because the certificate marks the identity as complete.
-    await local.write(authorityFile, authority, rootOnly);
-    if (isChanging) await local.write(keyFile, key.reveal(), rootOnly);
-    await local.write(certificateFile, offered.certificate, rootOnly);
-    await local.remove(nextKeyFile);
-    return offered;
-  }
-  await ask(ports, key, ip);
-  return held;
-}
-
-async function ownKey({ local, nodeCertificates }: IdentityPorts, file: string): Promise<Secret> {
-  const key = await readKey(local, file);
-  if (key !== null) return key;
-  const made = await nodeCertificates.newKey();
-  await local.write(file, made.reveal(), rootOnly);
-  return made;
-}
-
-async function ask({ volume, nodeCertificates }: IdentityPorts, key: Secret, ip: Ip) {
-  const path = requestPath({ ip, wants: 'certificate' });
-  if ((await volume.read(path)) !== null) return;
-  await volume.write(path, await nodeCertificates.request(key, ip), readableToAll);
+  const keepsKey = held !== null && isSignedBy(authority, held.certificate);
+  const key = keepsKey ? held.key : await nodeCertificates.newKey();
+  const signer = { certificate: authority, key: new Secret(authorityKey) };
+  const request = await nodeCertificates.request(key, ip);
+  const certificate = await nodeCertificates.sign(signer, request, ip, certificateDays.agent);
+  // The certificate is written last, because it marks the identity as complete.
+  if (!keepsKey) await local.write(keyFile, key.reveal(), rootOnly);
+  await local.write(authorityFile, authority, rootOnly);
+  await local.write(certificateFile, certificate, rootOnly);
+  return { key, certificate, authority };
 }

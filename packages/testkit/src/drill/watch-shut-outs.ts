@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPort } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
-import { clusterHeader } from '@krillmanager/peers/agents-client';
+import { clusterHeader } from '@krillmanager/peers/plain-port';
 import type { LabHost } from '../lab.ts';
 import type { Cluster } from '../proof/cluster.ts';
 import type { History } from './history.ts';

@@ -2,9 +2,9 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '../run-program.ts';
 
 /** A rollback to this one has to work. scripts/test.d/suites.yaml names the releases, too. */
-export const lastRelease = '9de533c8';
+export const lastRelease = '89c7cb31';
 /** The releases whose volumes, files and commands later ones have to go on with. */
-export type EarlierRelease = '9a20383' | '85a6ef85' | '5c30b340' | typeof lastRelease;
+export type EarlierRelease = '9a20383' | '85a6ef85' | '5c30b340' | '9de533c8' | typeof lastRelease;
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Returns the path of its archive. */

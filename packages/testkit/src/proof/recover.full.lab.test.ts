@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { agentReports, minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { testIfFull } from '../test-if-full.ts';
 import { addRoas, expectRoas } from './added-roas.ts';
@@ -75,16 +75,35 @@ test('two of four servers go on with every ROA, and their clients notice nothing
   await expectRoas(cluster, left, { first, added });
 });
 
-test('old servers that boot together stop serving, and say why', async () => {
+test('old servers that boot together start no Krill, stop serving, and say why', async () => {
   await Promise.all([lab.boot('h2'), lab.boot('h3')]);
   for (const host of ['h2', 'h3'] as const) {
     const serves = 'docker ps -q --filter name=krillmanager | wc -l';
     const isIdle = (text: string): boolean => text.trim() === '0';
     await eventually(() => lab.sh(host, serves), isIdle, 2 * minuteMs);
-    const { stdout } = await lab.tryExec(host, ['krillmanager', 'status']);
-    expect(stdout).toContain('the cluster went on without this server');
+    const status = async () => (await lab.tryExec(host, ['krillmanager', 'status'])).stdout;
+    await eventually(
+      status,
+      (text) => text.includes('the cluster went on without this server'),
+      minuteMs,
+    );
+    await lab.sh(host, `test -s ${paths.publish}/rrdp/notification.xml`);
+    // A supervisor reports there as soon as it starts Krill. A boot empties the directory.
+    expect(await lab.sh(host, `ls ${paths.supervisor}`)).toBe('');
   }
   expect((await cluster.awaitHealthy('h1')).nodes).toHaveLength(left.length);
+});
+
+test('after replace-keys, an old server keeps serving with a fault, and may not start Krill', async () => {
+  await lab.exec('h1', ['krillmanager', 'replace-keys', '--yes'], { deadlineMs: 10 * minuteMs });
+  await cluster.awaitHealthy('h1');
+  await cluster.trust('h1');
+  // It forgets what it has heard, as if it had been off until now.
+  await lab.exec('h2', ['krillmanager', '--slave=1', 'init']);
+  const codes = async () => (await cluster.status('h2')).faults?.map(({ code }) => code) ?? [];
+  await eventually(codes, (found) => found.includes('node-doubted'), 2 * minuteMs);
+  await lab.sh('h2', `test -e ${paths.heartbeats}/${agentReports.krillBlocked}`);
+  await eventually(() => lab.sh('h2', 'curl -fs localhost:9655/ready'), Boolean, 2 * minuteMs);
 });
 
 test('two new servers make it four again', async () => {

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type StatusJson } from './cluster.ts';
+import { withstandsImpostors } from './impostors.ts';
 import { blocksOf } from './manual.ts';
 import { keyCrossesCable, ordinaryUserGetsKey, volume } from './outsiders.ts';
 import { smallTestbed } from './small-testbed.ts';
@@ -117,6 +118,22 @@ describe('a new cluster', () => {
       `${paths.storageTls}/identity.pem\n`,
       '',
     ]);
+  });
+
+  withstandsImpostors(cluster);
+
+  test('takes a node back that has stopped serving although it is listed', async () => {
+    const departure = '{ cluster: .cluster.id, outlived: true, former: { cluster, nodes } }';
+    await lab.sh(
+      'h3',
+      `curl -s localhost:9655/status | jq '${departure}' >/root/left.json
+      systemctl stop krillmanager-agent; docker rm -f krillmanager-{nginx,rsyncd,krillsync}; docker swarm leave --force
+      mv /root/left.json ${paths.local}; systemctl start krillmanager-agent`,
+    );
+    await cluster.init();
+    const isBack = ({ ok, nodes: all }: StatusJson) =>
+      ok && all.every(({ swarm }) => swarm === 'manager');
+    await eventually(() => cluster.status('h1'), isBack, 5 * minuteMs);
   });
 
   test('refuses a node that it has removed, although that has its key', async () => {

@@ -29,4 +29,5 @@ if (isFull) {
     rollsBackTo('5c30b340');
     upgradesByHand();
   });
+  clusterOf('9de533c8', () => upgradesByCommandOf('9de533c8'));
 }

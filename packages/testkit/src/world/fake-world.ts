@@ -5,6 +5,7 @@ import {
   type Certificates,
   type Ip,
   type NodeFacts,
+  type PeerQueries,
   type Ports,
   Secret,
   type Units,
@@ -15,6 +16,7 @@ import { fakeCertificates } from './fake-certificates.ts';
 import type { FakeRelease } from './fake-installation.ts';
 import { FakeKrill } from './fake-krill.ts';
 import { VolumeTrees } from './fake-mount.ts';
+import { simulatedAgents } from './simulated-agents.ts';
 import { simulatedJobs } from './simulated-jobs.ts';
 import { SimulatedNode } from './simulated-node.ts';
 
@@ -43,13 +45,9 @@ export class FakeWorld {
     this.cluster = new FakeCluster(ips);
     this.#certificates = fakeCertificates(this.cluster.clock);
     const { cluster, releases } = this;
-    const agents = { status: (ip: Ip) => this.#agentsSeenFrom(this.at(ip)).status(ip) };
     const taskPortsAt = (ip: Ip) => {
       const { units, certificates, agents } = this.portsAt(ip);
-      const askPeer = async (other: Ip) => {
-        const { machine, agentActive, peerReport } = this.at(other);
-        return machine.host.up && agentActive ? peerReport : null;
-      };
+      const askPeer = this.#agentsAt(ip).report;
       const volumeLock = (command: string) => this.lock('volume', ip, command);
       return { units, certificates, agents, askPeer, volumeLock, jobs: simulatedJobs(this, ip) };
     };
@@ -59,7 +57,7 @@ export class FakeWorld {
       trees: new VolumeTrees(),
       release,
       releases,
-      agents,
+      agentsAt: (ip: Ip) => this.#agentsAt(ip),
       taskPortsAt,
     };
     this.nodes = cluster.machines.map((machine) => new SimulatedNode(machine, around));
@@ -113,7 +111,7 @@ export class FakeWorld {
     | 'copyToVolume'
     | 'tryKrill'
     | 'tryServing'
-  > {
+  > & { readonly peers: PeerQueries } {
     const node = this.at(ip);
     const { swarm, pool } = node.machine;
     const { clock } = this.cluster;
@@ -125,7 +123,8 @@ export class FakeWorld {
       files: node.files,
       names: node.names,
       units: this.#unitsOf(node),
-      agents: this.#agentsSeenFrom(node),
+      agents: this.#agentsAt(ip),
+      peers: this.#agentsAt(ip),
       certificates: this.#certificates,
       clock: { now: () => clock.now(), sleep: (ms) => this.pass(ms) },
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
@@ -170,17 +169,7 @@ export class FakeWorld {
     };
   }
 
-  #agentsSeenFrom(own: SimulatedNode): Agents {
-    const running = (ip: Ip): SimulatedNode | null => {
-      const node = ip === '127.0.0.1' ? own : this.at(ip);
-      return node.machine.host.up && node.agentActive ? node : null;
-    };
-    return {
-      facts: async (ip) => (await running(ip)?.facts()) ?? null,
-      recruit: async (ip, _nodes, pool) => (await running(ip)?.recruit(pool)) ?? null,
-      offerTrust: async (ip, offer) =>
-        (await running(ip)?.offerTrust(offer, own.machine.ip)) ?? null,
-      status: async (ip) => (await running(ip)?.status()) ?? null,
-    };
+  #agentsAt(ip: Ip): Agents & PeerQueries {
+    return simulatedAgents(ip, (other) => this.at(other));
   }
 }

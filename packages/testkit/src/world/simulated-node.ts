@@ -2,14 +2,14 @@ import type { TaskPorts, Tasks } from '@krillmanager/agent/logic';
 import {
   type Attempts,
   describeTick,
+  type MembershipWatch,
+  membershipWatch,
   type NodePorts,
   newAttempts,
   newShared,
   nodeStatus,
   nodesRead,
   pauseAfter,
-  type RemovalWatch,
-  removalWatch,
   type ServedContent,
   startTasks,
   type Tick,
@@ -33,6 +33,7 @@ import {
   type NodeFacts,
   type NodeStatus,
   onVolume,
+  type PeerQueries,
   type PoolRecord,
   paths,
   type RepositoryVersion,
@@ -42,7 +43,7 @@ import {
   type TrustOffer,
   volumeName,
 } from '@krillmanager/core';
-import type { ServedFiles } from '@krillmanager/host';
+import type { Memory, ServedFiles } from '@krillmanager/host';
 import { localStore } from '@krillmanager/host';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import type { FakeCluster, FakeMachine } from '../fakes/fake-cluster.ts';
@@ -66,7 +67,7 @@ export interface Surroundings {
   /** The one that all nodes have at first. */
   readonly release: FakeRelease;
   readonly releases: ReadonlyMap<string, FakeRelease>;
-  readonly agents: Pick<Agents, 'status'>;
+  readonly agentsAt: (ip: Ip) => Agents & PeerQueries;
   /** What the tasks of a node get from the world. */
   readonly taskPortsAt: (
     ip: Ip,
@@ -81,6 +82,10 @@ export class SimulatedNode {
   readonly names = new FakeHostNames();
   /** Whether systemd runs the agent. */
   agentActive = false;
+  /** Another account's program, which answers while the agent is stopped. */
+  impostor: Pick<SimulatedNode, 'facts' | 'status' | 'peerReport'> | null = null;
+  /** Agents with different ones refuse each other's certificates. */
+  tlsCa = 'first';
   /** Whether NGINX goes on with its former files when it is to load new ones. */
   refusesFiles = false;
   addresses: readonly Ip[];
@@ -109,20 +114,21 @@ export class SimulatedNode {
   #attempts: Attempts;
   #failures = 0;
   #restsUntilMs = 0;
-  readonly #agents: Pick<Agents, 'status'>;
-  #removal: RemovalWatch;
+  readonly #agents: PeerQueries;
+  #membership: MembershipWatch;
 
   constructor(
     machine: FakeMachine,
-    { cluster, trees, krill, release, releases, agents, taskPortsAt }: Surroundings,
+    { cluster, trees, krill, release, releases, agentsAt, taskPortsAt }: Surroundings,
   ) {
     this.#taskPortsAt = taskPortsAt;
     const { host, ip } = machine;
     this.machine = machine;
     this.addresses = [ip];
+    const agents = agentsAt(ip);
     this.#agents = agents;
     this.#attempts = this.#newAttempts();
-    this.#removal = this.#newRemovalWatch();
+    this.#membership = this.#newMembershipWatch();
     this.installation = new FakeInstallation(release);
     this.#releases = releases;
     this.#pools = cluster.pools;
@@ -147,7 +153,8 @@ export class SimulatedNode {
       hasIpv6: () => true,
       role: 'member',
       recruitedOver: () => null,
-      removal: { look: (seen) => this.#removal.look(seen) },
+      withKrillPortTaken: () => [],
+      membership: { look: (seen) => this.#membership.look(seen) },
       glusterd: this.glusterd,
       storageTls: this.storageTls,
       agents,
@@ -330,8 +337,20 @@ export class SimulatedNode {
     return newAttempts(() => this.machine.host.clock.now());
   }
 
-  #newRemovalWatch(): RemovalWatch {
-    return removalWatch(this.#agents, this.machine.host.clock, () => this.#shared.peers.isOutdated);
+  #newMembershipWatch(): MembershipWatch {
+    return membershipWatch({
+      membership: this.#agents.membership,
+      pool: this.machine.pool,
+      monotonicMs: () => this.machine.host.clock.now(),
+      isOutdated: () => this.#shared.peers.isOutdated,
+    });
+  }
+
+  /** With a damaged record, the agent keeps what it has last read. */
+  async recall(): Promise<Partial<Memory>> {
+    return localStore(this.local)
+      .recall()
+      .catch(() => this.#tick?.view.memory ?? {});
   }
 
   /** Puts a new machine in its place, with the same address and an agent that waits for a master. */
@@ -374,7 +393,7 @@ export class SimulatedNode {
     this.#tasks = null;
     this.#shared = newShared();
     this.#attempts = this.#newAttempts();
-    this.#removal = this.#newRemovalWatch();
+    this.#membership = this.#newMembershipWatch();
     this.#failures = 0;
   }
 

@@ -44,6 +44,7 @@ export function simulatedTaskPorts({ machine, log }: TaskHost): Omit<TaskPorts, 
   const probes: Omit<Probes, keyof typeof machine> = {
     resolve: async () => ['192.0.2.1'],
     reaches: async () => true,
+    listenerUids: async () => [],
     answers: async () => true,
     hasFreshTroubles: async () => true,
     readTimeSync: async () => ({ hasService: true, isSynchronised: true }),

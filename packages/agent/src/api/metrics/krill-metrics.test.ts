@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type HostFiles, krillTlsName } from '@krillmanager/core';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { serveHttp } from '../serve.ts';
+import { httpServer } from '../serve.ts';
 import { krillMetrics } from './krill-metrics.ts';
 
 const metrics = 'krill_cas 12\n'.repeat(100_000);
@@ -27,7 +27,7 @@ afterAll(() => void krill.close());
 async function ask(port: number, ca = authority) {
   const local = { read: async () => ca } as unknown as HostFiles;
   const route = krillMetrics(local, keptContext(), { host: '127.0.0.1', port });
-  const agent = await serveHttp({ '/metrics/krill': route }, 0);
+  const agent = httpServer({ '/metrics/krill': route }).listen(0);
   const url = `http://127.0.0.1:${(agent.address() as AddressInfo).port}/metrics/krill`;
   const answer = await fetch(url);
   const text = await answer.text();

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { Ip, NodeStatus } from '@krillmanager/core';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { serveHttp } from '../serve.ts';
+import { httpServer } from '../serve.ts';
 import { statusPage } from './status-page.ts';
 import { openBrowser } from './testing/browser.ts';
 import {
@@ -51,7 +51,7 @@ beforeEach(async () => {
       sleep: async (ms) => void (await sleep(ms, null, { ref: false })),
     },
   });
-  server = await serveHttp(page, 0);
+  server = httpServer(page).listen(0);
   at = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 });
 afterEach(() => {

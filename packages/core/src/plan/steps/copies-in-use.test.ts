@@ -24,6 +24,8 @@ async function wait(says: Says, pending = 0) {
         return pending;
       },
     },
+    // Each node has its record as a member.
+    files: { read: async () => '{}' },
     agents: {
       status: async (ip: string) => {
         const copies = says(ip, ms);

@@ -48,8 +48,7 @@ export const joinHandlers: Handlers<JoinStep> = {
     apply: async ({ node, deadlineSeconds }, { ports, progress }) => {
       const { agents, clock, files, swarm } = ports;
       const hasJoined = async (): Promise<boolean> => {
-        const status = await agents.status(node);
-        progress(status?.doing);
+        progress((await agents.plainStatus(node))?.unverified.doing);
         const record = await readRecord(files, onVolume.member(node), memberSchema);
         if (record === null) return false;
         return (await swarm.nodes()).some(({ id, ready }) => id === record.swarmNodeId && ready);

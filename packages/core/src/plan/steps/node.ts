@@ -1,3 +1,4 @@
+import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
 import { hostName, type Ip, type IpFamily } from '../../model/ip.ts';
@@ -35,7 +36,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
     describe: ({ node, family }) =>
       `set GlusterFS on ${node} to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
     apply: ({ node, family }, { ports: { agents, clock } }) =>
-      until(async () => (await agents.recruit(node))?.gluster?.family === family, {
+      until(async () => (await agents.recruit(node))?.unverified.gluster?.family === family, {
         clock,
         withinMs: patienceMs.names,
         what: `glusterd on ${node} to change between IPv4 and IPv6`,
@@ -48,7 +49,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
     beside: ['peers.await'],
     apply: ({ node, nodes }, { ports: { agents, clock } }) => {
       const reachesAll = async (): Promise<boolean> => {
-        const facts = await agents.facts(node);
+        const facts = await enrolmentFacts(agents, node);
         return facts !== null && isConnected(facts, node, nodes);
       };
       return until(reachesAll, {

@@ -1,4 +1,6 @@
+import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
+import { answersOf } from '../../model/answers-of.ts';
 import { statusOfAll } from '../../model/cluster-status.ts';
 import { copyState } from '../../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../../model/ip.ts';
@@ -39,7 +41,7 @@ export async function refuseFormerSeed({ host }: Brick, { ports }: StepContext):
   if (node === null) return;
   let facts = null as NodeFacts | null;
   const answers = async (): Promise<boolean> => {
-    facts = await ports.agents.facts(node);
+    facts = await enrolmentFacts(ports.agents, node);
     return facts !== null;
   };
   await until(answers, {
@@ -97,8 +99,8 @@ async function awaitAgent(
   const endMs = clock.now() + patienceMs.seeded;
   let signs = 0;
   const isDone = async (): Promise<boolean> => {
-    // The question also lets all agents look at once.
-    const answers = await statusOfAll(desired.nodes, agents);
+    // The question lets all agents look at once. An answer only prolongs the wait.
+    const answers = await answersOf(desired.nodes, agents.plainStatus);
     const told = await readRecord(files, onVolume.seedProgress(node), seedProgressSchema);
     if (told?.id !== id) return false;
     if (told.state === 'failed') throw new Error(`${node}: ${told.why}`);

@@ -58,7 +58,7 @@ async function serve({ node, hash, stopped }: Served, context: StepContext): Pro
     clock,
     withinMs: patienceMs.servingHealthy,
     what: stopped ? `${node} to stop serving` : `${node} to serve with the new settings`,
-    hint: `see "krillmanager status", and "docker ps" on ${node}`,
+    hint: `see "krillmanager status", and "docker ps" on ${node}; its port 9654 must be open to this server`,
   });
 }
 

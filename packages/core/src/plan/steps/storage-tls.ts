@@ -1,3 +1,4 @@
+import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
 import type { Ip } from '../../model/ip.ts';
@@ -60,7 +61,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const { self } = desired;
       if (nodes.includes(self)) await ports.storageTls.turn(false);
       const waive = async (ip: Ip): Promise<NodeFacts | null> => {
-        const own = (await ports.agents.facts(ip))?.storageTls?.certificate;
+        const own = (await enrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
         if (own == null) return null;
         const certificates = { [self]: [], [ip]: [own] };
         return offer(ip, { serial: 0, tls: false, certificates }, context);
@@ -146,7 +147,7 @@ async function spread(
   }
   await ports.storageTls.adopt(trust);
   const tell = async (ip: Ip): Promise<NodeFacts | null> => {
-    const facts = await ports.agents.facts(ip);
+    const facts = await enrolmentFacts(ports.agents, ip);
     return facts?.cluster === null ? offer(ip, trust, context) : facts;
   };
   await awaitAll(
@@ -158,9 +159,9 @@ async function spread(
   );
 }
 
-function offer(ip: Ip, trust: StorageTrust, { ports, desired: { joinSecret } }: StepContext) {
+async function offer(ip: Ip, trust: StorageTrust, { ports, desired: { joinSecret } }: StepContext) {
   const seal = joinSecret && ports.seal(joinSecret, trustText(trust));
-  return ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) });
+  return (await ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) }))?.unverified ?? null;
 }
 
 async function awaitAll(

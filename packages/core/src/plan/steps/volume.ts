@@ -167,12 +167,19 @@ async function admit(allowed: string | undefined, { files, mount }: Ports): Prom
 async function allConnected(
   volume: string,
   nodes: readonly Ip[],
-  { ports: { pool, agents, clock }, progress }: StepContext,
+  { ports: { pool, agents, files, clock }, progress }: StepContext,
 ): Promise<void> {
+  // A new server has no certificate yet. Nor does it write to the volume, so its answer risks no data.
+  const statusOf = async (ip: Ip): Promise<NodeStatus | null> => {
+    const status = await agents.status(ip);
+    if (status !== null || (await files.read(onVolume.member(ip))) !== null) return status;
+    const claim = (await agents.plainStatus(ip))?.unverified;
+    return claim?.cluster === null ? claim : null;
+  };
   const connected = async (): Promise<boolean> => {
     const copies = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
     const lacking = await Promise.all(
-      nodes.map(async (ip) => whatLacks(ip, await agents.status(ip), copies)),
+      nodes.map(async (ip) => whatLacks(ip, await statusOf(ip), copies)),
     );
     const [first] = lacking.filter((lack) => lack !== null);
     if (first !== undefined) throw new Error(first);

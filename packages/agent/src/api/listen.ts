@@ -1,0 +1,32 @@
+import { once } from 'node:events';
+import { rm } from 'node:fs/promises';
+import type { Server } from 'node:http';
+import { type Fault, fault } from '@krillmanager/core';
+import { freePort } from '../tasks/krill-port.ts';
+
+/** Every account may ask there. Only root can answer, because the directory is root's. */
+export async function listenOnSocket(server: Server, path: string): Promise<void> {
+  await rm(path, { force: true });
+  await once(server.listen({ path, readableAll: true, writableAll: true }), 'listening');
+}
+
+const retryMs = 2000;
+
+/**
+ * Any account can take the port while the agent is down. The agent then works without it, and keeps trying.
+ * @returns a function that gives the present faults
+ */
+export async function listenWhenFree(
+  server: Server,
+  port: number,
+  signal: AbortSignal,
+): Promise<() => readonly Fault[]> {
+  // Without a host, it listens on both families, or on IPv4 alone if the kernel has no IPv6.
+  const listen = () => server.listen({ port });
+  server.on('error', () => {
+    setTimeout(() => signal.aborted || server.listening || listen(), retryMs).unref();
+  });
+  await once(listen(), 'listening').catch(() => undefined);
+  const what = `another program listens on port ${port}: load balancers and "status" get its answers`;
+  return () => (server.listening ? [] : [fault('port-taken', what, freePort(port))]);
+}

@@ -1,0 +1,35 @@
+import { fault, krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { selfOf, settingsOf } from '@krillmanager/tasks';
+import type { TaskPorts } from './task-ports.ts';
+
+/** Finds another program on Krill's port. The heartbeats tell the other nodes, which then avoid this one. */
+export const checkKrillPort = ({
+  answers,
+  listenerUids,
+  shared,
+}: Pick<TaskPorts, 'answers' | 'listenerUids' | 'shared'>): Task => ({
+  name: 'krill-port',
+  roles: membersOnly,
+  everyMs: 1000,
+  deadlineMs: minuteMs,
+  isNeeded: (view) => selfOf(view) !== null,
+  run: async (view) => {
+    const port = krillPortOf(settingsOf(view));
+    // Krill listens on both, and fails to start without one of them.
+    const addresses = [selfOf(view) ?? [], '127.0.0.1'].flat();
+    const isOpen = (await Promise.all(addresses.map((ip) => answers(ip, port)))).includes(true);
+    const uids = isOpen ? await listenerUids(port) : [];
+    // By the account, because a Krill that has just started is not in the view yet.
+    shared.isKrillPortTaken = uids.length > 0 && !uids.includes(krillUid);
+    if (!shared.isKrillPortTaken) return {};
+    const what = `another program listens on port ${port}: Krill cannot fail over to this node`;
+    return {
+      faults: [fault('port-taken', what, freePort(port))],
+      status: { krillPortTaken: true },
+    };
+  },
+});
+
+export const freePort = (port: number): string =>
+  `find it with "ss -ltnp sport = :${port}", and stop it or give it another port`;
