@@ -13,8 +13,9 @@ import { readHead, readReport } from './files/read-report.ts';
 /** The update that krillsync on this node holds; null if there is none. */
 export async function readHeldUpdate(
   directory: string = join(paths.publish, 'state'),
+  file = 'held.json',
 ): Promise<HeldUpdate | null> {
-  const held = await readReport(join(directory, 'held.json'));
+  const held = await readReport(join(directory, file));
   // Usually there is none, and a failed validation is slow.
   return 'session' in held ? parseHeldUpdate(held) : null;
 }
@@ -73,7 +74,10 @@ export const servedBelow = (publish: string) => ({
   lacksTree: async (notification: string): Promise<boolean> =>
     (await readdir(join(publish, 'rsync/current')).catch(() => [])).length === 0 &&
     !(await servesNoObjects(join(publish, 'rrdp'), notification)),
-  held: () => readHeldUpdate(join(publish, 'state')),
+  /** With `orParked`, also the hold of the peer that this node follows. */
+  held: async ({ orParked = false } = {}) =>
+    (await readHeldUpdate(join(publish, 'state'))) ??
+    (orParked ? readHeldUpdate(join(publish, 'state'), 'parked-hold.json') : null),
   health: () => readReport(join(publish, 'state/health.json')),
 });
 

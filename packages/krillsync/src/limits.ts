@@ -80,6 +80,15 @@ export const originsLimits = {
   /** How long others are preferred to an origin that has failed to give a file. */
   avoidedMs: 10 * 60_000,
 } as const;
+/** For `--peer`. Each poll waits for all peers, so a dead one has to fail soon. */
+export const followLimits = {
+  report: { totalMs: 5000, attemptsMaxCount: 1 },
+  file: { connectMs: 5000, idleMs: 10_000, attemptsMaxCount: 2 },
+  maxReportBytes: 1024 * 1024,
+  /** A peer has the volume if it has read it within this time. It does not during an update. */
+  maxSourceAgeMs: 2 * healthFreshMs,
+  maxAheadSeconds: 600,
+} as const;
 export const httpsPollMs = 30_000;
 export const barrierPollMs = 1000;
 /** Clients may still read old trees and files for this long, so they stay if space is short. */

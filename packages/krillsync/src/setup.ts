@@ -23,6 +23,8 @@ export interface RsyncSetup {
 export interface Setup {
   readonly notification: NotificationUri;
   readonly source: Source;
+  /** The source is the other nodes of a cluster (`--peer`). */
+  readonly followsPeers?: true | undefined;
   readonly stateDir: string;
   readonly rrdpDir: string;
   /** Undefined if rsync is not served. */

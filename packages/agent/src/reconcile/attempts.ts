@@ -1,5 +1,5 @@
 import { type Action, describeAction, isIdle } from './action.ts';
-import type { FailedAction, Tried } from './view.ts';
+import type { FailedAction, Tried, View } from './view.ts';
 
 export type Attempts = ReturnType<typeof newAttempts>;
 
@@ -12,6 +12,7 @@ export function newAttempts(monotonicMs: () => number) {
   const startedAt = new Map<string, number>();
   const restartedAt = new Map<string, number>();
   const renewedAt = new Map<string, number>();
+  let lostAtMs: number | null = null;
   const ago = (times: ReadonlyMap<string, number>): Readonly<Record<string, number>> => {
     const now = monotonicMs();
     return Object.fromEntries([...times].map(([name, at]) => [name, now - at]));
@@ -22,7 +23,11 @@ export function newAttempts(monotonicMs: () => number) {
       startedAgoMs: ago(startedAt),
       restartedAgoMs: ago(restartedAt),
       renewedAgoMs: ago(renewedAt),
+      ...(lostAtMs !== null && { repositoryLostMs: monotonicMs() - lostAtMs }),
     }),
+    noteLook: ({ lacksRepository }: Pick<View, 'lacksRepository'>): void => {
+      lostAtMs = lacksRepository ? (lostAtMs ?? monotonicMs()) : null;
+    },
     note: (action: Action, error: string | null): void => {
       const what = describeAction(action);
       // A new round begins: either all other actions had their turn, or only this one was left.

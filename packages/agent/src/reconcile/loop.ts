@@ -36,8 +36,10 @@ export async function tick(
   return { view, action, error };
 }
 
-async function decide(ports: NodePorts, store: LocalStore, { tried }: Attempts) {
-  const view = { ...(await observeNode(ports, store)), tried: tried() };
+async function decide(ports: NodePorts, store: LocalStore, { tried, noteLook }: Attempts) {
+  const node = await observeNode(ports, store);
+  noteLook(node);
+  const view = { ...node, tried: tried() };
   return { view, action: nextAction(view) };
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@krillmanager/core';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
+import { followerOf, wantedContainers } from './follow-peers.ts';
 import type { View } from './view.ts';
 
 /** The first action for serving that has not failed in this round; null if there is none. */
@@ -28,7 +29,7 @@ function* servingActions(view: View): Generator<Action> {
   if (files.changes.length > 0) yield { do: 'writeFiles', changes: files.changes };
   // Containers read these files when they start.
   if (files.changes.length > 0 || files.missing.length > 0) return;
-  yield* containerActions(view, memory.serving.spec.containers);
+  yield* containerActions(view, wantedContainers(view));
 }
 
 function* containerActions(view: View, wanted: readonly ContainerSpec[]): Generator<Action> {
@@ -37,7 +38,9 @@ function* containerActions(view: View, wanted: readonly ContainerSpec[]): Genera
   for (const container of wanted) {
     // Its source is on the volume. If the volume does not answer, e.g. because its client died,
     // Docker refuses the bind mount. The table mounts the volume again later.
-    if (container.name === 'krillsync' && !(mount.mounted && mount.answering)) continue;
+    const needsVolume =
+      container.name === 'krillsync' && container !== memory.serving?.spec.follower;
+    if (needsVolume && !(mount.mounted && mount.answering)) continue;
     const found = containers.find((each) => serves(each, container));
     if (found === undefined) {
       // An existing container no longer needs its image.
@@ -81,12 +84,13 @@ const illAfterMs = 120_000;
 const healEveryMs = 600_000;
 
 /** Docker restarts a container that ends. If it only stops working, Docker calls it unhealthy. */
-function whyRestart(found: ContainerState, { mount, tried, nowMs, onlySlow }: View): string | null {
+function whyRestart(found: ContainerState, view: View): string | null {
+  const { mount, tried, nowMs, onlySlow } = view;
   const { name, health, illness, startedAtMs } = found;
   const since = (agoMs: Readonly<Record<string, number>>) =>
     agoMs[name] ?? Number.POSITIVE_INFINITY;
   const old = since(tried.startedAgoMs) >= restartEveryMs;
-  if (name === 'krillsync' && startedAtMs < mount.sinceMs && old) {
+  if (name === 'krillsync' && startedAtMs < mount.sinceMs && old && !followerOf(view)) {
     return 'the volume was mounted after its start';
   }
   // If the start is in the future, the clock was set back, and the age is unknown. isFresh does not

@@ -11,7 +11,7 @@ import {
 } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { readServedVersion, templateRenderer } from '@krillmanager/host';
-import { cluster, h2 } from '../../../tasks/src/testing/settled-view.ts';
+import { cluster, h2, krillsync } from '../../../tasks/src/testing/settled-view.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
@@ -53,6 +53,19 @@ test('if the certificate cannot be read from the volume, the old one stays in us
   expect(view.files).toMatchObject({ changes: [], missing: [] });
   expect(view.volume).not.toBeNull();
   expect(view.volumeProblem).toBe('EIO');
+});
+
+test.each([
+  ['only records', /json$/, false],
+  ['all files', /./, true],
+])('if %s of the volume fail (%p), the repository is lost: %p', async (_what, failing, isLost) => {
+  const read = (path: string) =>
+    failing.test(path) ? Promise.reject(new Error('EIO')) : Promise.resolve('');
+  const spec = { ...serving.spec, follower: krillsync };
+  const store = { recall: async () => ({ ...settled.memory, serving: { ...serving, spec } }) };
+  const broken = { ...ports, volume: { ...ports.volume, read } };
+  const view = await observeNode(broken, store as unknown as LocalStore);
+  expect(view).toMatchObject({ volume: null, lacksRepository: isLost });
 });
 
 test('NGINX listens on IPv4 alone, and keeps all else', () => {

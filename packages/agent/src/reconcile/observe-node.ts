@@ -28,6 +28,7 @@ import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
 import { krillBlockedFile } from './action.ts';
 import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
+import { isUnreadable } from './follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
 import { servingFiles } from './serving-files.ts';
 import type { LagView, PoolView, RecruitView, TlsView, View, VolumeView } from './view.ts';
@@ -77,6 +78,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     containers,
     missingImages,
     lag,
+    lacksRepository,
   ] = await Promise.all([
     seeFiles(spec, ports.local, reachable),
     during('reading the names of the nodes', ports.names.named()),
@@ -89,6 +91,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     orNull(ports.containers.list()),
     orNull(imagesToLoad(ports.images, ports)),
     observeLag(ports),
+    given?.follower !== undefined && volume === null && (!looks || isUnreadable(ports.volume)),
   ]);
   return {
     nowMs: ports.clock.now(),
@@ -111,6 +114,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     missingImages: missingImages ?? [],
     files,
     lag,
+    lacksRepository,
     volumeProblem: unread.volumeProblem ?? volumeProblem,
   };
 }

@@ -85,6 +85,8 @@ export interface Tried {
   readonly restartedAgoMs: Readonly<Record<string, number>>;
   /** Milliseconds since krillsync or the mount was renewed because this node was behind. */
   readonly renewedAgoMs: Readonly<Record<string, number>>;
+  /** For how long each look has found `lacksRepository`; absent if the last one has not. */
+  readonly repositoryLostMs?: number;
 }
 
 /** The agent's view of its node. Null means that a part did not answer. */
@@ -108,6 +110,8 @@ export interface View extends NodeView {
   readonly volume: VolumeView | null;
   /** Why a file on the volume could not be read although the volume answers. */
   readonly volumeProblem: string | null;
+  /** Krill's RRDP files cannot be read on the volume. Not checked if the node cannot follow. */
+  readonly lacksRepository?: boolean;
   /** The services that answer the agent, although Docker calls them unhealthy. */
   readonly onlySlow?: readonly string[];
   readonly missingImages: readonly string[];

@@ -13,6 +13,7 @@ import {
   specHash,
 } from '@krillmanager/core';
 import { isDrained, selfOf } from '@krillmanager/tasks';
+import { followerOf } from '../reconcile/follow-peers.ts';
 import { isStack } from '../reconcile/next-serving.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
@@ -32,7 +33,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   const healthy = stopped
     ? view.containers !== null && parts.every(({ name }) => !isStack(name))
     : wanted.length > 0 &&
-      wanted.every((spec) => runsAs(spec, view)) &&
+      wanted.every((spec) => runsAs(spec, view) || (spec.name === 'krillsync' && follows(view))) &&
       hasLoaded(view) &&
       isReached(sources);
   return {
@@ -112,10 +113,13 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
   if (view.memory.settings?.stopped === true) return {};
   const all = [
     isDrained(view) ? drainedNote : null,
+    follows(view) ? 'without the volume, this node follows the peers that have it' : null,
     ...[...notes, ageing?.endsSoon, ageing?.partlyExpired, ageing?.skipped],
   ].filter((note) => note != null);
   return all.length === 0 ? {} : { notes: all };
 }
+
+const follows = (view: View): boolean => followerOf(view)?.running === true;
 
 /** An old container that still runs does not count. */
 const runsAs = (spec: ContainerSpec, { containers }: View): boolean =>

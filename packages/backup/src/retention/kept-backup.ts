@@ -66,7 +66,8 @@ export async function keptBackups(
   ports: ListPorts & { readonly local: HostFiles; readonly served: Pick<ServedFiles, 'held'> },
   settings: ClusterSettings,
 ): Promise<readonly string[]> {
-  const [good, held] = [await readKeptBackup(ports.local), await ports.served.held()];
+  const good = await readKeptBackup(ports.local);
+  const held = await ports.served.held({ orParked: true });
   const names = [good?.name, held ? await backupBefore(held, settings, ports) : undefined];
   return names.filter((name) => name !== undefined);
 }

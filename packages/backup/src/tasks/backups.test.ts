@@ -65,7 +65,8 @@ function keeper(own = nodes[1], change: object = {}) {
     files: { list: async (path) => (path.endsWith('/cas') ? state.cas : state.objects) },
     clock,
     jobs: jobDoes(backupJob, backUp),
-    served: { held: async () => state.held },
+    // As on a node that follows its peers, where only the parked note tells of the hold.
+    served: { held: async (options) => (options?.orParked ? state.held : null) },
     uploadBackups,
     agents: {
       status: async () => ({ brick: { complete: true, aheadOf: state.behind } }) as never,

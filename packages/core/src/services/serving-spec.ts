@@ -19,6 +19,7 @@ import {
   type ServingName,
   servingNames,
 } from './services.ts';
+import { staysCurrent } from './stay-current.ts';
 
 /** A file on the volume that every node copies to its own disk and keeps up to date. */
 export interface FollowedFile {
@@ -36,6 +37,8 @@ export interface ServingSpec {
   readonly follows: readonly FollowedFile[];
   /** In the order in which they start. */
   readonly containers: readonly ContainerSpec[];
+  /** Runs in place of krillsync while the node lacks the volume. Earlier releases ignore it. */
+  readonly follower?: ContainerSpec;
 }
 
 export const servingHash = (spec: ServingSpec): string => contentHash(spec);
@@ -216,6 +219,27 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...restartsOf('krillsync', settings),
 });
 
+/** krillsync without anything of the volume: Docker refuses to mount one that does not answer. */
+function followerSpec(release: Release, settings: ClusterSettings): ContainerSpec {
+  const usual = krillsyncSpec(release, settings);
+  const ofVolume = /^--(source-uri-base|barrier-|max-removal|hold-|poll-interval)/;
+  return {
+    ...usual,
+    argv: [
+      ...usual.argv.filter((word) => !ofVolume.test(word)),
+      `--source-uri-base=https://${krillTlsName}:${settings.ports.https}${settings.uris.rrdpPath}`,
+      ...settings.nodes.toSorted().map((ip) => `--peer=${ip}`),
+      '--ca-file=/authority.pem',
+      '--poll-interval=1',
+    ],
+    mounts: [
+      ...usual.mounts.filter((mount) => !onTheVolume.some((each) => each === mount)),
+      // Only the file, because keys are beside it. It does not change without the volume.
+      readable(`${paths.serving}/tls/authority.pem`, '/authority.pem'),
+    ],
+  };
+}
+
 /** The parents of what is replaced by rename, never the symlink or the file itself. */
 const served = [
   readable(paths.serving, '/serving'),
@@ -298,6 +322,7 @@ export function servingSpec(
 ): ServingSpec {
   const view = servingView(settings);
   const wanted: readonly string[] = settings.stopped ? [] : servingNames(view.repository);
+  const canFollow = wanted.includes('krillsync') && view.nodes.length > 1 && staysCurrent(settings);
   return {
     files: [
       ...(['nginx.conf', 'rsyncd.conf'] as const).map((path) => ({
@@ -317,5 +342,6 @@ export function servingSpec(
     containers: Object.entries(specs)
       .filter(([name]) => wanted.includes(name))
       .map(([, make]) => make(release, settings)),
+    ...(canFollow && { follower: followerSpec(release, settings) }),
   };
 }

@@ -1,5 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { paths } from '../paths.ts';
+import { release, settings as three } from '../testing/three-nodes.ts';
 import { defaultsVersion } from './krill-settings.ts';
+import { servingSpec } from './serving-spec.ts';
 import { staysCurrent } from './stay-current.ts';
 
 test.each([
@@ -10,4 +13,27 @@ test.each([
   [{ defaultsVersion, serving: { stayCurrent: false } }, false],
 ])('with %j, staying current is %s', (settings, isOn) => {
   expect(staysCurrent(settings)).toBe(isOn);
+});
+
+const followerWith = (changes: object) =>
+  servingSpec({ ...three, defaultsVersion, ...changes }, release, () => '').follower;
+
+test('the follower has neither the volume nor a key, and holds nothing', () => {
+  const { mounts = [], argv = [] } = followerWith({}) ?? {};
+  const sources = mounts.flatMap((mount) => (mount.type === 'bind' ? [mount.source] : []));
+  expect(sources.filter((path) => path.startsWith(paths.volume))).toEqual([]);
+  expect(sources.filter((path) => path.startsWith(paths.serving))).toEqual([
+    `${paths.serving}/tls/authority.pem`,
+  ]);
+  expect(argv.join(' ')).not.toMatch(/barrier|removal|hold/);
+  expect(argv).toEqual(expect.arrayContaining(three.nodes.map((ip) => `--peer=${ip}`)));
+});
+
+test.each([
+  { defaultsVersion: 4 },
+  { stopped: true },
+  { nodes: three.nodes.slice(0, 1) },
+  { krill: { mode: 'third-party', ca: 'ca' } },
+])('with %j, there is no follower', (changes) => {
+  expect(followerWith(changes)).toBeUndefined();
 });

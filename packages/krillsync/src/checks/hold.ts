@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../durable.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
@@ -136,6 +136,26 @@ export function noteOf(
 
 export const readHeld = (stateDir: string) => readNote(heldIn(stateDir));
 export const writeHeld = (stateDir: string, note: HeldVersion) => writeNote(heldIn(stateDir), note);
+
+/**
+ * A node that follows its peers holds nothing, so it has no note for `accept`. It parks that of its
+ * peer, and resumes the hold from it. Without the base of an interim session, an old acceptance
+ * would count again.
+ */
+const parkedIn = (stateDir: string): string => join(stateDir, 'parked-hold.json');
+
+function moveNote(from: string, to: string): void {
+  if (existsSync(from)) renameSync(from, to);
+}
+
+export const parkHold = (stateDir: string) => moveNote(heldIn(stateDir), parkedIn(stateDir));
+export const resumeHold = (stateDir: string) => moveNote(parkedIn(stateDir), heldIn(stateDir));
+export const readParkedHold = (stateDir: string) => readNote(parkedIn(stateDir));
+
+export function writeParkedHold(stateDir: string, note: HeldVersion | undefined): void {
+  if (note) writeNote(parkedIn(stateDir), note);
+  else rmSync(parkedIn(stateDir), { force: true });
+}
 
 export const isOver = ({ endsAt }: Pick<HeldVersion, 'endsAt'>, { now }: Setup): boolean =>
   endsAt !== undefined && Date.parse(endsAt) <= now();

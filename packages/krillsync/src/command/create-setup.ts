@@ -18,6 +18,7 @@ export async function createSetup(
 ): Promise<Setup> {
   const { notification, stateDir, rrdpDir, maxTrees, minFree } = options;
   const { rsyncDir: dir, rsyncIncludeHost: includesHost = false, rsyncInterval } = options;
+  const userAgent = version === undefined ? 'krillsync' : `krillsync/${version}`;
   const gates: Gate[] = [];
   if (options.tals.length > 0) {
     const { rpkiClientGate } = await import('../checks/rpki-client.ts');
@@ -33,7 +34,6 @@ export async function createSetup(
     gates,
     log,
     stop,
-    source: await openSource(options, version),
     rsync: options.rsyncDisable
       ? undefined
       : { dir, includesHost, everyMs: rsyncInterval * 1000, skipsBad: options.rsyncSkipBad },
@@ -42,12 +42,21 @@ export async function createSetup(
     maxRemoval: options.removalRule,
     cleanupAfterMs: options.cleanupAfter * 1000,
     pool: new ThreadPool(stop),
-    barrier: fixedDelay(options.rrdpNotifyDelay),
+    ...(await sourceAndBarrier(options, userAgent, log)),
     now: Date.now,
   };
 }
 
-async function openSource(options: Options, version: string | undefined): Promise<Source> {
+async function sourceAndBarrier(options: Options, userAgent: string, log: Log) {
+  const { peer: peers, source, rrdpNotifyDelay } = options;
+  if (peers === undefined || source.kind !== 'https') {
+    return { source: await openSource(options, userAgent), barrier: fixedDelay(rrdpNotifyDelay) };
+  }
+  const { followPeers } = await import('../source/follow-peers.ts');
+  return followPeers(peers, { ...options, base: source.base, userAgent, log });
+}
+
+async function openSource(options: Options, userAgent: string): Promise<Source> {
   const { source, notification, stateDir, dryRun, insecure, caFile } = options;
   if (source.kind === 'directory') return directorySource(source.dir);
   const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
@@ -56,7 +65,7 @@ async function openSource(options: Options, version: string | undefined): Promis
     caFile,
     notification: notification.fileName,
     env: process.env,
-    userAgent: version === undefined ? 'krillsync' : `krillsync/${version}`,
+    userAgent,
   };
   if (source.kind === 'https') {
     const { base, auth } = source;

@@ -31,6 +31,11 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       givenToo,
     )
     .option('--origin-name <name>', 'ask the origins for this name, not for their own', given)
+    .option(
+      '--peer <address>',
+      'in a cluster: ask this node for --source-uri-base, if it has the volume; repeat it',
+      givenToo,
+    )
     .option('--insecure', 'accept any certificate, for the source and for --tal')
     .option('--ca-file <file>', 'trust these certificates too, for the source and for --tal', given)
     .option('-s, --state-dir <dir>', 'state directory', given, '/var/lib/krill-sync')

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import { typedWord } from '@krillmanager/core/decode-text';
 import { CommanderError } from 'commander';
@@ -118,6 +119,7 @@ function complete(uri: string, flags: Flags): Options {
     rrdpDir: resolve(flags.rrdpDir ?? join(stateDir, 'rrdp')),
     rsyncDir: resolve(flags.rsyncDir ?? join(stateDir, 'rsync')),
   };
+  checkPeers(flags, options.source);
   const overlap = overlapOf(options);
   if (overlap !== undefined) throw usage(overlap);
   return {
@@ -129,6 +131,18 @@ function complete(uri: string, flags: Flags): Options {
     metricsAt: flags.metrics === undefined ? undefined : addressOf(flags.metrics),
     verbosity: Number(flags.verbose) - Number(flags.quiet),
   };
+}
+
+function checkPeers(flags: Flags, source: SourceChoice): void {
+  if (flags.peer === undefined) return;
+  const invalid = flags.peer.find((address) => isIP(address) === 0);
+  if (invalid !== undefined) throw usage(`--peer takes an IP address, not ${invalid}`);
+  if (!flags.watch || flags.caFile === undefined || source.kind !== 'https') {
+    throw usage('--peer needs --watch, --ca-file and one https source');
+  }
+  if (flags.barrierDir || flags.maxRemoval || flags.rrdpNotifyDelay || flags.insecure) {
+    throw usage('--peer excludes --barrier-dir, --max-removal, --rrdp-notify-delay and --insecure');
+  }
 }
 
 function createBarrier(flags: Flags): BarrierChoice | undefined {

@@ -20,6 +20,8 @@ export interface Health {
   /** The beginning of the present series of errors. */
   readonly errorSince: string | null;
   readonly sourceSeenAt: string | null;
+  /** Set with `--peer`. Then no other node copies from this one. */
+  readonly followsPeers?: true | undefined;
   /** Until when the served objects stay valid without an update. Null if it is unknown. */
   readonly validUntil: string | null;
   /** When the last manifest expires. After that, no served object is valid. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { acceptedStamp } from '../checks/hold.ts';
+import { acceptedStamp, parkHold, resumeHold } from '../checks/hold.ts';
 import { makeDirectories } from '../durable.ts';
 import { type Fault, faultOf, messageOf } from '../krillsync-error.ts';
 import {
@@ -42,6 +42,7 @@ export interface Watching {
  */
 export async function watch(setup: Setup, watching: Watching): Promise<void> {
   makeDirectories(setup.stateDir);
+  (setup.followsPeers ? parkHold : resumeHold)(setup.stateDir);
   const watcher = createWatcher(setup, watching);
   watching.onLookAgain?.(watcher.lookAgain);
   const heartbeat = setInterval(watcher.reportHealth, healthEveryMs);
@@ -69,6 +70,7 @@ function createWatcher(setup: Setup, watching: Watching) {
     fault: null,
     errorSince: null,
     sourceSeenAt: null,
+    followsPeers: setup.followsPeers,
     validUntil: null,
     expiresAt: null,
   };

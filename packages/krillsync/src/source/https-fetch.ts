@@ -22,6 +22,8 @@ import { gzipFreeBytes, gzipMaxRatio, type HttpsLimits, httpsLimits } from '../l
 export interface HttpsOptions {
   /** PEM. These certificates are trusted in addition to Node's and the system's. */
   readonly caFile?: string | undefined;
+  /** Node's and the system's certificates are not trusted. */
+  readonly trustsOnlyCaFile?: boolean;
   readonly auth?: string | undefined;
   readonly insecure?: boolean | undefined;
   /** Read for https_proxy and no_proxy. */
@@ -50,7 +52,7 @@ export type HttpsFetcher = ReturnType<typeof httpsFetcher>;
 
 /** Has limits on every step. @throws KrillsyncError (usage) if the CA file cannot be read. */
 export function httpsFetcher(given: HttpsOptions) {
-  const { auth, caFile, insecure, env, limits, userAgent } = given;
+  const { auth, caFile, insecure, env, limits, userAgent, trustsOnlyCaFile } = given;
   const { connectMs, idleMs, totalMs, ...most } = { ...httpsLimits, ...limits };
   const options: AgentOptions = {
     keepAlive: true,
@@ -60,7 +62,7 @@ export function httpsFetcher(given: HttpsOptions) {
     proxyEnv: Object.fromEntries(proxyNames.map((name) => [name, env[name]])),
   };
   const trusting = (more: readonly string[]): Agent => {
-    const ca = [...new Set([...getCACertificates(), ...more])];
+    const ca = [...new Set([...(trustsOnlyCaFile ? [] : getCACertificates()), ...more])];
     // Created once, because each connection would otherwise parse hundreds of authorities.
     return new Agent({ ...options, secureContext: createSecureContext({ ca, minVersion }) });
   };
@@ -70,7 +72,7 @@ export function httpsFetcher(given: HttpsOptions) {
 
   /** Adds the system's authorities only if needed, because reading them is slow. False if done. */
   const trustSystem = (): boolean => {
-    if (knowsSystem) return false;
+    if (knowsSystem || trustsOnlyCaFile) return false;
     knowsSystem = true;
     agent.destroy();
     agent = trusting([...own, ...getCACertificates('system')]);

@@ -1,0 +1,75 @@
+import { parseNote } from '../checks/hold.ts';
+import type { Health } from '../daemon/health.ts';
+import { refuse, SourceMoved } from '../krillsync-error.ts';
+import { followLimits } from '../limits.ts';
+import { parseNotification } from '../rrdp/notification.ts';
+import type { NotificationUri } from '../rrdp/uri.ts';
+import type { PeerState } from './choose-peer.ts';
+import { type HttpsOptions, httpsFetcher, wholeBody } from './https-fetch.ts';
+import { httpsSource, sourceMemory } from './https-source.ts';
+import type { Source } from './source.ts';
+
+export interface PeerOptions extends Pick<HttpsOptions, 'caFile' | 'userAgent'> {
+  /** The URI of the RRDP directory, with the name that all peers have in their certificate. */
+  readonly base: string;
+  readonly notification: NotificationUri;
+  readonly stateDir: string;
+}
+
+export interface PeerOffer extends PeerState {
+  readonly source: Source;
+  /** Its notification. */
+  readonly body: Buffer;
+}
+
+/** @returns a function that asks the peer, and throws unless it answers and reads the volume. */
+export function peerClient(address: string, options: PeerOptions): () => Promise<PeerOffer> {
+  const { base, notification, stateDir, caFile, userAgent } = options;
+  // Without the environment, because no proxy is between the nodes.
+  const access = { address, caFile, userAgent, trustsOnlyCaFile: true, env: {} };
+  const reports = httpsFetcher({ ...access, limits: followLimits.report });
+  const source = httpsSource({
+    ...access,
+    base,
+    limits: followLimits.file,
+    notification: notification.fileName,
+    memory: sourceMemory(stateDir, true),
+  });
+  const healthUrl = new URL('/krillsync/health.json', base);
+  const heldUrl = new URL('/krillsync/held.json', base);
+
+  /** @returns the peer's time. Only its own clock is compared with its report. */
+  const requireVolume = async (): Promise<number> => {
+    const response = await reports.get(healthUrl, {});
+    const body = await wholeBody(healthUrl, response, followLimits.maxReportBytes);
+    const health: Partial<Health> = JSON.parse(body.toString());
+    const nowMs = Date.parse(response.headers.date ?? '');
+    const ageMs = Math.abs(nowMs - Date.parse(health.sourceSeenAt ?? ''));
+    if (!health.followsPeers && ageMs <= followLimits.maxSourceAgeMs) return nowMs / 1000;
+    throw refuse('it does not read the volume');
+  };
+
+  const fetchHeld = async (): Promise<PeerState['held']> => {
+    const response = await reports.get(heldUrl, {}).catch((error: unknown) => {
+      // Only 404 says that nothing is held.
+      if (!(error instanceof SourceMoved)) throw error;
+    });
+    if (!response) return undefined;
+    const body = await wholeBody(heldUrl, response, followLimits.maxReportBytes);
+    const note = parseNote(body.toString());
+    if (note === undefined) throw refuse('its held.json cannot be read');
+    return note;
+  };
+
+  return async () => {
+    const now = await requireVolume();
+    await using file = await source.open(notification.fileName);
+    const chunks: Buffer[] = [];
+    for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));
+    const body = Buffer.concat(chunks);
+    const { session, serial } = parseNotification(file.place, body, notification);
+    // Asked last, because a peer writes the note of an interim session before it serves it.
+    const held = await fetchHeld();
+    return { address, source, body, session, serial, time: file.mtime ?? 0, held, now };
+  };
+}

@@ -1,0 +1,64 @@
+/*
+ * A follower is a node without the volume. It has no hold of its own, so this choice is all that
+ * protects its clients:
+ * - It copies only a peer that reads the volume. Followers would pass an old session to each other.
+ * - It never goes back: not to a lower serial, and not to a session with an earlier notification.
+ * - While peers hold an update, it copies the one that has let least pass. A new node has nothing
+ *   to compare, and serves the held update.
+ */
+import type { HeldVersion } from '../checks/hold.ts';
+import { refuse } from '../krillsync-error.ts';
+import { followLimits } from '../limits.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
+
+/** What a node serves. */
+export interface Served extends Version {
+  /** Of its notification, in seconds since 1970. It grows with each version, across sessions too. */
+  readonly time: number;
+  readonly held: HeldVersion | undefined;
+}
+
+/** The answer of a peer that reads the volume. */
+export interface PeerState extends Served {
+  readonly address: string;
+  /** Its clock, in seconds since 1970. */
+  readonly now: number;
+}
+
+/** An interim session is as old as the version of Krill from which it was made. */
+const baseOf = (served: Served): Version => served.held?.interim?.base ?? served;
+
+function isBehind(peer: PeerState, other: Served): boolean {
+  if (peer.session === other.session) return peer.serial < other.serial;
+  const [base, otherBase] = [baseOf(peer), baseOf(other)];
+  if (base.session === otherBase.session && base.serial !== otherBase.serial) {
+    return base.serial < otherBase.serial;
+  }
+  // A date from a wrong clock must not keep a node on its session.
+  const isFuture = ({ time }: Served) => time > peer.now + followLimits.maxAheadSeconds;
+  return isFuture(peer) === isFuture(other) ? peer.time <= other.time : isFuture(peer);
+}
+
+/** @returns a function that throws a SourceError if no peer may be followed. */
+export function peerChooser() {
+  /** Silence does not end a hold. One of these has to answer without it. */
+  let holders: readonly string[] = [];
+  return <Peer extends PeerState>(peers: readonly Peer[], own: Served | undefined): Peer => {
+    // A peer that was away may hold what this node serves already. It waits for the majority.
+    const current = peers.filter((peer) => own === undefined || !isBehind(peer, own));
+    if (current.length === 0) throw refuse('all peers that have the volume are behind this node');
+    const holding = current.filter(({ held }) => held !== undefined);
+    const witnesses = [...holding, ...peers.filter(({ held }) => held === undefined)];
+    if (holders.length > 0 && !witnesses.some(({ address }) => holders.includes(address))) {
+      throw refuse(`an update was held on ${holders.join(', ')}, and may still be held`);
+    }
+    if (holding.length === 0) {
+      holders = [];
+      return current.reduce((newest, peer) => (isBehind(newest, peer) ? peer : newest));
+    }
+    const first = holding.reduce((oldest, peer) => (isBehind(peer, oldest) ? peer : oldest));
+    const equals = holding.filter((peer) => !isBehind(first, peer));
+    holders = [...new Set([...holders, ...equals.map(({ address }) => address)])];
+    return first;
+  };
+}

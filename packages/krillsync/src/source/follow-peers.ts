@@ -1,0 +1,99 @@
+import type { Barrier, Proposal } from '../barrier/barrier.ts';
+import { readParkedHold, writeParkedHold } from '../checks/hold.ts';
+import { messageOf, refuse, SourceError } from '../krillsync-error.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
+import type { Setup } from '../setup.ts';
+import { readServed } from '../update/rrdp-directory.ts';
+import { shownTime } from '../update/switch-over.ts';
+import { type PeerOffer, type PeerOptions, peerClient } from './ask-peer.ts';
+import { peerChooser, type Served } from './choose-peer.ts';
+import type { Source } from './source.ts';
+
+type FollowOptions = PeerOptions & Pick<Setup, 'rrdpDir' | 'log'>;
+
+/** The source and the barrier of a node without the volume. choose-peer.ts has the rules. */
+export function followPeers(
+  addresses: readonly string[],
+  options: FollowOptions,
+): Pick<Setup, 'source' | 'barrier' | 'followsPeers'> {
+  const { notification, stateDir } = options;
+  const clients = addresses.map((address) => peerClient(address, options));
+  const choose = peerChooser();
+  let offers: readonly PeerOffer[] = [];
+  let chosen: PeerOffer | undefined;
+  /** The offer of the last stamp, until an update reads it. */
+  let unread: PeerOffer | undefined;
+
+  const poll = async (): Promise<PeerOffer> => {
+    unread = undefined;
+    // It waits for all, because the slowest peer may be the one that holds an update.
+    const answers = await Promise.allSettled(clients.map((ask) => ask()));
+    offers = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    if (offers.length === 0) {
+      const reasons = answers.flatMap((answer, at) =>
+        answer.status === 'rejected' ? [`${addresses[at]}: ${messageOf(answer.reason)}`] : [],
+      );
+      throw refuse(`no peer can be followed (${reasons.join('; ')})`);
+    }
+    chosen = choose(offers, readOwn(options));
+    return chosen;
+  };
+
+  /** The notification has the hash of each file, so any peer may give it. */
+  const tryEach = async <T>(read: (peer: Source) => Promise<T>): Promise<T> => {
+    const failures: SourceError[] = [];
+    for (const { source } of new Set([chosen ?? (await poll()), ...offers])) {
+      try {
+        return await read(source);
+      } catch (error) {
+        if (!(error instanceof SourceError)) throw error;
+        failures.push(error);
+      }
+    }
+    throw failures[0];
+  };
+
+  const source: Source = {
+    name: `the peers ${addresses.join(', ')}`,
+    tryEach,
+    async stamp() {
+      unread = await poll();
+      return JSON.stringify([unread.session, unread.serial, unread.time, unread.held]);
+    },
+    async open(path) {
+      if (path !== notification.fileName) return tryEach((peer) => peer.open(path));
+      const { address, time, body } = unread ?? (await poll());
+      unread = undefined;
+      return {
+        place: address,
+        mtime: time,
+        async *chunks() {
+          yield body;
+        },
+        async [Symbol.asyncDispose]() {},
+      };
+    },
+  };
+  return { source, barrier: adoptFrom(() => chosen, stateDir), followsPeers: true };
+}
+
+function readOwn(options: FollowOptions): Served | undefined {
+  const { rrdpDir, notification, stateDir, log } = options;
+  const version: Version | undefined = readServed(rrdpDir, notification, log)?.notification;
+  return version && { ...version, time: shownTime(options), held: readParkedHold(stateDir) };
+}
+
+/** Waits for nobody. A version gets the peer's time, so that Last-Modified and ETag are equal. */
+function adoptFrom(peer: () => Served | undefined, stateDir: string): Barrier {
+  const agreedTime = ({ time }: Proposal): number => Math.max(time, peer()?.time ?? 0);
+  return {
+    agreedTime,
+    async staged(proposal) {
+      // Also after a crash, an interim session is never served without its note.
+      const held = peer()?.held;
+      if (held) writeParkedHold(stateDir, held);
+      return agreedTime(proposal);
+    },
+    shown: () => writeParkedHold(stateDir, peer()?.held),
+  };
+}

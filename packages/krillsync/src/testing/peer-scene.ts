@@ -1,0 +1,56 @@
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import type { Health } from '../daemon/health.ts';
+import { followPeers } from '../source/follow-peers.ts';
+import { makeCertificate } from './https-origin.ts';
+import type { NodeOnDisk } from './node-on-disk.ts';
+import { stateDirOf } from './run-command.ts';
+import { Scene } from './scene.ts';
+
+/** Nodes on loopback addresses that answer as NGINX does under the internal name. */
+export class PeerScene extends Scene {
+  readonly caFile = join(this.root, 'ca.pem');
+  readonly #key = join(this.root, 'key.pem');
+  readonly #servers = new Map<string, Server>();
+  #port = 0;
+
+  async addPeer(): Promise<NodeOnDisk> {
+    if (this.#servers.size === 0) makeCertificate(this.#key, this.caFile);
+    const address = `127.0.69.${this.#servers.size + 1}`;
+    const node = this.node(address);
+    const pair = { key: readFileSync(this.#key), cert: readFileSync(this.caFile) };
+    const server = createServer(pair, ({ url = '' }, response) => {
+      const path = join(node.root, url.replace(/^\/krillsync/, 'state'));
+      if (!existsSync(path)) return void response.writeHead(404).end();
+      response.setHeader('last-modified', statSync(path).mtime.toUTCString());
+      response.end(readFileSync(path));
+    });
+    server.keepAliveTimeout = 60_000;
+    this.#servers.set(address, server);
+    await once(server.listen(this.#port, address), 'listening');
+    this.#port = (server.address() as AddressInfo).port;
+    reportHealth(node);
+    return node;
+  }
+
+  /** The setup of a follower that has just started. Its first peer is down. */
+  following(node: NodeOnDisk, caFile = this.caFile) {
+    const base = `https://localhost:${this.#port}/rrdp/`;
+    const addresses = ['127.0.69.99', ...this.#servers.keys()];
+    return followPeers(addresses, { ...node.setup(), base, caFile, userAgent: 'test' });
+  }
+
+  override remove(): void {
+    for (const server of this.#servers.values()) server.close().closeAllConnections();
+    super.remove();
+  }
+}
+
+export function reportHealth(node: NodeOnDisk, changes: Partial<Health> = {}): void {
+  const health = { sourceSeenAt: new Date().toISOString(), ...changes };
+  mkdirSync(stateDirOf(node), { recursive: true });
+  writeFileSync(join(stateDirOf(node), 'health.json'), JSON.stringify(health));
+}
