@@ -209,6 +209,7 @@ backup:
     - packages/{backup,tasks/src/job,cli/src/jobs}
     - packages/{cli/src/commands/backup,krill-data/src/export,supervisor/src/export}
     - packages/{cli/src,krill-data/src}/restore
+    - packages/host/src/files/{without,remove}-links
     - packages/krill-data/src/{layout,stored-json}
 first-roa:
   needs: [hosts, routinator]

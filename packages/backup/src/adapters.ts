@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type Ip, onVolume, paths } from '@krillmanager/core';
+import { viewWithoutLinks } from '@krillmanager/host';
 import { checkData, exportAtQuietMoment } from '@krillmanager/krill-data';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { BackupSource } from './archive/make-backup.ts';
@@ -10,17 +11,21 @@ import { fetchExport } from './source/fetch-export.ts';
 export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
 
 /** What a backup reads and writes on a real server. */
-export const backupAdapters = (machine: AskingMachine) => ({
+export const backupAdapters = (
+  machine: AskingMachine,
+  places: Record<'brick' | 'local', string> = paths,
+) => ({
   /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
   backupSource: async (krill: Ip | null): Promise<KrillSource> => ({
+    volume: await viewWithoutLinks(paths.volume),
     krill: await fetchExport(machine, krill),
-    volume: paths.volume,
   }),
   /** The same, from this server's brick. */
   localBackupSource: async (): Promise<KrillSource> => {
-    const data = join(paths.brick, onVolume.krillData);
-    const history = await openPackedHistory(join(paths.local, 'backup-history'), data);
-    return { krill: exportAtQuietMoment(data, history.packed), history, volume: paths.brick };
+    const brick = await viewWithoutLinks(places.brick);
+    const data = join(brick, onVolume.krillData);
+    const history = await openPackedHistory(join(places.local, 'backup-history'), data);
+    return { krill: exportAtQuietMoment(data, history.packed), history, volume: brick };
   },
   checkData,
   makeBackup,

@@ -130,6 +130,8 @@ export const onVolume = {
   restoreLinks: 'krill/restore-links',
   /** How far the last `restore` came. */
   restore: 'krill/restore.json',
+  /** What it has replaced beside Krill's data. Below `krill`, Krill could exchange this file. */
+  formerSecrets: 'former-secrets.json',
   krillGuard: 'krill/guard',
   /** Written by `reissue`, for Krill's supervisor. */
   reissueOrder: 'krill/guard/reissue-order.json',

@@ -1,4 +1,4 @@
-import { type FileHandle, open, readdir } from 'node:fs/promises';
+import { constants, type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
@@ -103,14 +103,16 @@ export const closeAll = async (files: readonly OpenLogFile[]): Promise<void> =>
 
 /** The names of a log and its rotated files, the oldest first. */
 export async function namesOf(directory: string, name: string): Promise<readonly string[]> {
-  const names = await orWhenMissing([], readdir(directory));
+  const entries = await orWhenMissing([], readdir(directory, { withFileTypes: true }));
+  // Containers can write here, so an entry may be a link to any file of the server.
+  const names = entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
   // Each rotation adds a time to the name, so the names sort by time.
   const rotated = names.filter((each) => each.startsWith(`${name}-`)).sort();
   return names.includes(name) ? [...rotated, name] : rotated;
 }
 
 async function openOne(path: string): Promise<OpenLogFile | null> {
-  const file = await orWhenMissing(null, open(path));
+  const file = await orWhenMissing(null, open(path, constants.O_RDONLY | constants.O_NOFOLLOW));
   if (file === null) return null;
   const { ino, size, mtimeMs } = await file.stat();
   return { file, inode: ino, size, changedAtMs: mtimeMs };

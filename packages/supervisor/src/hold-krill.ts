@@ -1,5 +1,5 @@
 import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
-import { systemClock } from '@krillmanager/host';
+import { systemClock, viewWithoutLinks } from '@krillmanager/host';
 import { deadline } from './abortable.ts';
 import { keepLocks, type LockKeeper } from './lock-keeper.ts';
 import { contendEveryMs, unreachableMs } from './policy.ts';
@@ -10,7 +10,8 @@ import { TwoLocks } from './two-locks.ts';
  * @param withinMs how long a stopping Krill may still have them
  */
 export async function holdKrill(withinMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
-  const guard = `${volume}/${onVolume.krillGuard}`;
+  // flock(1) would create the file that a link names.
+  const guard = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
   const contend = () => {
     const late = deadline(unreachableMs, 'the volume does not answer');
     return TwoLocks.contend([`${guard}/lock.a`, `${guard}/lock.b`], late);

@@ -1,7 +1,12 @@
 import { join } from 'node:path';
 import type { ClusterSettings, Containers, HoldReview } from '@krillmanager/core';
 import { notificationName, onVolume, paths, repositoryUris } from '@krillmanager/core';
-import { readSnapshotPath, servedBelow, withWorkDirectory } from '@krillmanager/host';
+import {
+  readSnapshotPath,
+  servedBelow,
+  viewWithoutLinks,
+  withWorkDirectory,
+} from '@krillmanager/host';
 import { probeSelf } from '../follow/probe-self.ts';
 import { reviewHold } from '../review-hold.ts';
 import { makeDirectory } from '../shell.ts';
@@ -15,9 +20,9 @@ export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
   /** Compares what this server serves with what Krill has published last. */
   reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
     withWorkDirectory(paths.state, async (work) => {
-      const data = join(paths.volume, onVolume.krillData);
+      const data = join(await viewWithoutLinks(paths.volume), onVolume.krillData);
       return reviewHold({
-        served: await readSnapshotPath(join(paths.publish, 'rrdp')),
+        served: await readSnapshotPath(join(await viewWithoutLinks(paths.publish), 'rrdp')),
         offered: await readSnapshotPath(join(data, 'repo/rrdp')),
         data,
         uri: repositoryUris(settings).rsync,

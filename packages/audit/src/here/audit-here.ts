@@ -1,5 +1,5 @@
-import { realpath } from 'node:fs/promises';
-import { join } from 'node:path';
+import { realpath, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import {
   type ClusterSettings,
   type Containers,
@@ -12,7 +12,13 @@ import {
   repositoryUris,
   UserError,
 } from '@krillmanager/core';
-import { orWhenMissing, servedBelow, systemClock, withWorkDirectory } from '@krillmanager/host';
+import {
+  orWhenMissing,
+  servedBelow,
+  systemClock,
+  viewWithoutLinks,
+  withWorkDirectory,
+} from '@krillmanager/host';
 import { krillsRsyncTree } from '@krillmanager/krill-data';
 import { type Audited, auditCas } from '../audit-cas.ts';
 import { awaitTree } from './await-tree.ts';
@@ -32,8 +38,10 @@ export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
   (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...asked }: Asked) =>
     withWorkDirectory(paths.state, async (work) => {
-      const data = copy ?? join(fromOwnBrick ? paths.brick : paths.volume, onVolume.krillData);
-      if ((await orWhenMissing(null, realpath(data))) === null) {
+      const data =
+        copy ??
+        join(await viewWithoutLinks(fromOwnBrick ? paths.brick : paths.volume), onVolume.krillData);
+      if ((await orWhenMissing(null, stat(data))) === null) {
         throw new UserError("Krill's data cannot be read here", {
           hint: 'see "krillmanager status"',
         });
@@ -62,7 +70,9 @@ async function ownRepository(settings: ClusterSettings): Promise<Audited['own']>
     systemClock,
   );
   // The tree of one serial stays for some minutes, whatever is published meanwhile.
-  const current = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+  const target = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+  // Only its name counts, because krillsync can point the link anywhere.
+  const current = target && join(await viewWithoutLinks(paths.publish), 'rsync', basename(target));
   const anchor = {
     uri: `rsync://${domains.rsync}/ta/ta.cer`,
     file: join(paths.serving, 'ta/ta.cer'),

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { beforeEach, expect, test } from '@jest/globals';
@@ -137,3 +137,14 @@ test('a backup says how far it is', async () => {
   await make(await copyOf({ 'keys/a': {} }, ['keys/a']), (line) => said.push(line));
   expect(said).toEqual(['11 kB are copied', 'packing 0 objects']);
 });
+
+test.each(['copy/pubd_objects', 'volume/krill/guard/state.json'])(
+  'a link of Krill as %s is neither followed nor packed',
+  async (link) => {
+    await put('outside', { '0/snapshot.json': {} });
+    await mkdir(dirname(join(root, link)), { recursive: true });
+    await symlink(join(root, 'outside'), join(root, link));
+    const { file } = await make(await copyOf({ 'keys/a': {} }, ['keys/a']));
+    expect(execFileSync('tar', ['-tvf', file]).toString()).not.toContain(' -> ');
+  },
+);

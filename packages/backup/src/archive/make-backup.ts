@@ -7,6 +7,7 @@ import {
   filesBelow,
   orWhenMissing,
   readText,
+  removeLinks,
   runTar,
   timeInName,
   writeArchive,
@@ -53,6 +54,8 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     await mkdir(data, { recursive: true });
     await unpackExport(Readable.from(withProgress(source)), data);
     await copySmall(source, work);
+    for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
+      await removeLinks(join(content, volumePart, path));
     await refuseLostData(join(content, volumePart));
     await source.check?.(data).catch((cause: unknown) => {
       throw new UserError(`no backup was made: ${messageOf(cause)}`, {
@@ -80,6 +83,8 @@ async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<B
 /** Later files of an export replace earlier ones, and its list names those that are left. */
 async function unpackExport(copy: Readable, data: string): Promise<void> {
   await runTar(['--extract', '--ignore-zeros', `--directory=${data}`], { input: copy });
+  // Krill's account may have written this export.
+  await removeLinks(data);
   const { files } = JSON.parse(await readText(join(data, exportList))) as ExportList;
   const listed = new Set(files);
   for (const found of await filesBelow(data)) {

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { put, root } from '../../../krill-data/src/testing/test-directory.ts';
@@ -113,4 +114,35 @@ test('the version V0_9_0 is 0.9.0', async () => {
   await mkdir(join(root, 'plain/cas'), { recursive: true });
   await writeFile(join(root, 'plain/cas/version'), '"V0_9_0"');
   expect(await open('plain')).toMatchObject({ krillVersion: '0.9.0' });
+});
+
+test.each(['krill/ta', 'krill/guard', 'tls', 'config', 'krill/data/status'])(
+  'a link as %s in an archive leads nowhere',
+  async (link) => {
+    await put('outside', { secret: {} });
+    await put('own/volume/krill/data');
+    await symlink(join(root, 'outside'), join(root, 'own/volume', link));
+    await ownArchive(() => undefined);
+    const { secrets } = await open('b.tgz');
+    expect(existsSync(join(secrets, link, 'secret'))).toBe(false);
+    expect(await readdir(join(root, 'outside'))).toEqual(['secret']);
+  },
+);
+
+test.each(['volume', 'volume/krill', 'volume/krill/data'])(
+  'an archive is refused if %s is a link to data of this server',
+  async (link) => {
+    await ownArchive((list) => Object.assign(list, { files: {} }));
+    await rename(join(root, 'own', link), join(root, 'outside'));
+    await symlink(join(root, 'outside'), join(root, 'own', link));
+    pack('own');
+    await expect(open('b.tgz')).rejects.toThrow('contains no data of a Krill');
+  },
+);
+
+test('the list of an archive cannot name a file outside it', async () => {
+  await put('outside', { secret: {} });
+  const files = { '../../outside/secret': Object.values(await hashesOf(join(root, 'outside')))[0] };
+  await ownArchive((list) => Object.assign(list, { files }));
+  await expect(open('b.tgz')).rejects.toThrow('lacks ../../outside/secret');
 });

@@ -1,7 +1,14 @@
-import { cp, lstat, mkdir, readdir, realpath, stat } from 'node:fs/promises';
+import { cp, lstat, mkdir, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { hourMs, onVolume, parseRecord, type UnpackedData, UserError } from '@krillmanager/core';
-import { hashFile, orWhenMissing, readText, runCommand, runTar } from '@krillmanager/host';
+import {
+  hashFile,
+  orWhenMissing,
+  readText,
+  removeLinks,
+  runCommand,
+  runTar,
+} from '@krillmanager/host';
 import { findDamage, isState, layout, readKrillVersion } from '@krillmanager/krill-data';
 import { type BackupList, backupList, backupListSchema, volumePart } from './backup-list.ts';
 import { findData } from './find-data.ts';
@@ -30,6 +37,8 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   const copy = join(content, 'data');
   if (found.isDirectory()) await copyFiles(await realpath(file), copy);
   else await unpack(file, content);
+  // Before anything is read. From here on, no path below `content` leads out of it.
+  const links = await removeLinks(content);
   const list = parseRecord(
     await orWhenMissing(null, readText(join(content, backupList))),
     backupListSchema,
@@ -41,7 +50,12 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
     list === null
       ? await findData(content, file)
       : { data: join(content, volumePart, onVolume.krillData), configuration: null };
-  await refuseLinks(file, data);
+  if (!(await orWhenMissing(null, stat(data)))?.isDirectory())
+    throw new UserError(`${file} contains no data of a Krill`, { hint: 'take another backup' });
+  refuseLinks(
+    file,
+    links.map((link) => relative(data, join(content, link))),
+  );
   const damage = await findDamage(data);
   if (damage !== null) {
     throw new UserError(`Krill's data in ${file} is damaged: ${damage}`, {
@@ -81,19 +95,15 @@ async function copyFiles(from: string, to: string): Promise<void> {
 }
 
 /**
- * Files behind a link would not reach the volume, and the restore would change the originals. Other
- * directories may be links, e.g. `repo` to a web server's files.
+ * Files behind a link would not reach the volume. Other directories may be links, and are left out:
+ * e.g. `repo` to a web server's files.
  */
-async function refuseLinks(file: string, data: string, below = ''): Promise<void> {
-  for (const entry of await readdir(join(data, below), { withFileTypes: true })) {
-    const path = join(below, entry.name);
-    if (!isState(path)) continue;
-    if (entry.isDirectory()) await refuseLinks(file, data, path);
-    if (!entry.isSymbolicLink()) continue;
-    throw new UserError(`${path} in ${file} is a symbolic link, so its content would be missing`, {
-      hint: 'nothing was changed; pack the data with "tar --dereference", and restore that archive',
-    });
-  }
+function refuseLinks(file: string, linksInData: readonly string[]): void {
+  const path = linksInData.find(isState);
+  if (path === undefined) return;
+  throw new UserError(`${path} in ${file} is a symbolic link, so its content would be missing`, {
+    hint: 'nothing was changed; if you made that link, pack the data with "tar --dereference", and restore that archive',
+  });
 }
 
 async function unpack(file: string, content: string): Promise<void> {
@@ -121,7 +131,8 @@ async function verify(file: string, content: string, list: BackupList): Promise<
     });
   }
   for (const [path, hash] of Object.entries(list.files)) {
-    const found = await orWhenMissing(null, hashFile(join(content, path)));
+    // With the slash first, ".." ends at the top of the archive.
+    const found = await orWhenMissing(null, hashFile(join(content, join('/', path))));
     if (found === hash) continue;
     const fault = found === null ? 'lacks' : 'has a damaged';
     throw new UserError(`${file} ${fault} ${path}`, {

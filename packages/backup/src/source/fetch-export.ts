@@ -1,8 +1,9 @@
 import { type IncomingMessage, request } from 'node:http';
+import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type Ip, mebibyte, paths, supervisorReports, UserError } from '@krillmanager/core';
-import { errorCode, keepMemorySmall } from '@krillmanager/host';
+import { errorCode, keepMemorySmall, withoutLinks } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
@@ -25,6 +26,9 @@ export const exportRoute =
 
 /** Null if no supervisor listens, because Krill does not run on this node. */
 const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
+  withoutLinks(dirname(socketPath), (view) => askSocket(join(view, basename(socketPath))));
+
+const askSocket = (socketPath: string): Promise<IncomingMessage | null> =>
   new Promise((resolve, reject) => {
     request({ socketPath, path: exportPath, agent: false })
       .once('response', resolve)

@@ -18,7 +18,7 @@ export async function roasExport(context: Context): Promise<number> {
   if (from === undefined) {
     // Without the volume, the list would be empty.
     await settingsToChange(machine);
-    return printRoas(context, machine.roaSources().data);
+    return printRoas(context, await machine.roaSources().data());
   }
   return machine.withWorkDirectory(async (work) => {
     const { data, krillVersion } = await openBackup(resolve(from), work);

@@ -1,6 +1,8 @@
+import { realpath } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '@krillmanager/agent/machine/machine';
 import { onVolume, paths } from '@krillmanager/core';
+import { confinedFiles } from '@krillmanager/host';
 import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */
@@ -12,19 +14,23 @@ const patienceMs = 6000;
  * The secrets of this cluster that cannot be recognised by their form, as far as this server has
  * them. No file with a private key is read.
  */
-export async function knownSecrets({
-  local,
-  files,
-}: {
-  readonly local: Pick<Machine['local'], 'read'>;
-  readonly files: Pick<Machine['files'], 'read'>;
-}): Promise<readonly string[]> {
+export async function knownSecrets(
+  {
+    local,
+    files,
+  }: {
+    readonly local: Pick<Machine['local'], 'read'>;
+    readonly files: Pick<Machine['files'], 'read'>;
+  },
+  brick: string = paths.brick,
+): Promise<readonly string[]> {
+  const inBrick = async (path: string) => confinedFiles(await realpath(brick)).read(path);
   const readings: readonly Promise<string | readonly string[] | null>[] = [
     files.read(onVolume.krillToken),
     // For when the volume does not answer.
-    local.read(`${paths.brick}/${onVolume.krillToken}`),
+    inBrick(onVolume.krillToken),
     files.read(onVolume.krillSecrets).then(valuesOf),
-    local.read(`${paths.brick}/${onVolume.krillSecrets}`).then(valuesOf),
+    inBrick(onVolume.krillSecrets).then(valuesOf),
     local.read('/etc/krillmanager/join-secret'),
     local.read(`${paths.told}/recruit.json`).then(joinSecretOf),
   ];

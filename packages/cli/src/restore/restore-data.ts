@@ -174,6 +174,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
     (path) =>
       `Former data is in ${paths.volume}/${path}. It holds keys: remove it once the cluster is healthy.\n`,
   );
+  if (record?.before) kept.push(`Then remove ${paths.volume}/${onVolume.formerSecrets}, too.\n`);
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
   const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;

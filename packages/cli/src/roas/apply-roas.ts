@@ -103,7 +103,8 @@ export async function applyRoas(
 }
 
 async function observeCas({ machine }: Context, { rows }: RoaFile): Promise<ObservedCas> {
-  const { api, data } = machine.roaSources();
+  const { api, data: openData } = machine.roaSources();
+  const data = await openData();
   const silent = (cause: unknown): never => {
     throw new UserError(`cannot ask Krill for its CAs: ${messageOf(cause)}`, {
       hint: 'see "krillmanager status", then run the same command again',

@@ -26,7 +26,7 @@ export async function noteOwnAddresses(
 ): Promise<readonly string[]> {
   if (settings.krill.mode === 'third-party') return [];
   try {
-    const roas = await readServedRoas(machine.roaSources().served);
+    const roas = await readServedRoas(await machine.roaSources().served());
     const { covering, unchecked } = await findCovering(roas, settings, machine.network.resolve);
     const notes = covering.map(
       ({ roa, addresses }) =>

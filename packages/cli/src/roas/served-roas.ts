@@ -48,7 +48,8 @@ export async function compareServed(
   { machine }: Context,
   { rows, observed, settings }: WantedRoas,
 ) {
-  const { data, served } = machine.roaSources();
+  const sources = machine.roaSources();
+  const [data, served] = [await sources.data(), await sources.served()];
   const hasRepository = settings.krill.mode !== 'third-party';
   const repository = repositoryUris(settings).rsync;
   const caAt = new Map<string, string>();
@@ -161,7 +162,8 @@ export async function awaitRoas(
 
 /** What is served and no longer offered by Krill: the texts of ROAs, and the URIs of other objects. */
 async function lostPayloads({ machine }: Context): Promise<readonly string[]> {
-  const { data, served } = machine.roaSources();
+  const sources = machine.roaSources();
+  const [data, served] = [await sources.data(), await sources.served()];
   const offered = await snapshotIn(join(data, 'repo/rrdp'));
   return lostObjects((await snapshotIn(served)).objects, offered).flatMap(
     ({ uri, what, payloads }) => (what === roaPayloads ? payloads.map(publishedRoa) : [uri]),

@@ -39,6 +39,8 @@ import {
   tcpReaches,
   thisHolder,
   timeInName,
+  viewWithoutLinks,
+  withoutLinks,
   withWorkDirectory,
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
@@ -78,7 +80,7 @@ function openParts(machine: Machine) {
   const presentData = async (): Promise<string> => {
     const { settings } = await localStore(machine.local).recall();
     const isGood = settings !== null && (await hasGoodBrick(settings, machine));
-    return join(isGood ? paths.brick : paths.volume, onVolume.krillData);
+    return join(await viewWithoutLinks(isGood ? paths.brick : paths.volume), onVolume.krillData);
   };
   return {
     ...machine,
@@ -135,8 +137,8 @@ function openParts(machine: Machine) {
     /** Krill's API and data directory, and the RRDP directory that this node serves. */
     roaSources: () => ({
       api: krillApi(throughNginx(machine.files, 5 * minuteMs)),
-      data: join(paths.volume, onVolume.krillData),
-      served: join(paths.publish, 'rrdp'),
+      data: async () => join(await viewWithoutLinks(paths.volume), onVolume.krillData),
+      served: async () => join(await viewWithoutLinks(paths.publish), 'rrdp'),
     }),
     bricks,
     /** Krill's data directory where it is quickest to read. */
@@ -149,7 +151,8 @@ function openParts(machine: Machine) {
       readable: presentData,
     }),
     otherParties: async (address: string) => findOtherParties(await presentData(), address),
-    manifests: () => readManifests(`${paths.volume}/${onVolume.krillData}`),
+    manifests: () =>
+      withoutLinks(paths.volume, (view) => readManifests(join(view, onVolume.krillData))),
     rehearseData: rehearseHere({ ...machine, presentData }),
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>

@@ -45,3 +45,14 @@ test('files are removed although one copy says that their directory is missing',
   );
   expect(stdout).toBe('null\n');
 });
+
+test('a directory that is filled again is not emptied by paths, which may get links', async () => {
+  const { stderr } = await runInjured(
+    // The first listing is empty, as if the entries came just after it.
+    ['-e', 'trace=getdents64,unlink,unlinkat', '-e', 'inject=getdents64:retval=0:when=1'],
+    `await files.write('busy/below/record', 'text', access);
+    await files.remove('busy');`,
+  );
+  expect(stderr).toContain('INJECTED');
+  expect(stderr).toMatch(/unlink.*"\/proc\/self\/fd\/\d+\/record"/);
+});

@@ -8,7 +8,8 @@ import {
   open,
   readdir,
   rename,
-  rm,
+  rmdir,
+  unlink,
 } from 'node:fs/promises';
 import { allEnded, type FileAccess, type VolumeFiles } from '@krillmanager/core';
 import { syncNames, writeAtomically } from './host-files.ts';
@@ -83,10 +84,11 @@ async function remove(root: string, path: string): Promise<void> {
 
 /**
  * Empties a directory first. Node's `rm` begins with rmdir(2), and takes ENOENT for success. A new
- * copy of the volume gives that answer for a directory that it does not have yet.
+ * copy of the volume gives that answer for a directory that it does not have yet. `rm` also
+ * descends by paths, in which the owner may put a link meanwhile.
  * @returns whether it was there
  */
-async function removeBelow(parent: FileHandle, name: string): Promise<boolean> {
+async function removeBelow(parent: FileHandle, name: string, attempts = 3): Promise<boolean> {
   const found = await orWhenMissing(null, lstat(below(parent, name)));
   if (found?.isDirectory()) {
     await using opened = await openBelow(parent, name, 'fail');
@@ -94,13 +96,19 @@ async function removeBelow(parent: FileHandle, name: string): Promise<boolean> {
     // The descriptor must stay open until all have ended.
     await allEnded(names.map((each) => removeBelow(opened, each)));
   }
-  await rm(below(parent, name), { recursive: true, force: true });
+  try {
+    if (found !== null)
+      await orWhenMissing(undefined, (found.isDirectory() ? rmdir : unlink)(below(parent, name)));
+  } catch (error) {
+    if (errorCode(error) !== 'ENOTEMPTY' || attempts === 1) throw error;
+    await removeBelow(parent, name, attempts - 1);
+  }
   return found !== null;
 }
 
 /** Linux's flag for finding a directory without opening it, which would ask every copy. */
-const O_PATH = 0o10000000;
-const directoryItself = O_PATH | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+export const O_PATH = 0o10000000;
+export const directoryItself = O_PATH | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 /**
  * The names in a path below a root; none for the root itself.
@@ -139,4 +147,4 @@ async function makeDirectory(path: string): Promise<void> {
 }
 
 /** A path for an entry of exactly this directory, even if the names above it change. */
-const below = ({ fd }: FileHandle, name: string): string => `/proc/self/fd/${fd}/${name}`;
+export const below = ({ fd }: FileHandle, name: string): string => `/proc/self/fd/${fd}/${name}`;

@@ -1,13 +1,20 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
 import { printable } from '@krillmanager/core';
+import { below, directoryItself } from './confined-files.ts';
 
 /** A container can write anything there. Links are not followed, and a pipe does not block. */
 const carefully = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /** The first bytes of a file that a container wrote. */
 export async function readHead(path: string, bytes: number) {
-  await using file = await open(path, carefully);
+  // krillsync could also replace `state` or `rrdp` by a link.
+  await using directory = await open(dirname(path), directoryItself);
+  const throughDirectory = below(directory, basename(path));
+  await using file = await open(throughDirectory, carefully).catch((error: Error) => {
+    throw Object.assign(error, { message: error.message.replace(throughDirectory, path) });
+  });
   const found = await file.stat();
   if (!found.isFile()) throw new Error(`${path} is no file`);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(bytes), 0, bytes, 0);

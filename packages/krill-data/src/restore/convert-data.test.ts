@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { type ContainerSpec, openSettings } from '@krillmanager/core';
@@ -124,4 +124,10 @@ test("the address beside a CA's objects is changed, also if only that one is old
   await writeFile(file, JSON.stringify({ repo }, null, 2));
   expect(await moveService(data, settings.domains)).toBe('https://localhost:3000/');
   expect(await readFile(file, 'utf8')).toContain('"https://k.test/rfc8181/ca/"');
+});
+
+test('a link that the converting Krill leaves is removed', async () => {
+  await symlink(temporaryDirectory(), join(data, 'cas/link'));
+  await upgrade('0.9.6');
+  expect(await readdir(join(data, 'cas'))).toEqual(['ca']);
 });

@@ -12,7 +12,7 @@ import {
   UserError,
   writable,
 } from '@krillmanager/core';
-import { orWhenMissing, runContainer } from '@krillmanager/host';
+import { orWhenMissing, removeLinks, runContainer } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 import { byVersion } from '../version.ts';
 
@@ -45,6 +45,8 @@ export async function convertData(
   await writeFile(configuration, krillConf(settings), { mode: 0o600 });
   const spec = upgradeSpec(release, settings, { data, configuration });
   const { code, said } = await runContainer(containers, spec);
+  // That Krill has read a stranger's data, and root edits the result.
+  await removeLinks(data);
   if (code === 0) return;
   const from = krillVersion === null ? '' : ` ${krillVersion}`;
   throw new UserError(

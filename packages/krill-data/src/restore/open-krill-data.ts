@@ -7,7 +7,13 @@ import {
   readableToAll,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { filesBelow, orWhenMissing, readText, writeAtomically } from '@krillmanager/host';
+import {
+  filesBelow,
+  orWhenMissing,
+  readText,
+  withoutLinks,
+  writeAtomically,
+} from '@krillmanager/host';
 import { readRepository } from '../repository.ts';
 import { listPublishingTasks } from '../tasks.ts';
 import { readKrillVersion } from '../version.ts';
@@ -18,7 +24,7 @@ import { outdateChanged, raiseManifests } from './raise-manifests.ts';
 interface Options {
   readonly owner?: Owner;
   readonly shared?: SharedFiles;
-  /** Krill's present data, where it is quickest to read. Default: on the volume. */
+  /** Krill's present data, where it is quickest to read, in a view without links. Default: on the volume. */
   readonly readable?: () => Promise<string>;
 }
 
@@ -26,34 +32,35 @@ interface Options {
 export function openKrillData(
   volume: string,
   files: VolumeFiles,
-  {
-    owner = { uid: krillUid, gid: krillUid },
-    shared,
-    readable = async () => join(volume, onVolume.krillData),
-  }: Options = {},
+  { owner = { uid: krillUid, gid: krillUid }, shared, readable }: Options = {},
 ): KrillData {
-  const present = join(volume, onVolume.krillData);
-  const restored = join(volume, onVolume.krillRestored);
+  const present = (view: string): string => join(view, onVolume.krillData);
+  const restored = (view: string): string => join(view, onVolume.krillRestored);
+  const readPresent = async <T>(read: (data: string) => Promise<T>): Promise<T> =>
+    readable ? read(await readable()) : withoutLinks(volume, (view) => read(present(view)));
   return {
     publishingTasks: (nowMs) => listPublishingTasks(files, nowMs),
-    publishedObjects: async () => (await readRepository(await readable()))?.objects ?? new Set(),
+    publishedObjects: async () => (await readPresent(readRepository))?.objects ?? new Set(),
     stage: async ({ data, madeAtMs }, times, progress) => {
-      await raiseManifests(data, await readable(), { madeAtMs, ...times });
+      await readPresent((latest) => raiseManifests(data, latest, { madeAtMs, ...times }));
       await beginSession(data);
-      await putData(data, restored, owner, progress, shared);
+      await withoutLinks(volume, (view) => putData(data, restored(view), owner, progress, shared));
     },
-    outdateChanged: (sinceMs) => outdateChanged(restored, present, sinceMs),
+    outdateChanged: (sinceMs) =>
+      withoutLinks(volume, (view) => outdateChanged(restored(view), present(view), sinceMs)),
     raiseFormer: (former, times) =>
       // There is no other copy of these files.
-      raiseManifests(
-        join(volume, former),
-        present,
-        { ...times, madeAtMs: times.nowMs },
-        (path, content) => writeAtomically(path, content, { ...owner, mode: 0o600 }),
+      withoutLinks(volume, (view) =>
+        raiseManifests(
+          join(view, former),
+          present(view),
+          { ...times, madeAtMs: times.nowMs },
+          (path, content) => writeAtomically(path, content, { ...owner, mode: 0o600 }),
+        ),
       ),
     readSecret: async ({ secrets }, path) =>
       secrets === undefined ? null : orWhenMissing(null, readText(join(secrets, path))),
-    version: () => readKrillVersion(present),
+    version: () => withoutLinks(volume, (view) => readKrillVersion(present(view))),
     putTrustAnchor: async ({ trustAnchor }) => {
       for (const name of await orWhenMissing([], filesBelow(trustAnchor))) {
         const text = await readText(join(trustAnchor, name));

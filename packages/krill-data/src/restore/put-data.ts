@@ -1,5 +1,5 @@
 import { copyFileSync, linkSync, statSync } from 'node:fs';
-import { chmod, chown, mkdir, stat } from 'node:fs/promises';
+import { chmod, chown, lstat, mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { KrillData, Listing, SharedFiles } from '@krillmanager/core';
 import { allEnded } from '@krillmanager/core';
@@ -19,6 +19,7 @@ type Progress = Parameters<KrillData['stage']>[2];
 
 /**
  * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
+ * @param to in a view without links, because the running Krill owns it
  */
 export async function putData(
   data: string,
@@ -28,7 +29,7 @@ export async function putData(
   shared: SharedFiles = nothingShared,
 ): Promise<void> {
   const remove = async (): Promise<void> => {
-    if ((await orWhenMissing(null, stat(to))) === null) return;
+    if ((await orWhenMissing(null, lstat(to))) === null) return;
     await shared.unlink();
     await confinedFiles(dirname(to)).remove(basename(to));
   };

@@ -12,7 +12,7 @@ import {
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
-import { below, hostFiles, orWhenMissing, rclone } from '@krillmanager/host';
+import { below, hostFiles, orWhenMissing, rclone, withoutLinks } from '@krillmanager/host';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
@@ -98,9 +98,11 @@ async function copyMessages(
   if ((await orWhenMissing([], readdir(messages))).length === 0) return;
   const oldest = Math.ceil(sinceMs / 1000) + 2 * unfinishedSeconds;
   const ages = [`--min-age=${unfinishedSeconds}s`, `--max-age=${oldest}s`];
-  await rclone(['copy', '--no-traverse', ...ages, messages, below(remote, 'rfc_trail')], { proxy });
+  await withoutLinks(messages, (view) =>
+    rclone(['copy', '--no-traverse', ...ages, view, below(remote, 'rfc_trail')], { proxy }),
+  );
   await deleteMessages(messages, copiedDays);
 }
 
 const deleteMessages = (messages: string, days: number): Promise<unknown> =>
-  rclone(['delete', `--min-age=${days}d`, messages]);
+  withoutLinks(messages, (view) => rclone(['delete', `--min-age=${days}d`, view]));

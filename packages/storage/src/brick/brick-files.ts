@@ -5,7 +5,7 @@ import { join, normalize } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { type Listing, paths } from '@krillmanager/core';
-import { orWhenMissing, runCommand, timeInName } from '@krillmanager/host';
+import { orWhenMissing, runCommand, timeInName, withoutLinks } from '@krillmanager/host';
 import { linkOf, recordsOf } from './brick-layout.ts';
 
 /** Which files a listing has. Without a field, all. */
@@ -50,12 +50,19 @@ export function listBrick(
   const starts = only?.map((path) => `./${path}`) ?? ['.'];
   return Readable.from(
     (async function* () {
-      const lister = spawn('nice', ['sh', '-c', listFiles, 'sh', String(share ?? ''), ...starts], {
-        cwd: brick,
-        stdio: ['ignore', 'pipe', 'ignore'],
+      // The child's working directory keeps the view.
+      yield* await withoutLinks(brick, async (view) => {
+        const lister = spawn(
+          'nice',
+          ['sh', '-c', listFiles, 'sh', String(share ?? ''), ...starts],
+          {
+            cwd: view,
+            stdio: ['ignore', 'pipe', 'ignore'],
+          },
+        );
+        await once(lister, 'spawn');
+        return lister.stdout;
       });
-      await once(lister, 'spawn');
-      yield* lister.stdout;
     })(),
   );
 }
@@ -91,13 +98,14 @@ export async function replaceFromOthers(
   const rightId = /^[\da-f]{32}(?= )/.exec(right)?.[0];
   requireOnVolume(path);
   if (rightId === undefined) throw new Error(`"${right}" is no file of the volume`);
-  const found = await orWhenMissing(null, lstat(join(brick, path)));
-  const otherNames = found?.isFile() ? await findOtherNames(brick, path) : [];
-  if (found?.isFile()) {
+  const otherNames = await withoutLinks(brick, async (view) => {
+    if (!(await orWhenMissing(null, lstat(join(view, path))))?.isFile()) return [];
+    const others = await findOtherNames(view, path);
     // GlusterFS would bring the wrong content back from there.
-    for (const other of otherNames) await rm(join(brick, other));
-    await setAside(brick, path, rightId);
-  }
+    for (const other of others) await rm(join(view, other));
+    await setAside(view, path, rightId);
+    return others;
+  });
   const names = [path, ...otherNames].map((name) => join(volume, name));
   // A look at its name lets the volume's client find that it is missing. It remembers names for 1 s.
   await runCommand(['sh', '-c', 'for _ in 1 2; do sleep 1.1; stat -- "$@"; done', 'sh', ...names], {

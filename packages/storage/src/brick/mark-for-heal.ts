@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { minuteMs, onVolume, paths } from '@krillmanager/core';
-import { runCommand, syncFileSystem } from '@krillmanager/host';
+import { runCommand, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { indexOf, recordsOf, uuidOf } from './brick-layout.ts';
 
 /** Each mark counts pending changes of data, metadata and entries. */
@@ -26,10 +26,10 @@ const setMarks = `name=$1 value=$2; shift 2
  * Clients then trust only this brick, and the others are healed from it.
  * @param ids from `readBrickIds`
  */
-export async function markForHeal(
-  ids: readonly string[],
-  brick: string = paths.brick,
-): Promise<void> {
+export const markForHeal = (ids: readonly string[], brick: string = paths.brick): Promise<void> =>
+  withoutLinks(brick, (view) => markAll(ids, view));
+
+async function markAll(ids: readonly string[], brick: string): Promise<void> {
   for (const { of, pending } of marks) {
     const find = ['find', brick, '-path', `${recordsOf(brick)}*`, '-prune', '-o', ...of] as const;
     // 1: a file is gone meanwhile.

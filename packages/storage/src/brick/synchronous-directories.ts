@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { hourMs } from '@krillmanager/core';
-import { orWhenMissing, runCommand } from '@krillmanager/host';
+import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
 
 /**
  * With the attribute S on a directory, ext4 syncs each change of a name in it. XFS needs the mount
@@ -9,10 +9,15 @@ import { orWhenMissing, runCommand } from '@krillmanager/host';
 export function synchronousDirectories(top: string) {
   // Exit code 1: a directory was removed meanwhile. The top one shows whether the file system can do it.
   const changeAll = (change: '+S' | '-S', order: readonly string[]) =>
-    runCommand(['find', top, ...order, '-type', 'd', '-exec', 'chattr', '-f', change, '{}', '+'], {
-      accept: [1],
-      deadlineMs: hourMs,
-    });
+    withoutLinks(top, (view) =>
+      runCommand(
+        ['find', view, ...order, '-type', 'd', '-exec', 'chattr', '-f', change, '{}', '+'],
+        {
+          accept: [1],
+          deadlineMs: hourMs,
+        },
+      ),
+    );
   return {
     /** Changes if the directory is replaced; null if there is none. */
     identity: async (): Promise<string | null> => {

@@ -1,7 +1,7 @@
-import { linkSync, lstatSync, readFileSync, rmSync } from 'node:fs';
+import { linkSync, lstatSync, rmSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { krillUid, onVolume, paths } from '@krillmanager/core';
-import { syncFileSystem } from '@krillmanager/host';
+import { confinedFiles, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { linkOf, uuidOf } from '../brick/brick-layout.ts';
 import { readGfids } from '../brick/read-gfids.ts';
 
@@ -20,8 +20,15 @@ export async function linkInBrick(
   { brick, volume }: Places = paths,
   uid: number = krillUid,
 ): Promise<readonly string[]> {
+  const list = await confinedFiles(volume).read(onVolume.restoreLinks);
+  if (list === null) throw new Error(`the volume has no ${onVolume.restoreLinks}`);
+  return withoutLinks(brick, (view) => linkListed(view, list, uid));
+}
+
+/** Krill could replace the list. So only its own files are linked, and only into the restored data. */
+async function linkListed(brick: string, list: string, uid: number): Promise<readonly string[]> {
   const left: string[] = [];
-  for (const line of readFileSync(join(volume, onVolume.restoreLinks), 'utf8').split('\n')) {
+  for (const line of list.split('\n')) {
     const [, id = '', path = ''] = /^([\da-f]{32}) (.+)$/.exec(line) ?? [];
     if (id === '' || normalize(`/${path}`) !== `/${path}`) throw new Error(`"${line}" is no link`);
     // By its id, because Krill may have put another file in its place.
@@ -36,7 +43,10 @@ export async function linkInBrick(
 }
 
 /** Removes all files of the restored data from this brick. After a failure, the bricks may have different ones. */
-export async function unlinkInBrick({ brick }: Pick<Places, 'brick'> = paths): Promise<void> {
+export const unlinkInBrick = ({ brick }: Pick<Places, 'brick'> = paths): Promise<void> =>
+  withoutLinks(brick, unlinkRestored);
+
+async function unlinkRestored(brick: string): Promise<void> {
   if (!lstatSync(join(brick, onVolume.krillRestored), { throwIfNoEntry: false })) return;
   for (const [path, id] of await readGfids(brick, onVolume.krillRestored)) {
     const found = lstatSync(join(brick, path));

@@ -13,7 +13,13 @@ import {
   rootOnly,
   schemaOf,
 } from '@krillmanager/core';
-import { localStore, orWhenMissing, runCommand, timeInName } from '@krillmanager/host';
+import {
+  localStore,
+  orWhenMissing,
+  runCommand,
+  timeInName,
+  withoutLinks,
+} from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
@@ -157,9 +163,11 @@ async function saveOutvoted({ local, clock }: RevertPorts): Promise<void> {
   await local.remove(partial);
   await local.directory(partial, { ...rootOnly, mode: 0o700 });
   const copy = `${partial}/data-${timeInName(new Date(clock.now()))}`;
-  await runCommand(['cp', '-rp', `${paths.brick}/${onVolume.krillData}`, copy], {
-    deadlineMs: 5 * minuteMs,
-  });
+  await withoutLinks(paths.brick, (view) =>
+    runCommand(['cp', '-rp', `${view}/${onVolume.krillData}`, copy], {
+      deadlineMs: 5 * minuteMs,
+    }),
+  );
   await local.sync(copy);
   await rename(partial, paths.outvoted);
   await local.sync(paths.outvoted);

@@ -1,5 +1,6 @@
 import { PassThrough, type Readable } from 'node:stream';
 import { onVolume, paths } from '@krillmanager/core';
+import { withoutLinks } from '@krillmanager/host';
 import { writeExport } from '@krillmanager/krill-data';
 import { holdKrill } from '../hold-krill.ts';
 
@@ -8,7 +9,9 @@ export async function exportAtRest(volume: string = paths.volume): Promise<Reada
   const held = await holdKrill(0, volume);
   const standStill = async () => ({ release: () => !held.lost.aborted });
   const copy = new PassThrough();
-  void writeExport(`${volume}/${onVolume.krillData}`, standStill, copy)
+  void withoutLinks(volume, (view) =>
+    writeExport(`${view}/${onVolume.krillData}`, standStill, copy),
+  )
     .then(
       () => copy.end(),
       (error: Error) => copy.destroy(error),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { addRoas, sessionAt } from './added-roas.ts';
 import { Cluster } from './cluster.ts';
 import { RelyingParty, type Validation } from './relying-party.ts';
@@ -80,6 +80,35 @@ test('each backup that was taken under load is complete', async () => {
     expect(shown.trim().split('\n')).toHaveLength(vrps.length - first + smallTestbed.roas);
   }
   await cluster.awaitHealthy('h1');
+});
+
+test('a restore shares unchanged files with the former data', async () => {
+  const names = await lab.sh(
+    'h1',
+    `stat -c %h ${paths.brick}/krill/data/cas/benchmark-0/command-0.json`,
+  );
+  // Each file of a brick has two names.
+  expect(Number(names)).toBeGreaterThan(2);
+});
+
+test("the agent's unit allows the views that its audit needs", async () => {
+  const record = `${paths.volume}/${onVolume.audit}`;
+  await lab.sh('h1', `rm -f ${record}; systemctl restart krillmanager-agent`);
+  const audit = await eventually(
+    () => lab.sh('h1', `cat ${record} || true`),
+    (text) => text !== '',
+    4 * minuteMs,
+  );
+  expect(audit).toMatch(/"valid":\s*[1-9]/);
+});
+
+test("root creates no file through a link in the place of Krill's lock", async () => {
+  const lock = `${paths.volume}/${onVolume.krillGuard}/lock.a`;
+  await lab.exec('h1', ['krillmanager', 'stop']);
+  await lab.sh('h1', `mv ${lock} ${lock}.kept; ln -s /root/planted ${lock}`);
+  await expect(restore('/root/0.tgz')).rejects.toThrow('levels of symbolic links');
+  expect(await lab.sh('h1', `mv ${lock}.kept ${lock}; ls /root`)).not.toContain('planted');
+  await lab.exec('h1', ['krillmanager', 'start']);
 });
 
 test('a plain Krill with other paths moves in, and krillmanager can start after a stop', async () => {

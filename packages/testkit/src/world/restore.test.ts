@@ -180,6 +180,52 @@ test('the former data comes back if Krill does not start with the restored one',
   expect((await krillmanager(world, h2, 'status')).code).toBe(0);
 });
 
+/** Krill crashes with the restored data. Before that, it may replace any file below krill/. */
+function restoreAndCrash(
+  world: Awaited<ReturnType<typeof changedWorld>>,
+  forge: (record: { before: string }) => void,
+) {
+  return krillmanager(world, h1, `restore --yes ${file}`, {
+    replace: ({ agents }) => ({
+      agents: {
+        ...agents,
+        status: async (ip) => {
+          const status = await agents.status(ip);
+          const record = JSON.parse(treeOf(world)?.files.get(onVolume.restore)?.content ?? '{}');
+          if (!status || record.done !== 'data.replace') return status;
+          forge(record);
+          return {
+            ...status,
+            parts: [{ name: 'krill', id: randomUUID(), running: true, healthy: false }],
+          };
+        },
+      },
+    }),
+  });
+}
+
+test('Krill cannot choose the TLS CA that a rollback brings back', async () => {
+  const world = await changedWorld();
+  const key = () => treeOf(world)?.files.get(onVolume.authorityKey)?.content;
+  const ownKey = key();
+  const forged = JSON.stringify({ [onVolume.authorityKey]: 'a key of Krill' });
+  const restore = restoreAndCrash(world, ({ before }) =>
+    treeOf(world)?.put(`${before}/former-secrets.json`, forged, rootOnly),
+  );
+  const error = await restore.catch(String);
+  expect(key()).toBe(ownKey);
+  expect(error).toContain('It runs with its former data again');
+});
+
+test('Krill cannot have a directory of root taken for its former data', async () => {
+  const world = await changedWorld();
+  const restore = restoreAndCrash(world, (record) =>
+    treeOf(world)?.put(onVolume.restore, JSON.stringify({ ...record, before: 'tls' }), rootOnly),
+  );
+  await expect(restore).rejects.toThrow('names no former data');
+  expect(treeOf(world)?.hasBelow('tls')).toBe(true);
+});
+
 const auditWith =
   (...cas: CaAudit[]) =>
   () => ({ auditCas: async () => ({ cas, keys: [], validatorMs: 0 }) });

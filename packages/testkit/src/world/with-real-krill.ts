@@ -55,7 +55,11 @@ export async function withRealKrill(cas: number, roas: number) {
       clock: systemClock,
       agents: { ...machine.agents, status },
       krillData: openKrillData(volume, files),
-      roaSources: () => ({ api, data: krill.data, served: join(publish, 'rrdp') }),
+      roaSources: () => ({
+        api,
+        data: async () => krill.data,
+        served: async () => join(publish, 'rrdp'),
+      }),
       localBackupSource: async () => ({
         ...(await machine.localBackupSource()),
         krill: exportAtQuietMoment(krill.data),

@@ -14,7 +14,7 @@ import { restoreSchema } from '../../records/stored-records.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
 import { inheritSecrets, keepSecrets, returnSecrets } from './inherit-secrets.ts';
-import { krillsSecret, moveDataAside } from './krill.ts';
+import { krillsSecret, listFormerData, moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }
@@ -124,7 +124,7 @@ async function replaceData(
     const before = await moveDataAside(ports);
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
-    if (before !== null) await keepSecrets(before, files);
+    await (before === null ? files.remove(onVolume.formerSecrets) : keepSecrets(files));
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillsSecret);
@@ -138,6 +138,9 @@ async function returnData(id: string, { ports, desired, progress }: StepContext)
   const { swarm, files, krillData, clock } = ports;
   const replaced = await recorded(files, id);
   if (replaced.before === null) throw new Error('Krill had no data before');
+  // Krill owns the directory of that record.
+  if (!(await listFormerData(ports)).includes(replaced.before))
+    throw new Error(`${onVolume.restore} names no former data of Krill`);
   await swarm.removeService('krill');
   const locks = await ports.holdKrill(patienceMs.krillEnded);
   try {
@@ -151,7 +154,7 @@ async function returnData(id: string, { ports, desired, progress }: StepContext)
     // The restored data stays, too, because it shows why Krill has failed.
     await moveDataAside(ports);
     locks.requireHeld();
-    await returnSecrets(replaced.before, files);
+    await returnSecrets(files);
     await files.rename(replaced.before, 'data');
     await record(files, { ...replaced, done: 'data.return', before: null });
   } finally {

@@ -31,23 +31,21 @@ const replaced = {
   [`${onVolume.trustAnchor}/ta.tal`]: readableToAll,
 };
 
-const keptIn = (formerData: string): string => `${formerData}/former-secrets.json`;
-
-/** They stay with the former data, so that the operator removes both together. */
-export async function keepSecrets(formerData: string, files: Ports['files']): Promise<void> {
+/** For the rollback of this restore. The next restore replaces them. */
+export async function keepSecrets(files: Ports['files']): Promise<void> {
   const kept: Record<string, string | null> = {};
   for (const path of Object.keys(replaced)) kept[path] = await files.read(path);
-  await files.write(keptIn(formerData), JSON.stringify(kept), rootOnly);
+  await files.write(onVolume.formerSecrets, JSON.stringify(kept), rootOnly);
 }
 
-export async function returnSecrets(formerData: string, files: Ports['files']): Promise<void> {
-  const kept = await readRecord(files, keptIn(formerData), formerSecretsSchema);
+export async function returnSecrets(files: Ports['files']): Promise<void> {
+  const kept = await readRecord(files, onVolume.formerSecrets, formerSecretsSchema);
   if (kept === null) return;
   for (const [path, access] of Object.entries(replaced)) {
     const text = kept[path] ?? null;
     await (text === null ? files.remove(path) : files.write(path, text, access));
   }
-  await files.remove(keptIn(formerData));
+  await files.remove(onVolume.formerSecrets);
 }
 
 /**
