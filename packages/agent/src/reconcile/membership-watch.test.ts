@@ -137,6 +137,6 @@ test.each<[string, Answers, string]>([
   ['the members disagree', { [a]: recovered([a, b, c]), [c]: recovered([a, c]) }, 'unchanged'],
 ])('b has stopped serving because of epoch 2, and %s', async (_what, answers, standing) => {
   const former = { cluster: { ...cluster, epoch: 2 }, nodes: [a, b, c] };
-  const left = { memory: { cluster: null, settings: null, former } };
+  const left = { memory: { cluster: null, settings: null, former }, seesVolume: true };
   expect(await watchOfB(answers).after(0, left)).toBe(standing);
 });

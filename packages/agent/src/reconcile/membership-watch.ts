@@ -145,7 +145,8 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       nodes: memory.settings?.nodes,
     };
     const self = nodes.find((ip) => addresses.includes(ip));
-    const isCurrent = seesVolume && !isOutdated() && !isKrillBlocked;
+    const hasLeft = memory.former !== undefined;
+    const isCurrent = seesVolume && !isOutdated() && !isKrillBlocked && !hasLeft;
     if (isCurrent || cluster === null || self === undefined) {
       unreadableSinceMs = null;
       standing = unchanged;
@@ -153,7 +154,6 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
     }
     const nowMs = monotonicMs();
     unreadableSinceMs ??= nowMs;
-    const hasLeft = memory.former !== undefined;
     if (nowMs - asked.atMs < askEveryMs && hasLeft === asked.hasLeft) return standing;
     asked = { atMs: nowMs, hasLeft };
     const own = { cluster, self, volumeUnreadableMs: nowMs - unreadableSinceMs };

@@ -127,7 +127,7 @@ describe('a new cluster', () => {
     await lab.sh(
       'h3',
       `curl -s localhost:9655/status | jq '${departure}' >/root/left.json
-      systemctl stop krillmanager-agent; docker rm -f krillmanager-{nginx,rsyncd,krillsync}; docker swarm leave --force
+      systemctl stop krillmanager-agent; docker rm -f $(docker ps -q); docker swarm leave --force
       mv /root/left.json ${paths.local}; systemctl start krillmanager-agent`,
     );
     await cluster.init();
