@@ -4,3 +4,5 @@ FROM ${BASE}
 
 # No program gains privileges by being started; what an image needs it gets from its service.
 RUN find / -xdev -type f -perm /6000 -exec chmod a-s '{}' +
+# For NGINX and rsyncd.
+COPY relay-logs /usr/local/bin/

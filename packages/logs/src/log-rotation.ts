@@ -33,7 +33,7 @@ export function logRotation(
   { containers: programs, local, clock }: RotationPorts,
   directory: string = paths.accessLogs,
 ) {
-  /** NGINX may still write to a rotated file, even if this agent has just started. */
+  /** An NGINX from before 1.3.0 keeps its file open. It may be a rotated one, even at this agent's start. */
   let mustReopen = true;
 
   const rotate = async (service: string, { keepMiB }: LogSettings): Promise<void> => {

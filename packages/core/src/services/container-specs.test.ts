@@ -181,8 +181,11 @@ describe('the serving containers', () => {
   );
 
   test.each([
-    [nginx, 'nginx -c /serving/nginx.conf -g daemon off;'],
-    [rsyncd, 'accept-rsync 873 /serving/rsyncd.conf 400'],
+    [
+      nginx,
+      'relay-logs /run/access.log /logs/nginx.log nginx -c /serving/nginx.conf -g daemon off;',
+    ],
+    [rsyncd, 'relay-logs /run/access.log /logs/rsyncd.log accept-rsync 873 /serving/rsyncd.conf 400'],
   ])('$name stays in the foreground', ({ argv }, line) => {
     expect(argv.join(' ')).toBe(line);
   });

@@ -247,11 +247,15 @@ const served = [
   writable(paths.accessLogs, '/logs'),
 ];
 
+/** docker/base/relay-logs keeps a stalled disk or dockerd from delaying requests. */
+const relayLogs = (service: ServingName) =>
+  ['relay-logs', '/run/access.log', `/logs/${service}.log`] as const;
+
 export const nginxSpec: MakeSpec = (release, settings) => ({
   ...common,
   name: 'nginx',
   image: release.images.nginx,
-  argv: ['nginx', '-c', '/serving/nginx.conf', '-g', 'daemon off;'],
+  argv: [...relayLogs('nginx'), 'nginx', '-c', '/serving/nginx.conf', '-g', 'daemon off;'],
   user: null,
   // CHOWN: the master process gives its temporary directories on the tmpfs to the workers' user.
   capabilities: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'CHOWN'],
@@ -282,7 +286,13 @@ export const rsyncdSpec: MakeSpec = (release, settings) => {
     ...common,
     name: 'rsyncd',
     image: release.images.rsyncd,
-    argv: ['accept-rsync', port, '/serving/rsyncd.conf', String(connections)],
+    argv: [
+      ...relayLogs('rsyncd'),
+      'accept-rsync',
+      port,
+      '/serving/rsyncd.conf',
+      String(connections),
+    ],
     user: null,
     capabilities: ['NET_BIND_SERVICE', 'SETUID', 'SETGID', 'SYS_CHROOT'],
     // An empty directory covers NGINX's keys.

@@ -115,6 +115,7 @@ export class LocalNginx {
       .replace('load_module modules', `load_module ${unpacked}/lib/nginx/modules`)
       .replace('include /etc/nginx/mime.types;', '')
       .replace('user www-data;', isRoot ? 'user root;' : '')
+      .replaceAll('/run/access.log', '/logs/nginx.log')
       .replaceAll(/(?<=[ "])\/(serving|publish|logs|run|tmp)(?=[/;])/g, `${this.#dir}/$1`)
       .replace(`${this.#dir}/run/nginx.pid`, `${this.#dir}/nginx.pid`);
   }
