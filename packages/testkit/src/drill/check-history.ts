@@ -1,3 +1,4 @@
+import { contentIsFresh, noRequestHangs } from './check-freshness.ts';
 import { changesGoOn, healthyNodesStay } from './check-progress.ts';
 import type { Entry, Violation } from './history.ts';
 
@@ -14,6 +15,8 @@ export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
     statusIsTrue,
     changesGoOn,
     healthyNodesStay,
+    contentIsFresh,
+    noRequestHangs,
   ].flatMap((rule: Rule) => [...rule(entries)]);
 
 /** A change without an answer may have happened or not. The next listing decides. */

@@ -19,7 +19,8 @@ import { watchShutOuts } from './watch-shut-outs.ts';
 import { Writer } from './writer.ts';
 
 const mirrorsRoundTripMs = 150;
-const lastingMs = 3 * minuteMs;
+/** Long enough for content to become older than rule 8 allows. */
+const lastingMs = 4.25 * minuteMs;
 /** They tell how long a change takes without the fault. */
 const changesBefore = 6;
 /** A call that hangs is repeated at another node after this time. */
@@ -111,7 +112,7 @@ export class Drill {
     const writes = !lasting && !faults.some(({ isAlone }) => isAlone);
     const stops = [
       ...(writes ? [this.#writer.start()] : []),
-      this.#validators.start(),
+      this.#validators.start(seeded(`validators ${this.history.entries.length}`)),
       watchShutOuts(this.#cluster, { hosts: this.#hosts, id: this.#id }, this.history),
     ];
     const cures: string[] = [];

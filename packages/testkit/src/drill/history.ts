@@ -22,6 +22,16 @@ export type Happening = Readonly<
   | { kind: 'down' | 'up'; host: LabHost }
   | { kind: 'failed'; host: LabHost; beganMs: number; error: string }
   | { kind: 'served'; host: LabHost; session: string; serial: number; hash: string }
+  /** A sample of what a host serves, also during its fault. */
+  | {
+      kind: 'answered';
+      host: LabHost;
+      transport: 'RRDP' | 'rsync';
+      session: string;
+      serial: number;
+    }
+  /** A request was neither answered nor refused for ten seconds. */
+  | { kind: 'hung'; host: LabHost; beganMs: number }
   | { kind: 'manifest'; host: LabHost; session: string; uri: string; number: number }
   /** How often two Krills could act, and how many writes came after those of a later Krill. */
   | { kind: 'krills'; two: number; late: number; calls?: readonly string[] }

@@ -82,7 +82,7 @@ const lasting = (name: string, at: readonly Role[], strike: Strike): Fault => ({
   takesMinutes: 15,
 });
 
-/** NGINX and rsyncd write their logs to it. */
+/** The node may step aside. Rule 8 judges its requests, in place of rule 3. */
 const onDisk = (name: string, at: Role, strike: Strike): Fault => ({
   ...lasting(name, [at], strike),
   endsServing: true,

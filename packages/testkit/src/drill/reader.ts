@@ -1,16 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf, sessionAndSerial } from '@krillmanager/core';
+import { messageOf, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 import { childAt, readElement, signedContent } from '../../../krillsync/src/objects/der.ts';
 import type { LabHost } from '../lab.ts';
 import { listModules } from '../proof/client.ts';
 import type { Cluster } from '../proof/cluster.ts';
+import { runProgram } from '../run-program.ts';
 import type { History } from './history.ts';
 
 const everyMs = 300;
 /** A starved server may be slow. Validators wait longer than this. */
 const withinMs = 20_000;
+const hangsAfterMs = 10_000;
+const sampleEveryMs = 10_000;
 
 /** Asks one host over RRDP and rsync all the time, and records what it serves. */
 export class Reader {
@@ -22,6 +25,9 @@ export class Reader {
   readonly #history: History;
   readonly #running: Promise<void>;
   readonly #manifests = new Map<string, number>();
+  /** The last version with each set of ROAs. A listing over rsync has no serial. */
+  readonly #versionByRoas = new Map<string, RepositoryVersion>();
+  #sampledAtMs = 0;
   #served = '';
   #snapshot = '';
   #isStopped = false;
@@ -63,27 +69,43 @@ export class Reader {
       const [beganMs, wasExcused] = [Date.now(), this.#excuses > 0];
       this.requests += this.#isUp ? 2 : 0;
       try {
-        await Promise.all([this.#followRrdp(), listModules(this.#ip, withinMs)]);
+        const [version] = await Promise.all([this.#followRrdp(), listModules(this.#ip, withinMs)]);
+        await this.#sample(version);
         if (this.#isUp || wasExcused || this.#excuses > 0) continue;
         this.#isUp = true;
         this.#history.record({ kind: 'up', host });
       } catch (error) {
         if (!wasExcused)
           this.#history.record({ kind: 'failed', host, beganMs, error: messageOf(error) });
+      } finally {
+        if (Date.now() - beganMs > hangsAfterMs)
+          this.#history.record({ kind: 'hung', host, beganMs });
       }
     }
   }
 
-  async #followRrdp(): Promise<void> {
+  async #sample(rrdp: RepositoryVersion): Promise<void> {
+    if (Date.now() - this.#sampledAtMs < sampleEveryMs) return;
+    this.#sampledAtMs = Date.now();
+    const answered = { kind: 'answered', host: this.#host } as const;
+    this.#history.record({ ...answered, transport: 'RRDP', ...rrdp });
+    const argv = ['--recursive', '--list-only', `rsync://${this.#ip}/repo/`];
+    const { code, stdout } = await runProgram('rsync', argv, { deadlineMs: withinMs });
+    const rsync = code === 0 && this.#versionByRoas.get(roaNames(stdout));
+    if (rsync) this.#history.record({ ...answered, transport: 'rsync', ...rsync });
+  }
+
+  async #followRrdp(): Promise<RepositoryVersion> {
     const host = this.#host;
     const notification = await this.#fetch('/rrdp/notification.xml');
     const { session, serial } = sessionAndSerial(notification);
     const [, uri = '', hash = ''] =
       /<snapshot uri="([^"]+)" hash="([^"]+)"/.exec(notification) ?? [];
-    if (hash === this.#served) return;
+    if (hash === this.#served) return { session, serial };
     const snapshot = await this.#fetch(new URL(uri).pathname);
     this.#served = hash;
     this.#snapshot = snapshot;
+    this.#versionByRoas.set(roaNames(snapshot), { session, serial });
     this.#history.record({ kind: 'served', host, session, serial, hash });
     for (const [, uri = '', text = ''] of snapshot.matchAll(/uri="([^"]+\.mft)">([^<]+)</g)) {
       const number = manifestNumber(Buffer.from(text, 'base64'));
@@ -91,6 +113,7 @@ export class Reader {
       this.#manifests.set(uri, number);
       this.#history.record({ kind: 'manifest', host, session, uri, number });
     }
+    return { session, serial };
   }
 
   async #fetch(path: string): Promise<string> {
@@ -105,6 +128,8 @@ export class Reader {
     return body.toString();
   }
 }
+
+const roaNames = (text: string): string => String(text.match(/\/\w+\.roa\b/g)?.toSorted());
 
 /** Krill's manifests have no version, so the number is their first field (RFC 9286, 4.2). */
 function manifestNumber(object: Buffer): number {

@@ -5,6 +5,7 @@ import type { Validation } from '../proof/relying-party.ts';
 import { RelyingParty, runningFort } from '../proof/relying-party.ts';
 import { eventually } from '../proof/until.ts';
 import type { History } from './history.ts';
+import type { Random } from './random.ts';
 
 /** Krill repeats a task that has failed after five minutes. */
 const agreeWithinMs = 7 * 60_000;
@@ -33,13 +34,13 @@ export class Validators {
     this.#fort = runningFort(at(hosts.at(-1) ?? 'h1'), 0);
   }
 
-  /** Lets those with a cache read in the middle of faults. @returns a function that ends this */
-  start(): () => Promise<void> {
+  /** Lets those with a cache read from random hosts in the middle of faults. @returns a function that ends this */
+  start(random: Random): () => Promise<void> {
     const over = new AbortController();
     const { signal } = over;
     const running = [...this.#kept.values()].map(async (party) => {
       while (!signal.aborted) {
-        await this.#run(party, signal);
+        await this.#run(party, signal, this.#cluster.ip(random.pick([...this.#kept.keys()])));
         await sleep(8000, undefined, { signal }).catch(() => undefined);
       }
     });
@@ -85,8 +86,9 @@ export class Validators {
   }
 
   /** Two runs must not share a cache. */
-  #run(party: RelyingParty, stop?: AbortSignal): Promise<Validation> {
-    const run = this.#runs.get(party) ?? party.run(stop).finally(() => this.#runs.delete(party));
+  #run(party: RelyingParty, stop?: AbortSignal, ip?: string): Promise<Validation> {
+    const run =
+      this.#runs.get(party) ?? party.run(stop, ip).finally(() => this.#runs.delete(party));
     this.#runs.set(party, run);
     return run;
   }

@@ -9,7 +9,7 @@ export type RelyingPartyName = 'rpki-client' | 'fort' | 'routinator';
 export type Transport = 'rrdp' | 'rsync';
 
 export interface Repository {
-  /** The address to which the public names resolve. */
+  /** The address to which the public names resolve, or several with spaces between them. */
   readonly ip: string;
   /** None if they resolve already. Then the validator needs no root. */
   readonly names: readonly string[];
@@ -66,10 +66,11 @@ export class RelyingParty {
     furnish(this.#scratch, repository);
   }
 
-  /** @param stop ends the validator early */
-  async run(stop?: AbortSignal): Promise<Validation> {
+  /** @param stop ends the validator early @param ip where the names lead in this run */
+  async run(stop?: AbortSignal, ip = this.#repository.ip): Promise<Validation> {
     const { name, transport } = this;
     const { authority, names, hasRsync } = this.#repository;
+    writeHosts(this.#scratch, ip, names);
     rmSync(join(this.#scratch, 'out/csv'), { force: true });
     const script = command(name, transport, this.#scratch, hasRsync);
     const began = performance.now();
@@ -115,13 +116,18 @@ export function runningFort(repository: Repository, port: number) {
   };
 }
 
+function writeHosts(scratch: string, ips: string, names: readonly string[]): void {
+  const lines = ips.split(' ').map((ip) => `${ip} ${names.join(' ')}\n`);
+  writeFileSync(join(scratch, 'hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
+}
+
 function furnish(scratch: string, { ip, names, authority, tal }: Repository): void {
   for (const name of ['cache', 'out', 'tals', 'cas']) {
     mkdirSync(join(scratch, name));
     chmodSync(join(scratch, name), 0o777);
   }
   chmodSync(scratch, 0o755);
-  writeFileSync(join(scratch, 'hosts'), `127.0.0.1 localhost\n${ip} ${names.join(' ')}\n`);
+  writeHosts(scratch, ip, names);
   writeFileSync(join(scratch, 'tals/test.tal'), readFileSync(tal));
   writeFileSync(join(scratch, 'ca.pem'), readFileSync(authority));
   // `openssl rehash` skips a file with several certificates, and a mirror has its own authority.
