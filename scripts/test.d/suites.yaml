@@ -467,6 +467,14 @@ sequence:
     - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
     - packages/cli/src/commands/leave
+step-aside:
+  needs: [hosts, routinator]
+  minutes: 9
+  proves: A node with a frozen disk answers while it is current. One that stays behind or hangs refuses clients, and each validator takes the next address. The rule expires
+  paths:
+    - packages/agent/src/status/{step-aside,watch-freshness}
+    - packages/host/src/firewall/step-aside-rules
+    - docker/base/relay-logs
 to-debian13:
   needs: [hosts, routinator]
   minutes: 7

@@ -47,6 +47,7 @@ import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
 import { greetRsyncd } from './status/served-content.ts';
 import { servingWatch } from './status/serving-watch.ts';
+import { watchFreshness } from './status/watch-freshness.ts';
 import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import type { Shared } from './tasks/shared.ts';
@@ -92,14 +93,27 @@ export async function runAgent(
   });
   const link: ClusterLink = clusterLink(
     ports,
-    { ...clusterRoutes(machine, release, decisiveRoutes(routes)), ...reverts.routes },
+    {
+      ...clusterRoutes(machine, release, {
+        ...decisiveRoutes(routes),
+        '/serving': async () => ({ status: 200, body: await freshness.report() }),
+      }),
+      ...reverts.routes,
+    },
     log,
     () => wakeUp.request(),
   );
   const probes = openProbes(machine, reverts.check);
   const serving = servingWatch(machine, keptContext());
+  const freshness = watchFreshness({
+    ...machine,
+    serving,
+    view: () => known.tick?.view ?? null,
+    diskStrain: () => link.health()?.servingDiskStrain() ?? 0,
+    warn: (line) => log.warn(line),
+  });
   const status = (): Promise<NodeStatus | null> =>
-    agentStatus(known, { machine, release: release.release, tasks, link, serving });
+    agentStatus(known, { machine, release: release.release, tasks, link, serving, freshness });
   const tasks = await startTasks({
     ...machine,
     ...probes,
@@ -140,7 +154,11 @@ export async function runAgent(
     status,
     view: () => known.tick?.view ?? null,
     isForeign: () => shared.peers.isForeign,
-    faults: () => shared.faults,
+    // On a stalled disk, the last status may be old.
+    faults: () => [
+      ...freshness.faults(),
+      ...shared.faults.filter(({ code }) => code !== 'node-aside'),
+    ],
     doing: () => known.doing,
     clock: machine.clock,
   });
@@ -188,6 +206,7 @@ export async function runAgent(
       void tasks.look(done.view);
     },
   });
+  freshness.close();
   endFeeding();
   endKeeping();
   endWatching();

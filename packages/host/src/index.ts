@@ -38,6 +38,7 @@ export {
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
 export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
+export * from './firewall/step-aside-rules.ts';
 export {
   type FormerCluster,
   type LocalStore,

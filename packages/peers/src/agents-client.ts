@@ -21,6 +21,7 @@ import {
   paths,
   peerReportSchema,
   type RecordSchema,
+  servingReportSchema,
   statusSchema,
 } from '@krillmanager/core';
 import { askHttp, errorCode, hostFiles, ownAddresses } from '@krillmanager/host';
@@ -43,6 +44,9 @@ export interface AgentEndpoints {
 
 /** A node whose disk stalls still has to ask its peers. */
 const diskTimeoutMs = 250;
+
+/** The rule of a node that steps aside has to be renewed before it expires. */
+const servingTimeoutMs = 4000;
 
 const realEndpoints = (): AgentEndpoints => ({
   socketPath: paths.agentSocket,
@@ -96,6 +100,7 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     ...plainAgents(plainPort),
     facts: (ip, withinMs) => ask(factsSchema, ip, '/facts', withinMs),
     status: (ip, withinMs) => ask(statusSchema, ip, '/status', withinMs),
+    serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??
       askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectsWithinMs),

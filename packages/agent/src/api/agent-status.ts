@@ -14,6 +14,7 @@ import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';
 import { statusNow } from '../status/status-now.ts';
+import type { StepAside } from '../status/step-aside.ts';
 import type { Tasks } from '../tasks/all-tasks.ts';
 
 /** What the agent knows between two looks. */
@@ -43,7 +44,7 @@ export async function spareNow(
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
   { tick, blind, doing, portFaults }: Known,
-  { machine, release, tasks, link, serving }: Reporters,
+  { machine, release, tasks, link, serving, freshness }: Reporters,
 ): Promise<NodeStatus | null> {
   if (tick === null) return null;
   const found = tasks.sources();
@@ -61,6 +62,7 @@ export async function agentStatus(
     faults: [
       ...(health?.faults() ?? []),
       ...(blind === null ? [] : [blind]),
+      ...freshness.faults(),
       ...portFaults(),
       ...found.faults,
     ],
@@ -76,4 +78,5 @@ interface Reporters {
   readonly tasks: Tasks;
   readonly link: ClusterLink;
   readonly serving: ServingWatch;
+  readonly freshness: Pick<StepAside, 'faults'>;
 }

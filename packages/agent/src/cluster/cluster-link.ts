@@ -214,7 +214,8 @@ export function clusterLink(
     withKrillPortTaken,
     swarmDrained: () => swarmDrained,
     /** Null while the node has no heartbeats. */
-    health: (): Pick<HealthWatch, 'metrics' | 'faults' | 'shutOut'> | null => health,
+    health: (): Pick<HealthWatch, 'metrics' | 'faults' | 'shutOut' | 'servingDiskStrain'> | null =>
+      health,
     roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
     /** Heartbeats tell this at once, even while `follow` waits for the volume. */
     announce: (view: View): void => {

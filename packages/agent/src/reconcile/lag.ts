@@ -32,7 +32,7 @@ export function lagTracker() {
   };
 }
 
-const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
+export const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
   own.session !== other.session || own.serial < other.serial;
 
 /** Sessions have no order, so another one counts only if most nodes serve it; null if none. */

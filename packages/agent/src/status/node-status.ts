@@ -132,13 +132,14 @@ const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.
 
 type ReadySources = Serving & Pick<StatusSources, 'foreign' | 'faults'>;
 
-const isReached = ({ content }: Serving): boolean =>
+export const isReached = ({ content }: Serving): boolean =>
   content.httpProblem === null && content.rsyncProblem === null;
 
 /** Old content is better than none, as long as some of it is valid. */
 export const isReady = (sources: ReadySources): boolean =>
   isReached(sources) &&
   sources.foreign !== true &&
+  !sources.faults?.some(({ code }) => code === 'node-aside') &&
   (!sources.ageing?.expired || isWayToKrill(sources));
 
 /** If content has expired everywhere, publishers still need a node through which they can renew it. */

@@ -18,7 +18,7 @@ const nothingServed: ServedContent = {
 };
 
 /** A stalled disk may block all of the agent's threads for files, while NGINX and rsyncd serve. */
-const filesWithinMs = 250;
+export const filesWithinMs = 250;
 
 export const hasServices = ({ memory }: View): boolean =>
   (memory.serving?.spec.containers.length ?? 0) > 0 && memory.settings !== null;

@@ -411,6 +411,11 @@ const table = {
     manual: 'troubleshooting.md#krillsync-does-not-take-what-krill-writes',
     explains: ['node-behind', ...ofAudit],
   },
+  'node-aside': {
+    means: 'A node cannot be current, and refuses new clients',
+    manual: 'serving.md#a-node-steps-aside',
+    explains: ['node-behind'],
+  },
   'node-behind': {
     means: 'A node serves an older serial than the others',
     manual: 'troubleshooting.md#a-node-stays-behind-the-others',

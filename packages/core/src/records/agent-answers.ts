@@ -70,3 +70,15 @@ export const membershipSchema = recordOf<Membership>(() => ({
   nodes: texts,
   nodesReadAgoMs: number.optional(),
 }));
+
+/** What a node's own NGINX and rsyncd have just answered to its agent. */
+export interface ServingReport {
+  /** It can take the clients of a node that steps aside. */
+  readonly isSubstitute: boolean;
+  readonly version: RepositoryVersion | null;
+}
+
+export const servingReportSchema = recordOf<ServingReport>(() => ({
+  isSubstitute: flag,
+  version: object(version).nullable(),
+}));

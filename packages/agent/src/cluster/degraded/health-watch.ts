@@ -153,6 +153,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     },
     answer: exchange.answer,
     metrics: () => healthMetrics(own(), exchange.measured(), decision?.shutOut ?? null),
+    servingDiskStrain: () => node.disks()[0]?.strain ?? 0,
     unfit: (): readonly Ip[] => decision?.unfit ?? [],
     nodeShutOutAt: () => nodeShutOutAtMs,
     shutOut: () => decision?.shutOut ?? null,

@@ -1,0 +1,137 @@
+/**
+ * A node that cannot be current steps aside: it refuses new clients, so that they ask another node.
+ *
+ * A node has an *obstacle* if its disk stalls, or if its krillsync fails or is silent. Load and holds
+ * are none. It is *troubled* if it has fallen behind with an obstacle, or if its requests fail on a
+ * stalled disk. A *substitute* is a peer that is ready, undrained and not troubled.
+ *
+ * Invariant: a node refuses only while a substitute answers, and it is troubled before it asks for one.
+ * So two nodes never rely on each other. Nothing here waits for a disk, Docker or the agent's loop.
+ */
+import {
+  answersOf,
+  type ClusterSettings,
+  type Fault,
+  fault,
+  type Ip,
+  messageOf,
+  minuteMs,
+  type RepositoryVersion,
+  type ServingReport,
+  servedPorts,
+  staysCurrent,
+} from '@krillmanager/core';
+import { admitClientsRules, refuseClientsRules } from '@krillmanager/host';
+import { isBehind, type Lag, lagTracker } from '../reconcile/lag.ts';
+
+export const stepAsideEveryMs = 3000;
+const maxLagMs = 2 * minuteMs;
+
+export interface StepAsidePorts {
+  /** Null unless this node is in a cluster. */
+  readonly node: () => { readonly self: Ip; readonly settings: ClusterSettings } | null;
+  readonly isDiskStalled: () => boolean;
+  /** Why krillsync cannot take an update; null if it can. */
+  readonly syncProblem: () => Promise<string | null>;
+  /** By real requests to this node's NGINX and rsyncd. */
+  readonly askSelf: () => Promise<ServingReport & { readonly answers: boolean }>;
+  /** Null unless the answer is authenticated. */
+  readonly askPeer: (ip: Ip) => Promise<ServingReport | null>;
+  readonly applyRules: (rules: string) => Promise<void>;
+  readonly monotonicMs: () => number;
+  readonly warn: (line: string) => void;
+}
+
+export type StepAside = ReturnType<typeof stepAside>;
+
+export function stepAside(ports: StepAsidePorts) {
+  const { askSelf, monotonicMs, warn } = ports;
+  const trackLag = lagTracker();
+  /** Kept while a peer is silent, so that a lossy link does not restart the two minutes. */
+  const peerVersions = new Map<Ip, RepositoryVersion>();
+  let lag: Lag | null = null;
+  let hangs = false;
+  /** Why this node refuses clients; null if it does not. */
+  let reason: string | null = null;
+  let firewallError: string | null = null;
+
+  const findSubstitutes = async (peers: readonly Ip[]): Promise<readonly ServingReport[]> => {
+    const substitutes = [...(await answersOf(peers, ports.askPeer))].filter(
+      ([, { isSubstitute }]) => isSubstitute,
+    );
+    for (const [ip, { version }] of substitutes)
+      if (version !== null) peerVersions.set(ip, version);
+    return substitutes.map(([, report]) => report);
+  };
+
+  const findReason = async (peers: readonly Ip[]): Promise<string | null> => {
+    const isStalled = ports.isDiskStalled();
+    const obstacle = isStalled ? 'its disk stalls' : await ports.syncProblem();
+    hangs &&= isStalled;
+    if (lag === null) peerVersions.clear();
+    if (obstacle === null && lag === null) return null;
+    const own = await askSelf();
+    // It stays set, because some of NGINX's workers may still answer.
+    hangs ||= isStalled && !own.answers;
+    const substitutes = await findSubstitutes(peers);
+    const versions = peers.flatMap((ip) => peerVersions.get(ip) ?? []);
+    lag = trackLag(own.version, versions, { count: versions.length, nowMs: monotonicMs() });
+    if (hangs) return substitutes.length > 0 ? 'its requests hang on a stalled disk' : null;
+    const hasBetter = substitutes.some(
+      ({ version }) => version && lag && isBehind(lag.own, version),
+    );
+    if (lag === null || lag.forMs < maxLagMs || !hasBetter) return null;
+    // Once the obstacle is gone, it still has to catch up.
+    return obstacle === null ? reason : `it stays behind the others, and ${obstacle}`;
+  };
+
+  const enforce = async (next: string | null, rules: string): Promise<void> => {
+    if (next === null && reason === null) return;
+    if (next === null) warn('this node admits clients again');
+    else if (reason === null) warn(`this node refuses new clients: ${next}`);
+    reason = next;
+    firewallError = await ports
+      .applyRules(next === null ? admitClientsRules : rules)
+      .then(() => null, messageOf);
+  };
+
+  return {
+    /** Decides anew, and renews the firewall's rule. */
+    check: async (): Promise<void> => {
+      const { self, settings } = ports.node() ?? {};
+      if (settings === undefined || !mayStepAside(settings)) {
+        lag = trackLag(null, [], { count: 0, nowMs: monotonicMs() });
+        hangs = false;
+        return enforce(null, admitClientsRules);
+      }
+      const next = await findReason(settings.nodes.filter((ip) => ip !== self));
+      await enforce(next, refuseClientsRules(settings.nodes, servedPorts(settings)));
+    },
+    /** The answer to a peer that looks for a substitute. */
+    report: async (): Promise<ServingReport> => {
+      const { isSubstitute, version } = await askSelf();
+      return { isSubstitute: isSubstitute && !hangs && lag === null, version };
+    },
+    faults: (): readonly Fault[] => (reason === null ? [] : asideFaults(reason, firewallError)),
+  };
+}
+
+const mayStepAside = (settings: ClusterSettings): boolean =>
+  staysCurrent(settings) &&
+  settings.nodes.length > 1 &&
+  !settings.stopped &&
+  settings.krill.mode !== 'third-party';
+
+function asideFaults(reason: string, firewallError: string | null): readonly Fault[] {
+  const aside = fault(
+    'node-aside',
+    `this node refuses new clients: ${reason}`,
+    'repair that: it admits them again when it is current',
+  );
+  if (firewallError === null) return [aside];
+  const todo = 'see whether "nft list ruleset" works here, or take this server out of the DNS';
+  return [
+    aside,
+    fault('firewall-fails', `the firewall here does not refuse clients: ${firewallError}`, todo),
+  ];
+}
