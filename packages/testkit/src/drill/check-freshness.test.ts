@@ -22,6 +22,11 @@ test.each<[string, Entry[], number]>([
   ['in a former session', [stall, served(10, 1, 't'), answered(191, 1)], 1],
   ['holding, as all do', [stall, answered(900, 1)], 0],
   ['current, beside a node that is behind', [served(1, 3), served(2, 2), answered(900, 3)], 0],
+  [
+    'current, beside a node in a former session',
+    [served(1, 1, 't'), served(2, 2), { ...answered(900, 1), session: 't' } as Entry],
+    0,
+  ],
   ['catching up after a cut', [cut, served(10, 2), joined, answered(220, 1)], 0],
   ['still behind after a cut', [cut, served(10, 2), joined, answered(221, 1)], 1],
   ['hanging at the beginning of a stall', [stall, hung(20)], 0],

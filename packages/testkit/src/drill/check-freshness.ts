@@ -9,12 +9,17 @@ const nameOf = ({ session, serial }: RepositoryVersion): string => `${session} $
 /** When any host first served a successor of each version. A held update replaces nothing. */
 function replacementTimes(entries: readonly Entry[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
+  const sessions = new Set<string>();
   let newest: RepositoryVersion | null = null;
   for (const entry of entries) {
     if (entry.kind !== 'served' || times.has(nameOf(entry))) continue;
     if (newest !== null && nameOf(newest) === nameOf(entry)) continue;
     // The readers of the other hosts may have skipped it.
-    const isOlder = newest?.session === entry.session && entry.serial < newest.serial;
+    const isOlder =
+      newest?.session === entry.session
+        ? entry.serial < newest.serial
+        : sessions.has(entry.session);
+    sessions.add(entry.session);
     const replaced = isOlder ? entry : newest;
     if (replaced !== null) times.set(nameOf(replaced), entry.atMs);
     if (!isOlder) newest = entry;
@@ -46,6 +51,7 @@ export function* noRequestHangs(entries: readonly Entry[]): Iterable<Violation> 
   let lasting: { readonly fault: string; readonly atMs: number } | null = null;
   for (const entry of entries) {
     if (entry.kind === 'struck') lasting = entry.leader === undefined ? null : entry;
+    if (entry.kind === 'mended') lasting = null;
     if (entry.kind !== 'hung' || lasting === null || entry.beganMs <= lasting.atMs + mayHangMs)
       continue;
     const seconds = Math.round((entry.beganMs - lasting.atMs) / 1000);

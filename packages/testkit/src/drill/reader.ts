@@ -69,7 +69,10 @@ export class Reader {
       const [beganMs, wasExcused] = [Date.now(), this.#excuses > 0];
       this.requests += this.#isUp ? 2 : 0;
       try {
-        const [version] = await Promise.all([this.#followRrdp(), listModules(this.#ip, withinMs)]);
+        const [version] = await Promise.all([
+          this.#followRrdp(),
+          this.#timed(listModules(this.#ip, withinMs)),
+        ]);
         await this.#sample(version);
         if (this.#isUp || wasExcused || this.#excuses > 0) continue;
         this.#isUp = true;
@@ -77,11 +80,14 @@ export class Reader {
       } catch (error) {
         if (!wasExcused)
           this.#history.record({ kind: 'failed', host, beganMs, error: messageOf(error) });
-      } finally {
-        if (Date.now() - beganMs > hangsAfterMs)
-          this.#history.record({ kind: 'hung', host, beganMs });
       }
     }
+  }
+
+  #timed<Answer>(request: Promise<Answer>): Promise<Answer> {
+    const hung = { kind: 'hung', host: this.#host, beganMs: Date.now() } as const;
+    const timer = setTimeout(() => this.#history.record(hung), hangsAfterMs);
+    return request.finally(() => clearTimeout(timer));
   }
 
   async #sample(rrdp: RepositoryVersion): Promise<void> {
@@ -89,20 +95,21 @@ export class Reader {
     this.#sampledAtMs = Date.now();
     const answered = { kind: 'answered', host: this.#host } as const;
     this.#history.record({ ...answered, transport: 'RRDP', ...rrdp });
+    const options = { env: { PATH: process.env['PATH'] }, deadlineMs: withinMs };
     const argv = ['--recursive', '--list-only', `rsync://${this.#ip}/repo/`];
-    const { code, stdout } = await runProgram('rsync', argv, { deadlineMs: withinMs });
+    const { code, stdout } = await this.#timed(runProgram('rsync', argv, options));
     const rsync = code === 0 && this.#versionByRoas.get(roaNames(stdout));
     if (rsync) this.#history.record({ ...answered, transport: 'rsync', ...rsync });
   }
 
   async #followRrdp(): Promise<RepositoryVersion> {
     const host = this.#host;
-    const notification = await this.#fetch('/rrdp/notification.xml');
+    const notification = await this.#timed(this.#fetch('/rrdp/notification.xml'));
     const { session, serial } = sessionAndSerial(notification);
     const [, uri = '', hash = ''] =
       /<snapshot uri="([^"]+)" hash="([^"]+)"/.exec(notification) ?? [];
     if (hash === this.#served) return { session, serial };
-    const snapshot = await this.#fetch(new URL(uri).pathname);
+    const snapshot = await this.#timed(this.#fetch(new URL(uri).pathname));
     this.#served = hash;
     this.#snapshot = snapshot;
     this.#versionByRoas.set(roaNames(snapshot), { session, serial });
