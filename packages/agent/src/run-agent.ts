@@ -177,7 +177,9 @@ export async function runAgent(
   await listenOnSocket(ownServer, paths.agentSocket);
   await notifySystemd('READY=1');
   const watch = loopWatch(monotonicMs);
-  const endFeeding = feedWatchdog(watch, log);
+  // No new agent could start on a stalled disk, and this one has to keep clients away.
+  const hangs = (): boolean => watch.hangs() && !freshness.isDiskStalled();
+  const endFeeding = feedWatchdog({ hangs }, log);
   const endKeeping = keepMemorySmall();
   const endWatching = watchKrillsEnd(() => {
     endSilentVolume(machine, link, log)
@@ -251,7 +253,10 @@ async function prepareHost(machine: Machine, log: Logger): Promise<void> {
   const { local } = machine;
   await local.directory(paths.supervisor, { mode: 0o755, uid: krillUid, gid: krillUid });
   await local.directory(paths.heartbeats, openDirectory);
-  await local.directory(paths.messages, { mode: 0o700, uid: krillUid, gid: krillUid });
+  // The agent also has to run on a disk that has become read-only.
+  await local
+    .directory(paths.messages, { mode: 0o700, uid: krillUid, gid: krillUid })
+    .catch((error: unknown) => log.warn(String(error)));
   const migrates = await migrateConnections().catch((error: unknown) => String(error));
   if (migrates !== true) log.warn({ migrates }, 'a replaced NGINX or rsyncd may reset connections');
 }

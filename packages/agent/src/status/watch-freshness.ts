@@ -31,6 +31,7 @@ export function watchFreshness({
 }: FreshnessPorts) {
   const readHealth = lastIfLate(served.health, filesWithinMs);
   const readRsyncVersion = lastIfLate(served.rsync, filesWithinMs);
+  const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
   const { check, report, faults } = stepAside({
     node: () => {
       const current = view();
@@ -38,7 +39,7 @@ export function watchFreshness({
       const settings = current?.memory.settings;
       return self && settings ? { self, settings } : null;
     },
-    isDiskStalled: () => diskStrain() >= failingStrain / 2,
+    isDiskStalled,
     syncProblem: async () => {
       const { at, error } = await readHealth();
       if (typeof error === 'string') return `krillsync fails: ${error}`;
@@ -79,5 +80,5 @@ export function watchFreshness({
         isChecking = false;
       });
   }, stepAsideEveryMs);
-  return { report, faults, close: () => clearInterval(timer) };
+  return { report, faults, isDiskStalled, close: () => clearInterval(timer) };
 }

@@ -12,7 +12,9 @@ export const admitClientsRules = `table ${table}\ndelete table ${table}\n`;
  * connections go on. The kernel forgets the ports unless the agent renews them.
  */
 export function refuseClientsRules(nodes: readonly Ip[], served: ServedPorts): string {
-  const ports = [...new Set(Object.values(served))].map(
+  // That one has no content, but ACME's challenges, for which no other address is tried.
+  const { http: _http, ...refused } = served;
+  const ports = [...new Set(Object.values(refused))].map(
     (port) => `${port} timeout ${shutOutExpiresSeconds}s`,
   );
   const exemptions = nodes.map(

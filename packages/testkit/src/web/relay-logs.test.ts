@@ -18,7 +18,7 @@ function relay(script: string, cwd = temporaryDirectory()) {
 
 test('all lines but the empty ones are written before it exits with the code of its program', async () => {
   const { ended, errors, read } = relay(
-    'echo >fifo; seq 200000 | tee expected >fifo; echo why >&2; exit 3',
+    'touch log; echo >fifo; seq 200000 | tee expected >fifo; echo why >&2; exit 3',
   );
   expect(await ended).toBe(3);
   expect(read('log') === read('expected')).toBe(true);
@@ -27,7 +27,7 @@ test('all lines but the empty ones are written before it exits with the code of 
 
 test('a rotated log needs no signal', async () => {
   const { ended, read } = relay(
-    'echo a >fifo; until [ -s log ]; do sleep 0.05; done; mv log old; echo b >fifo',
+    'echo a >fifo; until [ -s log ]; do sleep 0.05; done; mv log old; echo b >fifo; sleep 0.1; touch new; mv new log',
   );
   await ended;
   expect([read('old'), read('log')]).toEqual(['a\n', 'b\n']);
