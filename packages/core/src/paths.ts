@@ -49,6 +49,8 @@ export const paths = {
   supervisor: '/run/krillmanager/supervisor',
   /** The agent reports its heartbeats here to Krill's supervisor. */
   heartbeats: '/run/krillmanager/heartbeats',
+  /** Names a server which claims that the cluster went on without this node. Krill must not start then. */
+  krillBlocked: '/run/krillmanager/heartbeats/krill-blocked',
 } as const;
 
 /** Names on the volume, relative to its root. */
@@ -179,8 +181,6 @@ export const agentReports = {
   clock: 'clock.json',
   /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
   krillSeen: 'krill-seen',
-  /** Exists while the cluster may have gone on without this node. Krill must not start then. */
-  krillBlocked: 'krill-blocked',
 } as const;
 
 export const volumeName = 'krillmanager';

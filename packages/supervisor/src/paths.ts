@@ -35,7 +35,7 @@ export function placesBelow(root: string) {
     majority: join(root, 'run/krillmanager/heartbeats/majority.json'),
     clock: join(root, paths.heartbeats, agentReports.clock),
     krillSeen: join(root, paths.heartbeats, agentReports.krillSeen),
-    blocked: join(root, paths.heartbeats, agentReports.krillBlocked),
+    blocked: join(root, paths.krillBlocked),
     /** Exists while the supervisor waits for the locks, a remedy or a busy Krill, which counts as healthy. */
     waiting: join(root, krillWaiting),
     /** Why Krill does not start, for the node's agent. */

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { earlierRelease, lastRelease } from './proof/earlier-releases.ts';
+import { earlierRelease } from './proof/earlier-releases.ts';
 import { blocksOf } from './proof/manual.ts';
 import { inNewDebian, root, runScript } from './run-script.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
@@ -35,7 +35,8 @@ beforeAll(async () => {
   for (const name of [key, 'stranger@example.net'])
     sh(`gpg --batch --passphrase '' --quick-generate-key ${name} ed25519 sign never`);
   // Nothing runs its Krill, so it need not be optimised.
-  sh(`tar -xzf ${await earlierRelease(lastRelease)}
+  // apt needs a lower version than that of this checkout.
+  sh(`tar -xzf ${await earlierRelease('9de533c8')}
     sed -i 's/"trial": true/"trial": false/' krillmanager-*/images.json
     tar -cf - krillmanager-* | gzip -1 >former.tar.gz`);
   const former = (await runScript('scripts/package', `${dir}/former.tar.gz`)).replaceAll('\n', ' ');

@@ -71,7 +71,7 @@ describe('the identity of an agent', () => {
     ['stays while more than a third of its time is left', 59, true],
     ['is renewed when a third of its time is left', 61, false],
     ['is renewed after it has expired', 100, false],
-    ['is renewed if it was issued by a clock that was ahead', -1, false],
+    ['is renewed if it was issued by a clock that was ahead', -2, false],
   ])('%s', async (_what, days, stays) => {
     const first = await keep();
     nowMs += days * dayMs;

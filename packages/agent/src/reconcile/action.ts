@@ -1,6 +1,5 @@
 import type { WantedServing } from '@krillmanager/core';
 import {
-  agentReports,
   type ClusterRecord,
   type ClusterSettings,
   type ContainerSpec,
@@ -53,7 +52,7 @@ export type Action =
   | { readonly do: 'leave'; readonly cluster: string }
   | { readonly do: 'suspend'; readonly former: FormerCluster }
   | { readonly do: 'resume' }
-  | { readonly do: 'blockKrill'; readonly isBlocked: boolean }
+  | { readonly do: 'blockKrill'; readonly by: Ip | null }
   | { readonly do: 'forget' };
 
 /** Whether the node can do nothing by itself now. */
@@ -201,10 +200,14 @@ const handlers: {
     does: (_action, _ports, store) => store.resume(),
   },
   blockKrill: {
-    says: ({ isBlocked }) =>
-      isBlocked ? 'keeping Krill from starting here' : 'letting Krill start here again',
-    does: ({ isBlocked }, { local }) =>
-      isBlocked ? local.write(krillBlockedFile, '', readableToAll) : local.remove(krillBlockedFile),
+    says: ({ by }) =>
+      by === null
+        ? 'letting Krill start here again'
+        : `keeping Krill from starting here, because of ${by}`,
+    does: ({ by }, { local }) =>
+      by === null
+        ? local.remove(paths.krillBlocked)
+        : local.write(paths.krillBlocked, by, readableToAll),
   },
   forget: {
     says: () => 'deleting the data of the cluster that removed it',
@@ -219,8 +222,6 @@ const handlers: {
     },
   },
 };
-
-export const krillBlockedFile = `${paths.heartbeats}/${agentReports.krillBlocked}`;
 
 async function disconnect({ containers, swarm, mount }: NodePorts): Promise<void> {
   for (const { name } of await containers.list()) await containers.remove(name);

@@ -47,7 +47,7 @@ function watchOfB(answers: Answers, { isOutdated = false, connected = [] as Ip[]
         memory,
         addresses: [b],
         seesVolume: false,
-        isKrillBlocked: false,
+        krillBlockedBy: null,
         ...look,
       })
     ).is;
@@ -106,7 +106,7 @@ test.each([
 
 describe('a plain answer with a newer epoch', () => {
   const claim = (): Answers => ({ [a]: { unverified: recovered([a]) }, [c]: lists([a, b, c]) });
-  const blocked = { seesVolume: true, isKrillBlocked: true };
+  const blocked = { seesVolume: true, krillBlockedBy: a };
 
   test('is ignored while that server is connected to the storage pool', async () => {
     expect(await watchOfB(claim(), { connected: [a] }).after(0)).toBe('unchanged');
@@ -119,6 +119,10 @@ describe('a plain answer with a newer epoch', () => {
     delete answers[a];
     expect(await after(9 * minuteMs, blocked)).toBe('doubted');
     expect(await after(minuteMs, blocked)).toBe('unchanged');
+  });
+
+  test('raises a doubt that outlasts a restart of this agent', async () => {
+    expect(await watchOfB({}).after(0, blocked)).toBe('doubted');
   });
 
   test('raises a doubt that ends with an authenticated answer from there', async () => {

@@ -82,8 +82,8 @@ interface Look {
   readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];
   readonly seesVolume: boolean;
-  /** By an earlier doubt, which may be from before the agent's start. */
-  readonly isKrillBlocked: boolean;
+  /** The source of an earlier doubt, which may be from before the agent's start. */
+  readonly krillBlockedBy: string | null;
 }
 
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
@@ -95,10 +95,16 @@ export type MembershipWatch = ReturnType<typeof membershipWatch>;
 export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
   let unreadableSinceMs: number | null = null;
   let asked = { atMs: Number.NEGATIVE_INFINITY, hasLeft: false };
-  let doubtedAtMs = 0;
+  let doubtedAtMs = monotonicMs();
   let standing = unchanged;
 
-  const askPeers = async (peers: readonly Ip[]) => {
+  const askPeers = async (peers: readonly Ip[], seesVolume: boolean) => {
+    // Without glusterd, a readable volume is the better witness.
+    const isInPool = (ip: Ip) =>
+      pool.peers().then(
+        (all) => isMember(all, ip),
+        () => seesVolume,
+      );
     const answers: Answer[] = [];
     const claims: Answer[] = [];
     const askPeer = async (from: Ip): Promise<void> => {
@@ -106,8 +112,7 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       if (answer === null) return;
       if (!isUnverified(answer)) answers.push({ ...answer, from });
       // A server that is still connected to this storage pool has not gone on without it.
-      else if (!isMember(await pool.peers().catch(() => []), from))
-        claims.push({ ...answer.unverified, from });
+      else if (!(await isInPool(from))) claims.push({ ...answer.unverified, from });
     };
     await Promise.all(peers.map(askPeer));
     return { answers, claims };
@@ -116,10 +121,10 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
   const judge = async (
     own: OwnMembership,
     peers: readonly Ip[],
-    hasLeft: boolean,
+    { memory, seesVolume, krillBlockedBy }: Look,
   ): Promise<Standing> => {
-    const { answers, claims } = await askPeers(peers);
-    if (hasLeft) return isListed(own, answers) ? { is: 'listed' } : unchanged;
+    const { answers, claims } = await askPeers(peers, seesVolume);
+    if (memory.former) return isListed(own, answers) ? { is: 'listed' } : unchanged;
     const removal = findRemoval(own, answers);
     if (removal !== undefined) return { is: 'removed', epoch: epochOf(removal) };
     const claim = findRemoval(own, [...answers, ...claims]);
@@ -127,26 +132,22 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       doubtedAtMs = monotonicMs();
       return { is: 'doubted', by: claim.from };
     }
-    const doubter = standing.is === 'doubted' ? standing.by : null;
-    const isOpen =
-      doubter !== null && peers.includes(doubter) && !answers.some(({ from }) => from === doubter);
-    return isOpen && monotonicMs() - doubtedAtMs < doubtLastsMs ? standing : unchanged;
+    const by = peers.find(
+      (ip) => ip === krillBlockedBy && !answers.some(({ from }) => from === ip),
+    );
+    return by && monotonicMs() - doubtedAtMs < doubtLastsMs ? { is: 'doubted', by } : unchanged;
   };
 
   /** Call it at every look at the node. */
-  const look = async ({
-    memory,
-    addresses,
-    seesVolume,
-    isKrillBlocked,
-  }: Look): Promise<Standing> => {
+  const look = async (node: Look): Promise<Standing> => {
+    const { memory, addresses, seesVolume, krillBlockedBy } = node;
     const { cluster, nodes = [] } = memory.former ?? {
       cluster: memory.cluster,
       nodes: memory.settings?.nodes,
     };
     const self = nodes.find((ip) => addresses.includes(ip));
     const hasLeft = memory.former !== undefined;
-    const isCurrent = seesVolume && !isOutdated() && !isKrillBlocked && !hasLeft;
+    const isCurrent = seesVolume && !isOutdated() && krillBlockedBy === null && !hasLeft;
     if (isCurrent || cluster === null || self === undefined) {
       unreadableSinceMs = null;
       standing = unchanged;
@@ -160,7 +161,7 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
     standing = await judge(
       own,
       nodes.filter((ip) => ip !== self),
-      hasLeft,
+      node,
     );
     return standing;
   };

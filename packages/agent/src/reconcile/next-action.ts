@@ -15,9 +15,9 @@ export function nextAction(view: View): Action {
 }
 
 /** It comes before the mount, without which Krill cannot start. */
-function nextBlock({ standing, isKrillBlocked, tried }: View): Action | null {
-  const action = { do: 'blockKrill', isBlocked: standing.is === 'doubted' } as const;
-  return action.isBlocked === isKrillBlocked || hasFailed(action, tried) ? null : action;
+function nextBlock({ standing, krillBlockedBy, tried }: View): Action | null {
+  const action = { do: 'blockKrill', by: standing.is === 'doubted' ? standing.by : null } as const;
+  return action.by === krillBlockedBy || hasFailed(action, tried) ? null : action;
 }
 
 function nextStay(view: View): Action {

@@ -26,7 +26,6 @@ import { readHeldUpdate, readReport } from '@krillmanager/host';
 import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
-import { krillBlockedFile } from './action.ts';
 import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
 import { isUnreadable } from './follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
@@ -65,7 +64,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     memory.cluster === null || inactive
       ? during('reading which masters may add this server', seeTerms(ports, volume))
       : null;
-  const isKrillBlocked = (await ports.local.read(krillBlockedFile)) !== null;
+  const krillBlockedBy = await ports.local.read(paths.krillBlocked);
   // Each of these may take long while the node is busy, so none waits for another.
   const [
     { files, volumeProblem },
@@ -83,7 +82,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     seeFiles(spec, ports.local, reachable),
     during('reading the names of the nodes', ports.names.named()),
     terms,
-    ports.membership.look({ memory, addresses, seesVolume: volume !== null, isKrillBlocked }),
+    ports.membership.look({ memory, addresses, seesVolume: volume !== null, krillBlockedBy }),
     during("reading glusterd's options", ports.glusterd.family()),
     during("reading GlusterFS's certificates", seeTls(ports, memory)),
     // A question to glusterd starts a process, so it is asked only if the answer matters.
@@ -102,7 +101,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     named,
     recruit,
     standing,
-    isKrillBlocked,
+    krillBlockedBy,
     family,
     storageTls,
     pool,

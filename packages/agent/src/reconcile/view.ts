@@ -96,7 +96,7 @@ export interface View extends NodeView {
   readonly named: readonly Ip[];
   /** What the other nodes say of this node's membership. */
   readonly standing: Standing;
-  readonly isKrillBlocked: boolean;
+  readonly krillBlockedBy: string | null;
   /** The address family of the local glusterd. */
   readonly family: IpFamily;
   /** Null if the operator has given GlusterFS certificates of their own. */

@@ -1,4 +1,11 @@
-import { answersOf, type Ip, isUnverified, type PeerQueries, UserError } from '@krillmanager/core';
+import {
+  answersOf,
+  type Ip,
+  isUnverified,
+  type PeerQueries,
+  paths,
+  UserError,
+} from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import {
   copyLeft,
@@ -21,7 +28,10 @@ export async function leaveCommand(context: Context): Promise<number> {
   if (options.force !== true && self !== null) {
     await requireUnwanted({ self, nodes }, machine.peers);
   }
-  const exit = await poolExit(machine, outlived);
+  // Two lost servers keep their old volume up for each other. With --force, the operator confirms the doubt.
+  const isDoubted =
+    options.force === true && (await machine.local.read(paths.krillBlocked)) !== null;
+  const exit = await poolExit(machine, outlived ?? isDoubted);
   const hasCopy = !['absent', 'empty'].includes(await machine.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.

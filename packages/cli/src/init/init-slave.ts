@@ -46,6 +46,11 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
   await machine.release();
   const store = localStore(machine.local);
   const { outlived } = await store.recall();
+  if (outlived && (terms.master !== null || terms.secret !== null)) {
+    throw new UserError('this server still has the files and keys of its former cluster', {
+      hint: 'to add it as a new server, run "krillmanager leave" first',
+    });
+  }
   if (options.dryRun) {
     const steps = outlived ? returnSteps : stepsOf(terms, await isClosedToOthers(machine.local));
     const plan = { version: 1, steps: steps.map(([kind]) => ({ kind })) };

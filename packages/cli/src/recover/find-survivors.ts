@@ -96,7 +96,7 @@ async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> 
   const up = lost.filter((_ip, at) => answers[at]?.includes(true));
   if (up.length === 0) return;
   throw new UserError(`${up.join(', ')} is not lost: the server is up, but its agent is silent`, {
-    hint: 'run "systemctl start krillmanager-agent" there; to go on without that server, switch it off for good first',
+    hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; to go on without that server, switch it off for good first',
   });
 }
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { agentReports, minuteMs, paths } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '../lab.ts';
 import { testIfFull } from '../test-if-full.ts';
 import { addRoas, expectRoas } from './added-roas.ts';
@@ -102,7 +102,7 @@ test('after replace-keys, an old server keeps serving with a fault, and may not 
   await lab.exec('h2', ['krillmanager', '--slave=1', 'init']);
   const codes = async () => (await cluster.status('h2')).faults?.map(({ code }) => code) ?? [];
   await eventually(codes, (found) => found.includes('node-doubted'), 2 * minuteMs);
-  await lab.sh('h2', `test -e ${paths.heartbeats}/${agentReports.krillBlocked}`);
+  await lab.sh('h2', `test -e ${paths.krillBlocked}`);
   await eventually(() => lab.sh('h2', 'curl -fs localhost:9655/ready'), Boolean, 2 * minuteMs);
 });
 

@@ -1,13 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { readmission } from '@krillmanager/agent/logic';
-import {
-  agentReports,
-  type Ip,
-  type NodeStatus,
-  onVolume,
-  paths,
-  rootOnly,
-} from '@krillmanager/core';
+import { type Ip, type NodeStatus, onVolume, paths, rootOnly } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
@@ -19,8 +12,7 @@ const [h1, h2, h3] = nodes as unknown as [Ip, Ip, Ip];
 const statusOf = async (world: FakeWorld, ip: Ip) => (await world.at(ip).status()) as NodeStatus;
 const codesAt = async (world: FakeWorld, ip: Ip) =>
   (await statusOf(world, ip)).faults?.map(({ code }) => code);
-const isKrillBlocked = (world: FakeWorld, ip: Ip) =>
-  world.at(ip).local.exists(`${paths.heartbeats}/${agentReports.krillBlocked}`);
+const isKrillBlocked = (world: FakeWorld, ip: Ip) => world.at(ip).local.exists(paths.krillBlocked);
 
 describe('another account answers in place of a stopped agent', () => {
   async function withImpostor() {
@@ -85,6 +77,9 @@ describe('two servers return after recover', () => {
 
   test('init there does not bring them back', async () => {
     const world = await returned('first');
+    await expect(krillmanager(world, h2, `--slave=1 --master=${h1} init`)).rejects.toThrow(
+      'former cluster',
+    );
     await krillmanager(world, h2, '--slave=1 init');
     await world.settle();
     expect(await codesAt(world, h2)).toEqual(['node-removed']);

@@ -155,7 +155,7 @@ export const newServerKey = async (): Promise<Secret> => new Secret(await newKey
 export type NodeCertificates = ReturnType<typeof nodeCertificates>;
 
 /**
- * Certificates between agents: requested where the key is, signed where the authority is.
+ * Certificates between agents.
  * @param scratch a tmpfs, so that no key is written to a disk
  */
 export function nodeCertificates(scratch = writableTmpfs) {
@@ -178,8 +178,16 @@ export function nodeCertificates(scratch = writableTmpfs) {
     sign: (authority: KeyPair, request: string, ip: Ip, days: number): Promise<string> =>
       within(async (at) => {
         await writeFile(join(at.dir, 'request'), request);
+        // Commands must still reach a node whose clock is hours off, to report that.
+        const early = { ...at, nowMs: at.nowMs - dayMs };
         const subject = ['-subj', `/CN=${ip}`];
-        const { stderr } = await signRequest(at, authority, nodeExtensions(ip), days, subject);
+        const { stderr } = await signRequest(
+          early,
+          authority,
+          nodeExtensions(ip),
+          days + 1,
+          subject,
+        );
         // If the signature is invalid, openssl writes no certificate, but reports no failure.
         const signed = await readFile(join(at.dir, 'certificate'), 'utf8').catch(() => '');
         if (signed !== '') return signed;

@@ -15,7 +15,7 @@ export const settled: View = {
   named: [h1, h2],
   recruit: null,
   standing: { is: 'unchanged' },
-  isKrillBlocked: false,
+  krillBlockedBy: null,
   family: 'ipv4',
   storageTls: null,
   recruitedOver: null,
