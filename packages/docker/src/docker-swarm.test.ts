@@ -1,6 +1,7 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { parseIp, Secret } from '@krillmanager/core';
-import { initRequest, joinRequest } from './docker-swarm.ts';
+import { initRequest, joinRequest, ownMembership } from './docker-swarm.ts';
+import type { Engine } from './engine.ts';
 import { membership } from './led-engine.ts';
 
 describe('membership', () => {
@@ -22,6 +23,39 @@ describe('membership', () => {
       problem: null,
     });
   });
+
+  test.each([
+    [
+      'has no leader',
+      () => Promise.reject(new Error('no leader')),
+      { Error: 'no leader' },
+      { problem: 'no leader' },
+    ],
+    ['is demoted', async () => ({}), { ControlAvailable: false }, { manager: false }],
+    [
+      'has joined anew',
+      async () => ({ ManagerStatus: { Reachability: 'unreachable' } }),
+      { NodeID: 'n2' },
+      { nodeId: 'n2' },
+    ],
+  ])(
+    'of a manager is asked in full only once, until it %s',
+    async (_what, inspectLater, change, expected) => {
+      const Swarm = { ...alone, LocalNodeState: 'active', NodeID: 'n1', ControlAvailable: true };
+      const ManagerStatus = { Reachability: 'reachable', Leader: false };
+      const node = { inspect: async (): Promise<object> => ({ ManagerStatus }) };
+      const docker = { info: jest.fn(async () => ({ Swarm })), getNode: () => node };
+      const ask = (_what: string, request: (given: object) => unknown) => request(docker);
+      const swarm = ownMembership({ ask } as unknown as Engine);
+      await swarm.membership();
+      ManagerStatus.Leader = true;
+      expect(await swarm.membership()).toMatchObject({ nodeId: 'n1', manager: true, leader: true });
+      expect(docker.info).toHaveBeenCalledTimes(1);
+      node.inspect = inspectLater;
+      Object.assign(Swarm, change);
+      expect(await swarm.membership()).toMatchObject({ ...expected, leader: false });
+    },
+  );
 
   test('of a manager without a leader', () => {
     const info = {

@@ -26,16 +26,20 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
   };
 }
 
-function ownMembership(engine: Engine): Pick<Swarm, 'membership' | 'init' | 'join' | 'leave'> {
+export function ownMembership(
+  engine: Engine,
+): Pick<Swarm, 'membership' | 'init' | 'join' | 'leave'> {
   const local = (withinMs = membershipQuestionMs) => askMembership(engine, withinMs);
-  /** Without a quorum there is no leader, and dockerd takes long to answer. */
-  const leads = async (nodeId: string): Promise<boolean> => {
+  /** Without a quorum there is no leader, and dockerd takes long to answer. Null: it is no reachable manager. */
+  const leads = async (nodeId: string): Promise<boolean | null> => {
     const self = await engine.ask<NodeObject>(
       'asking who leads the Swarm',
       (docker) => docker.getNode(nodeId).inspect(),
       leaderDeadlineMs,
     );
-    return self.ManagerStatus?.Leader ?? false;
+    return self.ManagerStatus?.Reachability === 'reachable'
+      ? self.ManagerStatus.Leader === true
+      : null;
   };
   const change = async (what: string, request: (docker: Dockerode) => Promise<unknown>) =>
     void (await engine.ask(what, request, membershipDeadlineMs));
@@ -43,12 +47,22 @@ function ownMembership(engine: Engine): Pick<Swarm, 'membership' | 'init' | 'joi
     if ((await local()).state === 'inactive') return;
     await change('leaving the Swarm', (docker) => docker.swarmLeave({ force: true }));
   };
+  /** The last answer, if this node was a manager of a working Swarm. */
+  let asManager: Awaited<ReturnType<typeof local>> | null = null;
   return {
     leave,
     membership: async (withinMs) => {
+      // For GET /info, dockerd starts several programs. Only a manager of the same Swarm, with a
+      // leader, can inspect its node. So that answer confirms the last one.
+      const known = withinMs === undefined ? asManager : null;
+      const stillLeads = known?.nodeId ? await leads(known.nodeId).catch(() => null) : null;
+      if (known !== null && stillLeads !== null) return { ...known, leader: stillLeads };
+      asManager = null;
       const seen = await local(withinMs);
       const mayLead = seen.manager && seen.problem === null && seen.nodeId !== null;
-      return { ...seen, leader: mayLead && (await leads(seen.nodeId).catch(() => false)) };
+      const leader = mayLead ? await leads(seen.nodeId).catch(() => null) : null;
+      if (leader !== null && seen.state === 'active') asManager = seen;
+      return { ...seen, leader: leader === true };
     },
     init: async (advertise, addressPool) => {
       const { state, manager } = await local();
