@@ -3,6 +3,7 @@ import {
   field,
   hostName,
   type Ip,
+  isFresh,
   messageOf,
   nodeOf,
   onVolume,
@@ -23,6 +24,7 @@ export type StoragePorts = Pick<StorageTaskPorts, 'files' | 'clock' | 'brick' | 
 export const storagePollMs = 30_000;
 /** An older report is ignored, because its author no longer polls. */
 const reportValidMs = 3 * storagePollMs;
+const renewAfterMs = 2 * storagePollMs;
 
 /** The state of the volume, as far as this node knows. */
 interface StorageSeen {
@@ -55,9 +57,7 @@ export async function pollStorage(
 ): Promise<StorageSeen> {
   const { files, clock } = ports;
   const answering = view.mount.mounted && view.mount.answering;
-  // A volume without its quorum answers, and gives no file.
-  const read = () => readRecord(files, onVolume.storage, reportSchema).catch(() => null);
-  const stored = answering && !polls ? await read() : null;
+  const stored = answering && !polls ? await readStored(files) : null;
   const isRecent = stored !== null && Math.abs(clock.now() - stored.atMs) <= reportValidMs;
   const brick = await ports.brick.report();
   // A report may be older than this brick. So only a question of its own proves it complete.
@@ -77,10 +77,7 @@ export async function pollStorage(
     };
   }
   const tells = known === null && polls && answering;
-  // Agents of earlier releases take anything but a positive number for "complete".
-  const told = JSON.stringify({ ...report, healPending: report.healPending ?? 1 });
-  const write = () => files.write(onVolume.storage, told, readableToAll);
-  const unwritten = tells ? await write().then(() => null, messageOf) : null;
+  const unwritten = tells ? await writeReport(files, report).then(() => null, messageOf) : null;
   const { volume, online, healPending } = report;
   const allRun = online.length === volume.bricks.length;
   const whole = allRun && healPending === 0;
@@ -109,6 +106,22 @@ export async function pollStorage(
     rejected,
     unwritten,
   };
+}
+
+/** A volume without its quorum answers, and gives no file. */
+const readStored = (files: StoragePorts['files']) =>
+  readRecord(files, onVolume.storage, reportSchema).catch(() => null);
+
+async function writeReport(files: StoragePorts['files'], report: StorageReport): Promise<void> {
+  // Agents of earlier releases take anything but a positive number for "complete".
+  const record = { ...report, healPending: report.healPending ?? 1 };
+  // While a brick is down, polls are frequent, and the volume's client leaks memory at each write.
+  const stored =
+    report.online.length < report.volume.bricks.length ? await readStored(files) : null;
+  const text = JSON.stringify(record);
+  const isRecent = stored !== null && isFresh(report.atMs - stored.atMs, renewAfterMs);
+  if (isRecent && JSON.stringify({ ...stored, atMs: report.atMs }) === text) return;
+  await files.write(onVolume.storage, text, readableToAll);
 }
 
 async function askGlusterd(

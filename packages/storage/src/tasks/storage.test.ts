@@ -276,3 +276,29 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
   await settled();
   expect(watch.shared.storage).toMatchObject({ health: 'down', isIdle: true });
 });
+
+test('while a brick is down, an unchanged report is written once a minute, and news at once', async () => {
+  const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);
+  const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
+  const reports: string[] = [];
+  let now = 0;
+  const ports = {
+    brick,
+    clock: { now: () => now },
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => (now < 140_000 ? bricks.slice(0, 2) : bricks.slice(1)),
+      healPending: async () => null,
+      peers: async () => [],
+    },
+    volume: {
+      read: async () => reports.at(-1) ?? null,
+      write: async (_path: string, text: string) => void reports.push(text),
+    },
+  } as unknown as NodePorts;
+  const watch = storageWatch(ports);
+  const mount = { mounted: true, answering: true };
+  const view = { mount, addresses: [nodes[0]], memory: { settings: { nodes } } };
+  for (; now <= 150_000; now += 10_000) await watch.lookAs(view as unknown as NodeView, true);
+  expect(reports.map((text) => JSON.parse(text).atMs / 1000)).toEqual([0, 60, 120, 140]);
+});
