@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import type { NodeStatus } from '@krillmanager/core';
 import {
   agentPort,
+  agentReports,
   damagedRecord,
   fault,
   krillUid,
@@ -35,6 +36,7 @@ import { serviceUsage } from './api/metrics/service-usage.ts';
 import { readyRoute } from './api/ready-route.ts';
 import { httpServer } from './api/serve.ts';
 import { statusPage } from './api/status-page/status-page.ts';
+import { barrierNameIn, barrierPeers, keepPeerList } from './cluster/barrier-peers.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
@@ -45,8 +47,8 @@ import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillsEnd } from './reconcile/watch-krills-end.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
-import { greetRsyncd } from './status/served-content.ts';
-import { servingWatch } from './status/serving-watch.ts';
+import { serviceChecks, watchServices } from './status/service-health.ts';
+import { readSyncHealth, servingWatch } from './status/serving-watch.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
 import { startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
@@ -55,7 +57,7 @@ import { newShared } from './tasks/shared.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
-  machine: Machine,
+  adapters: Machine,
   release: InstalledRelease,
   log: Logger,
   signal: AbortSignal,
@@ -67,6 +69,9 @@ export async function runAgent(
     recruitedOver: null,
     portFaults: () => [],
   };
+  const settings = () => known.tick?.view.memory.settings ?? null;
+  const services = watchServices(adapters.containers, serviceChecks(settings, readSyncHealth));
+  const machine = { ...adapters, containers: { ...adapters.containers, list: services.list } };
   const wakeUp = new WakeUp();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', () => wakeUp.request(), { once: true });
@@ -88,6 +93,7 @@ export async function runAgent(
       cluster: known.tick?.view?.memory.cluster ?? null,
       serves: await readServedVersion(),
       hostname: hostname(),
+      barrierName: barrierNameIn(await readSyncHealth(), machine.clock.now()),
     }),
     spare: () => spareNow(machine, known.tick),
   });
@@ -127,7 +133,7 @@ export async function runAgent(
   });
   const monitoring = monitoringRoutes({
     status,
-    settings: () => known.tick?.view.memory.settings ?? null,
+    settings,
     others: () => link.seen().nodes,
     disks: () => shared.disks,
     copies: () => shared.storage.bricks,
@@ -181,6 +187,11 @@ export async function runAgent(
   const hangs = (): boolean => watch.hangs() && !freshness.isDiskStalled();
   const endFeeding = feedWatchdog({ hangs }, log);
   const endKeeping = keepMemorySmall();
+  const endListing = keepPeerList(
+    `${paths.heartbeats}/${agentReports.barrierPeers}`,
+    () => barrierPeers(link.seen(), shared.barrierNames),
+    (line) => log.warn(line),
+  );
   const endWatching = watchKrillsEnd(() => {
     endSilentVolume(machine, link, log)
       .catch((error: unknown) =>
@@ -211,7 +222,9 @@ export async function runAgent(
   freshness.close();
   endFeeding();
   endKeeping();
+  endListing();
   endWatching();
+  services.close();
   await link.close();
   server.close();
   ownServer.close();
@@ -244,7 +257,6 @@ const agentPorts = (
   lag: () => shared.peers.lag,
   volume: machine.files,
   nginxStatus: nginxHealth,
-  greetRsyncd,
   images: Object.values(release.images),
   imageArchive: release.imageArchive,
 });

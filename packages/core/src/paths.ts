@@ -47,7 +47,7 @@ export const paths = {
   agentSocket: '/run/krillmanager/agent.sock',
   /** Krill's supervisor reports here to its node's agent, e.g. why it does not start Krill. */
   supervisor: '/run/krillmanager/supervisor',
-  /** The agent reports its heartbeats here to Krill's supervisor. */
+  /** The agent reports its heartbeats here to Krill's supervisor and to krillsync. */
   heartbeats: '/run/krillmanager/heartbeats',
   /** Names a server which claims that the cluster went on without this node. Krill must not start then. */
   krillBlocked: '/run/krillmanager/heartbeats/krill-blocked',
@@ -181,6 +181,8 @@ export const agentReports = {
   clock: 'clock.json',
   /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
   krillSeen: 'krill-seen',
+  /** The other nodes for which krillsync waits. */
+  barrierPeers: 'barrier-peers',
 } as const;
 
 export const volumeName = 'krillmanager';

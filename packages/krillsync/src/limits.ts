@@ -98,6 +98,8 @@ export const leastOldAgeMs = 10 * 60_000;
 export const peerBeatMs = 1000;
 /** A node is dead if its counter has not changed for this long. */
 export const peerLiveMs = 4000;
+/** An older peer list is ignored. */
+export const peerListFreshMs = 3000;
 export const peerPollMs = 50;
 export const markerStaleMs = 3600_000;
 export const barrierDeadlineSeconds = 5;

@@ -20,11 +20,6 @@ const restarted = (name: string, agoMs: number) => ({
 });
 
 const rows: readonly Row[] = [
-  [
-    'a service that misses its checks, and answers',
-    { containers: [running(krillsync), ill(nginx)], onlySlow: ['nginx'] },
-    { do: 'rest' },
-  ],
   ['a container missing', { containers: [running(krillsync)] }, { do: 'serve', container: nginx }],
   [
     'a container that could not be started, and another missing',

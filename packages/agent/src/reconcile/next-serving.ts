@@ -83,9 +83,9 @@ const illAfterMs = 120_000;
 /** If a restart does not help, another one right after it does not help either. */
 const healEveryMs = 600_000;
 
-/** Docker restarts a container that ends. If it only stops working, Docker calls it unhealthy. */
+/** Docker restarts a container that ends. If it only stops working, it becomes unhealthy. */
 function whyRestart(found: ContainerState, view: View): string | null {
-  const { mount, tried, nowMs, onlySlow } = view;
+  const { mount, tried, nowMs } = view;
   const { name, health, illness, startedAtMs } = found;
   const since = (agoMs: Readonly<Record<string, number>>) =>
     agoMs[name] ?? Number.POSITIVE_INFINITY;
@@ -97,7 +97,7 @@ function whyRestart(found: ContainerState, view: View): string | null {
   // fit: its limit is exclusive, and here a service is young for the whole two minutes.
   const young = startedAtMs <= nowMs && nowMs - startedAtMs <= illAfterMs;
   const tended = since(tried.restartedAgoMs) < healEveryMs;
-  if (health !== 'unhealthy' || young || tended || onlySlow?.includes(name)) return null;
+  if (health !== 'unhealthy' || young || tended) return null;
   return illness === null ? 'it is unhealthy' : `it is unhealthy: ${illness}`;
 }
 

@@ -11,8 +11,6 @@ export interface NodePorts
   readonly agents: Pick<Agents, 'status'>;
   /** What NGINX answers on its status port. */
   readonly nginxStatus: () => Promise<string>;
-  /** Rejects unless rsyncd on this port sends its greeting. */
-  readonly greetRsyncd: (port: number) => Promise<void>;
   /** Detects that the cluster removed this node while it was away. */
   readonly membership: MembershipWatch;
   /** The nodes on which another program has Krill's port. */

@@ -109,7 +109,6 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     volume,
     swarm,
     containers,
-    onlySlow: await findOnlySlow(containers ?? [], memory, ports),
     missingImages: missingImages ?? [],
     files,
     lag,
@@ -254,26 +253,4 @@ export async function observeLag(
     // If Docker does not answer, Krill may run.
     runsKrill: running?.some((each) => each.name === 'krill' && each.running) ?? true,
   };
-}
-
-/** On a starved server, Docker's checks miss their deadline. A restart would then refuse clients. */
-async function findOnlySlow(
-  containers: NonNullable<NodeView['containers']>,
-  { settings }: NodeView['memory'],
-  { nginxStatus, greetRsyncd }: NodePorts,
-): Promise<readonly string[]> {
-  const questions: Readonly<Record<string, () => Promise<unknown>>> = {
-    nginx: nginxStatus,
-    rsyncd: () => greetRsyncd(settings?.ports.rsync ?? 0),
-  };
-  const asked = containers
-    .filter(({ health }) => health === 'unhealthy')
-    .map(
-      ({ name }) =>
-        questions[name]?.().then(
-          () => [name],
-          () => [],
-        ) ?? [],
-    );
-  return (await Promise.all(asked)).flat();
 }

@@ -112,8 +112,6 @@ export interface View extends NodeView {
   readonly volumeProblem: string | null;
   /** Krill's RRDP files cannot be read on the volume. Not checked if the node cannot follow. */
   readonly lacksRepository?: boolean;
-  /** The services that answer the agent, although Docker calls them unhealthy. */
-  readonly onlySlow?: readonly string[];
   readonly missingImages: readonly string[];
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */

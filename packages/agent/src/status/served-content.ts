@@ -102,14 +102,14 @@ const promptMs = 250;
  * At its connection limit, rsyncd lets new clients wait. That is a fault of its own. If it also failed
  * /ready, a crowd of rsync clients would take RRDP off the balancer, on one node after the other.
  */
-async function greetUnlessFull(port: number, limit: number): Promise<void> {
+export async function greetUnlessFull(port: number, limit: number): Promise<void> {
   const greeting = greetRsyncd(port);
   const isLate = await Promise.race([greeting, sleep(promptMs, true, { ref: false })]);
   if (isLate && (await countConnections(port)) < limit) await greeting;
 }
 
 /** The daemon sends its greeting first: "@RSYNCD: 32.0 …". */
-export function greetRsyncd(port: number): Promise<void> {
+function greetRsyncd(port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     // Connections from this address are not logged (docker/rsyncd/serve-rsync).
     const from = { localAddress: '127.0.0.2', timeout: deadlineMs };

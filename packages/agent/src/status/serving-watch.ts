@@ -20,6 +20,12 @@ const nothingServed: ServedContent = {
 /** A stalled disk may block all of the agent's threads for files, while NGINX and rsyncd serve. */
 export const filesWithinMs = 250;
 
+/** What krillsync reports of itself. Callers share one read, so a stalled disk keeps one thread. */
+export const readSyncHealth = lastIfLate(
+  () => readReport(`${paths.publish}/state/health.json`),
+  filesWithinMs,
+);
+
 export const hasServices = ({ memory }: View): boolean =>
   (memory.serving?.spec.containers.length ?? 0) > 0 && memory.settings !== null;
 
@@ -30,10 +36,6 @@ export function servingWatch(
   { local, clock }: Pick<Machine, 'local' | 'clock'>,
   contextOf: ContextOf,
 ) {
-  const readHealth = lastIfLate(
-    () => readReport(`${paths.publish}/state/health.json`),
-    filesWithinMs,
-  );
   const readTrusted = lastIfLate(async () => {
     // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
     const files = ['authority.pem', 'server.pem'].map((name) => `${paths.serving}/tls/${name}`);
@@ -49,7 +51,7 @@ export function servingWatch(
       : servedContent(domains.rrdp, trust, ports, { uris, rsync });
   };
   const readAgeing = async (settings: ClusterSettings, { role }: View) =>
-    ageingOf(await readHealth(), clock.now(), manifestWarningMs(settings), role === 'mirror');
+    ageingOf(await readSyncHealth(), clock.now(), manifestWarningMs(settings), role === 'mirror');
 
   let last: Serving | null = null;
   return {

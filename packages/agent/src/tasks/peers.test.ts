@@ -75,3 +75,8 @@ test.each([
     expect(watch.shared.peers).toMatchObject({ isForeign: false, lag: null });
   },
 );
+
+test('the names of the markers are noted, for the nodes that have one', async () => {
+  const { shared } = await watched([report('old', 5), { ...report('old', 5), barrierName: 'c-1' }]);
+  expect(shared.barrierNames).toEqual({ '10.0.0.3': 'c-1' });
+});

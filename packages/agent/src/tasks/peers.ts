@@ -64,6 +64,9 @@ export function checkPeers({
           return hostname === undefined ? [] : [[ip, hostname]];
         }),
       );
+      shared.barrierNames = Object.fromEntries(
+        others.map((ip, at) => [ip, reports[at]?.barrierName]),
+      );
       const worst = foreignBy([...reports, ...claims]) ?? (lag && lagFault(lag));
       return { faults: worst === null ? unverified : [worst, ...unverified] };
     },

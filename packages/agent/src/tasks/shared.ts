@@ -18,6 +18,8 @@ export const newShared = () => ({
   /** Of the other nodes that answer. */
   hostnames: {} as Hostnames,
   isKrillPortTaken: false,
+  /** The names of their markers at the barrier, by address. */
+  barrierNames: {} as Readonly<Record<string, string | undefined>>,
   disks: [] as readonly DiskRoom[],
   installation: null as Installation | null,
   history: null as History | null,

@@ -54,12 +54,15 @@ export interface PeerReport {
   readonly cluster?: ClusterRecord | null;
   readonly serves?: RepositoryVersion | null;
   readonly hostname?: string;
+  /** The name of its marker, while its krillsync is at the barrier. */
+  readonly barrierName?: string;
 }
 
 export const peerReportSchema = recordOf<PeerReport>(() => ({
   cluster: record(clusterSchema).nullish(),
   serves: object(version).nullish(),
   hostname: text.optional(),
+  barrierName: text.optional(),
 }));
 
 /** The part of a status that says who is in the cluster. A former member gets only this. */

@@ -32,7 +32,11 @@ describe('least privilege', () => {
 
   test.each([
     [krill, [`${paths.volume}/krill`, paths.supervisor], [installed, paths.heartbeats]],
-    [krillsync, [`${paths.volume}/barrier`, paths.publish], [`${paths.volume}/krill`, installed]],
+    [
+      krillsync,
+      [`${paths.volume}/barrier`, paths.publish],
+      [`${paths.volume}/krill`, paths.heartbeats, installed],
+    ],
     [nginx, [paths.accessLogs], [paths.serving, paths.publish]],
     [rsyncd, [paths.accessLogs], [paths.serving, paths.publish]],
   ])('$name writes only where it must', (spec, writable, readable) => {
@@ -127,12 +131,14 @@ describe('krillsync', () => {
       'krillsync',
       'https://rrdp.lab/rrdp/notification.xml',
       '--source-uri-base=/krill/data/repo/rrdp/',
+      '--poll-without-listing',
       '--state-dir=/publish/state',
       '--rrdp-dir=/publish/rrdp',
       '--rsync-dir=/publish/rsync',
       '--rsync-skip-bad',
       '--cleanup-after=7200',
       '--barrier-dir=/barrier',
+      '--barrier-peers=/run/krillmanager/heartbeats/barrier-peers',
       '--max-removal=20',
       '--max-removal-least=10',
       '--hold-margin=14400',
@@ -185,7 +191,10 @@ describe('the serving containers', () => {
       nginx,
       'relay-logs /run/access.log /logs/nginx.log nginx -c /serving/nginx.conf -g daemon off;',
     ],
-    [rsyncd, 'relay-logs /run/access.log /logs/rsyncd.log accept-rsync 873 /serving/rsyncd.conf 400'],
+    [
+      rsyncd,
+      'relay-logs /run/access.log /logs/rsyncd.log accept-rsync 873 /serving/rsyncd.conf 400',
+    ],
   ])('$name stays in the foreground', ({ argv }, line) => {
     expect(argv.join(' ')).toBe(line);
   });

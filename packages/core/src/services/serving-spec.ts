@@ -2,7 +2,7 @@ import type { ClusterSettings } from '../model/cluster.ts';
 import { holdPassesRenewals } from '../model/held-update.ts';
 import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
-import { krillsyncUid, onVolume, paths } from '../paths.ts';
+import { agentReports, krillsyncUid, onVolume, paths } from '../paths.ts';
 import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../port-numbers.ts';
 import type { FileEncoding } from '../ports/files.ts';
 import { servingAccess } from './access.ts';
@@ -154,7 +154,8 @@ const trustAnchor: readonly FollowedFile[] = [
 type MakeSpec = (release: Release, settings: ClusterSettings) => ContainerSpec;
 
 const common = { env: {}, pids: limits.pids, nofile: limits.nofile } as const;
-const checks = { intervalSeconds: 10, timeoutSeconds: 5, startSeconds: 5, retries: 3 } as const;
+/** For a handover and for "docker ps". The agent has its own, frequent checks (docs/adr/0017). */
+const checks = { intervalSeconds: 300, timeoutSeconds: 5, startSeconds: 5, retries: 3 } as const;
 
 function holdOptions(settings: ClusterSettings): readonly string[] {
   const { enabled, percent, least, marginHours } = settings.hold;
@@ -172,6 +173,12 @@ const onTheVolume = [
   // it is restored or if Krill is started over. Only Krill's user can read the secrets there.
   readable(`${paths.volume}/${onVolume.krill}`, '/krill'),
   writable(`${paths.volume}/${onVolume.barrier}`, '/barrier'),
+  readable(paths.heartbeats),
+];
+
+const barrierOptions = [
+  '--barrier-dir=/barrier',
+  `--barrier-peers=${paths.heartbeats}/${agentReports.barrierPeers}`,
 ];
 
 export const krillsyncSpec: MakeSpec = (release, settings) => ({
@@ -188,13 +195,13 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     notificationUri(settings),
     ...(settings.publication
       ? mirrorOptions(settings.publication, settings)
-      : ['--source-uri-base=/krill/data/repo/rrdp/']),
+      : ['--source-uri-base=/krill/data/repo/rrdp/', '--poll-without-listing']),
     '--state-dir=/publish/state',
     '--rrdp-dir=/publish/rrdp',
     '--rsync-dir=/publish/rsync',
     '--rsync-skip-bad',
     `--cleanup-after=${settings.retention.replacedSeconds}`,
-    ...(settings.publication ? [] : ['--barrier-dir=/barrier', ...holdOptions(settings)]),
+    ...(settings.publication ? [] : [...barrierOptions, ...holdOptions(settings)]),
     ...(settings.publication ? [] : [`--rrdp-max-deltas=${limits.deltas}`]),
     '--gzip',
     '--watch',
@@ -213,7 +220,6 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   health: {
     ...checks,
     argv: ['healthcheck', '/publish/state'],
-    intervalSeconds: 15,
     startSeconds: 10,
   },
   ...restartsOf('krillsync', settings),
@@ -222,7 +228,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
 /** krillsync without anything of the volume: Docker refuses to mount one that does not answer. */
 function followerSpec(release: Release, settings: ClusterSettings): ContainerSpec {
   const usual = krillsyncSpec(release, settings);
-  const ofVolume = /^--(source-uri-base|barrier-|max-removal|hold-|poll-interval)/;
+  const ofVolume = /^--(source-uri-base|barrier-|max-removal|hold-|poll-)/;
   return {
     ...usual,
     argv: [

@@ -43,6 +43,8 @@ export interface Barrier {
 }
 
 export interface BarrierReport {
+  /** The name of our marker. Undefined while the shared directory does not answer. */
+  readonly name?: string | undefined;
   /** The number of other live nodes. */
   readonly peers: number;
   /** The number of versions that clients got while a live node lacked them. */

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { messageOf } from '../krillsync-error.ts';
 import { peerBeatMs, peerPollMs } from '../limits.ts';
+import { type BeatMode, beatSchedule, readPeerList } from './beat-schedule.ts';
 import { type Look, type Marker, MarkerDirectory } from './marker-directory.ts';
 
 /** A line to the child: the content of our marker, and whether a version waits for other nodes. */
@@ -13,38 +14,55 @@ export interface Order {
 /** A line from the child after each look at the directory. */
 export type Report = Look | { readonly failed: string };
 
+/** Gives a function that writes our marker if that is due, and reads all. `now` is monotonic. */
+export function markerKeeper(dir: string) {
+  const directory = new MarkerDirectory(dir);
+  const schedule = beatSchedule();
+  let counter = Math.floor(Math.random() * 1_000_000_000);
+  let mode: BeatMode = 'ask';
+  let written = { content: '', at: -Infinity };
+  const writeIfDue = (marker: Order['marker'], now: number): void => {
+    const content = JSON.stringify([marker, mode === 'ask']);
+    const beats = mode !== 'rest' || !directory.hasOwn();
+    if (content === written.content && !(beats && now - written.at >= peerBeatMs * 0.9)) return;
+    counter += 1;
+    directory.write({ ...marker, counter, ...(mode !== 'ask' && { needsNoBeats: true }) });
+    written = { content, at: now };
+  };
+  return ({ marker, isWaiting }: Order, listed: Look['listed'], now: number): Look => {
+    writeIfDue(marker, now);
+    const look = directory.read(now, listed);
+    mode = schedule({ name: marker.name, markers: look.markers, listed, isWaiting }, now);
+    // A question and its answer both have to arrive while this node still counts as alive.
+    writeIfDue(marker, now);
+    return { ...look, listed };
+  };
+}
+
 /**
  * Runs the process that accesses the shared directory, which may be on a network file system. A
  * call to it may hang for any time, and a hanging process cannot even be killed. So the parent
  * never accesses the directory. The process ends with its input.
  */
-export async function runMarkerChild(dir: string, input: Readable, output: Writable) {
-  const directory = new MarkerDirectory(dir);
+export async function runMarkerChild(
+  dir: string,
+  input: Readable,
+  output: Writable,
+  peersFile?: string,
+) {
+  const exchange = markerKeeper(dir);
   const tell = (report: Report) => output.write(`${JSON.stringify(report)}\n`);
-  let order: Order | undefined;
-  let counter = Math.floor(Math.random() * 1_000_000_000);
-  let beatAt = -Infinity;
   let timer: NodeJS.Timeout | undefined;
-  const look = () => {
+  const look = (order: Order) => {
     clearTimeout(timer);
     try {
-      const now = performance.now();
-      if (order && now - beatAt >= peerBeatMs * 0.9) {
-        counter += 1;
-        directory.write({ ...order.marker, counter });
-        beatAt = now;
-      }
-      tell(directory.read(performance.now()));
+      const listed = peersFile === undefined ? undefined : readPeerList(peersFile);
+      tell(exchange(order, listed, performance.now()));
     } catch (error) {
       tell({ failed: messageOf(error) });
     }
-    timer = setTimeout(look, order?.isWaiting ? peerPollMs : peerBeatMs);
+    timer = setTimeout(look, order.isWaiting ? peerPollMs : peerBeatMs, order);
   };
-  for await (const line of createInterface({ input })) {
-    const next: Order = JSON.parse(line);
-    if (JSON.stringify(next.marker) !== JSON.stringify(order?.marker)) beatAt = -Infinity;
-    order = next;
-    look();
-  }
+  for await (const line of createInterface({ input })) look(JSON.parse(line));
   clearTimeout(timer);
 }

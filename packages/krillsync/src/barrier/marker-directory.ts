@@ -13,8 +13,10 @@ export interface Marker {
   readonly staged: Version | null;
   /** Seconds since 1970: the time that the notification of that version gets on this node. */
   readonly time: number;
-  /** Changes while the node is alive. Its value has no meaning. */
+  /** Changes with each write. Its value has no meaning. */
   readonly counter: number;
+  /** The node knows from its peer list who is alive (see beat-schedule.ts). */
+  readonly needsNoBeats?: true;
 }
 
 const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
@@ -25,16 +27,25 @@ export const isMarkerName = (name: string): boolean => namePattern.test(name);
 /**
  * A marker is an empty file. Its name contains everything: `name~counter~time~session~serial`. A
  * network file system may return a file's content or attributes from its cache, but not the list of
- * a directory (docs/adr/0022). A rename also changes all values at once.
+ * a directory (docs/adr/0022). A rename also changes all values at once. A zero before the counter
+ * means `needsNoBeats`: earlier releases accept that, but no further field.
  */
-export const markerFile = ({ name, staged, time, counter }: Marker): string =>
-  [name, counter, ...(staged ? [time, staged.session, staged.serial] : [])].join('~');
+export const markerFile = ({ name, staged, time, counter, needsNoBeats }: Marker): string =>
+  [
+    name,
+    needsNoBeats ? `0${counter}` : counter,
+    ...(staged ? [time, staged.session, staged.serial] : []),
+  ].join('~');
 
 /** @returns undefined if the file is not a marker. */
 export function parseMarkerFile(file: string): Marker | undefined {
   const [name = '', counter = '', ...version] = file.split('~');
   if (!isMarkerName(name) || !countPattern.test(counter)) return undefined;
-  const seen = { name, counter: Number(counter) };
+  const seen = {
+    name,
+    counter: Number(counter),
+    ...(/^0./.test(counter) && { needsNoBeats: true as const }),
+  };
   if (version.length === 0) return { ...seen, staged: null, time: 0 };
   const [time = '', session = '', serial = '', ...rest] = version;
   if (rest.length > 0 || !isSession(session)) return undefined;
@@ -55,6 +66,8 @@ function parseAwaited(file: string): Version | undefined {
 
 export interface Look {
   readonly markers: readonly Marker[];
+  /** The nodes that are alive by the peer list. */
+  readonly listed?: readonly string[] | undefined;
   readonly accepted?: HeldVersion;
   readonly awaited?: Version;
   /** Our name, if another server also uses it. */
@@ -72,6 +85,7 @@ export class MarkerDirectory {
   readonly #dir: string;
   /** Our marker's file. */
   #own: string | undefined;
+  #hasOwn = false;
   /** The names that it has had. Those of an earlier process are not known. */
   #names = namesOfOneFile;
   readonly #namesakes = new NamesakeWatch();
@@ -81,7 +95,7 @@ export class MarkerDirectory {
     this.#dir = dir;
   }
 
-  /** The file is not synced to disk, because the next one replaces it soon. */
+  /** The file is not synced to disk, because it is written again if it is missing. */
   write(marker: Marker): void {
     const file = markerFile(marker);
     this.#own ??= this.#adopt(marker.name);
@@ -89,6 +103,7 @@ export class MarkerDirectory {
     if (before === undefined) this.#create(file);
     else if (!this.#renew(before, file) && !this.#rename(before, file)) this.#create(file);
     this.#own = file;
+    this.#hasOwn = true;
     this.#names += 1;
   }
 
@@ -96,20 +111,26 @@ export class MarkerDirectory {
    * Returns one marker per node. A marker that has not changed for an hour is removed. After an
    * absence, GlusterFS may show a host old names again. So of two markers of one node, the one that
    * appeared last counts.
+   * @param listed live nodes, whose markers stay however old they are
    */
-  read(now: number): Look {
+  read(now: number, listed: readonly string[] = []): Look {
     const files = readdirSync(this.#dir);
     this.#see(files, now);
+    this.#hasOwn = files.includes(this.#own ?? '');
     const accepted = files.includes(acceptedFile) ? this.#readAccepted() : undefined;
     const [awaited] = files.flatMap((file) => parseAwaited(file) ?? []);
     const markers = new Map<string, Marker>();
     const own = parseMarkerFile(this.#own ?? '');
     const all = files.flatMap((file) => parseMarkerFile(file) ?? []);
     const isShared = own !== undefined && this.#namesakes.isThere(own, all);
-    for (const [file, at] of [...this.#seenAt].sort(([, one], [, other]) => one - other)) {
+    for (const [file] of [...this.#seenAt].sort(([, one], [, other]) => one - other)) {
       const marker = parseMarkerFile(file);
       if (marker) markers.set(marker.name, marker);
-      if (marker && now - at > markerStaleMs && file !== this.#own) this.#remove(file);
+    }
+    const kept = [this.#own, ...listed.flatMap((name) => markers.get(name) ?? []).map(markerFile)];
+    for (const [file, at] of this.#seenAt) {
+      if (now - at > markerStaleMs && parseMarkerFile(file) && !kept.includes(file))
+        this.#remove(file);
     }
     return {
       markers: [...markers.values()],
@@ -117,6 +138,11 @@ export class MarkerDirectory {
       ...(awaited ? { awaited } : {}),
       ...(isShared ? { sharedName: own.name } : {}),
     };
+  }
+
+  /** False if a `read` since the last `write` did not find our marker. */
+  hasOwn(): boolean {
+    return this.#hasOwn;
   }
 
   /** Undefined also while the file is being replaced. The next look then finds it. */

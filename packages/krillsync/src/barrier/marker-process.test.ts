@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -56,6 +56,27 @@ test('three nodes in three processes show a version together', async () => {
   expect(shown).toEqual(['0 has it', '1 has it', '2 has it', ...Array(3).fill('shown at 1002')]);
   expect(nodes.map((node) => node.report().alone)).toEqual([0, 0, 0]);
 });
+
+test('a listed node is waited for although its marker rests', async () => {
+  const peersFile = join(temporaryDirectory(), 'peers');
+  const renewal = setInterval(() => writeFileSync(peersFile, 'b\n'), 200).unref();
+  writeFileSync(join(dir, 'b~07'), '');
+  const exchange = new MarkerProcess({ dir, peersFile, log });
+  const only = new PeerBarrier({
+    name: 'a',
+    newName: () => 'c',
+    deadlineMs: 500,
+    exchange,
+    clock,
+    log,
+  });
+  barriers.push(only);
+  expect(only.report().name).toBeUndefined();
+  await waitUntil(() => readdirSync(dir).some((file) => file.startsWith('a~0')));
+  await only.staged({ session, serial: 1, time: 5 }, wait);
+  clearInterval(renewal);
+  expect(only.report()).toMatchObject({ name: 'a', peers: 1, alone: 1 });
+}, 250_000);
 
 test('a child that hangs from the start delays neither the deadline nor the end', async () => {
   const only = node('a', 1000, ['/bin/sleep', '1000']);

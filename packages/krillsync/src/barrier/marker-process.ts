@@ -12,6 +12,7 @@ import type { MarkerExchange } from './peer-barrier.ts';
 
 export interface MarkerProcessOptions {
   readonly dir: string;
+  readonly peersFile?: string | undefined;
   readonly log: Log;
   /** For tests: a program that takes orders and returns reports, with its arguments. */
   readonly argv?: readonly [string, ...string[]];
@@ -84,7 +85,8 @@ export class MarkerProcess implements MarkerExchange {
 
   /** Starts this program again. A single executable knows its commands by its name. */
   #own(): readonly [string, ...string[]] {
-    const call = ['marker-child', this.#options.dir];
+    const { dir, peersFile } = this.#options;
+    const call = ['marker-child', dir, ...(peersFile === undefined ? [] : [peersFile])];
     if (isSea()) return [process.execPath, ...call];
     return [process.execPath, fileURLToPath(new URL('../main.ts', import.meta.url)), ...call];
   }
@@ -109,7 +111,7 @@ export class MarkerProcess implements MarkerExchange {
     this.#failure = undefined;
     this.accepted = report.accepted;
     this.awaited = report.awaited;
-    this.heard(report.markers, report.sharedName);
+    this.heard(report.markers, report.sharedName, report.listed);
   }
 
   #trouble(message: string): void {

@@ -4,7 +4,7 @@ import { Superseded } from '../krillsync-error.ts';
 import { peerLiveMs, peerPollMs } from '../limits.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
-import type { Marker } from './marker-directory.ts';
+import type { Look, Marker } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';
 
 /** Exchanges markers: each node writes its own and reads all. It may be silent for any time. */
@@ -13,7 +13,7 @@ export interface MarkerExchange {
   /** Looks more often while a version waits. */
   hurry(isWaiting: boolean): void;
   /** Called after each look. `sharedName` is our name if another server also uses it. */
-  heard: (markers: readonly Marker[], sharedName?: string) => void;
+  heard: (markers: readonly Marker[], sharedName?: string, listed?: Look['listed']) => void;
   /** The accepted version of the last look. */
   readonly accepted?: HeldVersion | undefined;
   /** The awaited version of the last look. */
@@ -57,11 +57,11 @@ export class PeerBarrier implements Barrier {
   constructor(options: PeerBarrierOptions) {
     this.#options = options;
     const { exchange, name, clock } = options;
-    exchange.heard = (markers, sharedName) => {
+    exchange.heard = (markers, sharedName, listed) => {
       this.#heardAt = clock.now();
       if (sharedName === this.#said.name) this.#rename();
       const others = markers.filter((marker) => marker.name !== this.#said.name);
-      this.#board.saw(others, clock.now());
+      this.#board.saw(others, clock.now(), listed);
     };
     this.#said = { name, staged: null, time: 0 };
     exchange.say(this.#said);
@@ -95,7 +95,8 @@ export class PeerBarrier implements Barrier {
 
   report(): BarrierReport {
     const peers = this.#board.live(this.#options.clock.now()).length;
-    return { peers, alone: this.#alone, superseded: this.#superseded, waited: this.#waited };
+    const name = this.#isDeaf() ? undefined : this.#said.name;
+    return { name, peers, alone: this.#alone, superseded: this.#superseded, waited: this.#waited };
   }
 
   accepted(): HeldVersion | undefined {
@@ -152,11 +153,14 @@ export class PeerBarrier implements Barrier {
     exchange.say(this.#said);
   }
 
+  /** If no marker was read for some time, no other node is known to be alive. */
+  #isDeaf(): boolean {
+    return this.#options.clock.now() - this.#heardAt >= peerLiveMs;
+  }
+
   #countAlone(proposal: Proposal): void {
     const { clock, log } = this.#options;
-    // If no marker was read for some time, no other node is known to be alive.
-    const isDeaf = clock.now() - this.#heardAt >= peerLiveMs;
-    const without = isDeaf ? ['all'] : this.#board.lacking(proposal, clock.now());
+    const without = this.#isDeaf() ? ['all'] : this.#board.lacking(proposal, clock.now());
     if (without.length === 0) return;
     this.#alone += 1;
     log.warn('going on without other nodes', { serial: proposal.serial, without });

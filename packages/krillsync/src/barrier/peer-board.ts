@@ -9,8 +9,8 @@ interface Peer {
 }
 
 /**
- * The state of the other nodes, by their markers. A node is alive while its counter changes,
- * measured by our own clock. So the clocks may differ, and the marker of a removed node has no
+ * The state of the other nodes, by their markers. A node is alive while it is listed, or its counter
+ * changes, measured by our own clock. So the clocks may differ, and the marker of a removed node has no
  * effect. `now` is always in milliseconds of a monotonic clock.
  */
 export function peerBoard(liveMs: number) {
@@ -39,11 +39,12 @@ export function peerBoard(liveMs: number) {
   return {
     live,
     lacking,
-    saw(markers: readonly Marker[], now: number): void {
+    saw(markers: readonly Marker[], now: number, listed: readonly string[] = []): void {
       for (const marker of markers) {
         const known = peers.get(marker.name);
         // A new marker counts as alive. If its node is dead, this causes one wait.
-        const movedAt = known?.marker.counter === marker.counter ? known.movedAt : now;
+        const isSilent = known?.marker.counter === marker.counter && !listed.includes(marker.name);
+        const movedAt = isSilent ? known.movedAt : now;
         peers.set(marker.name, { marker, movedAt });
         if (keepsUp(marker)) behind.delete(marker.name);
       }

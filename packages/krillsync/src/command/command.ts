@@ -28,14 +28,14 @@ export interface KrillsyncIo extends Screen {
  * usage.
  */
 export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Promise<number> {
-  const [first, dir] = argv;
+  const [first, dir, peersFile] = argv;
   const faultOfStdout = faultsOf(io.stdout);
   // If the log cannot be written, e.g. on a full disk, the command must continue.
   faultsOf(io.stderr);
   try {
     if (first === 'marker-child' && dir !== undefined) {
       const { runMarkerChild } = await import('../barrier/marker-child.ts');
-      await runMarkerChild(dir, process.stdin, process.stdout);
+      await runMarkerChild(dir, process.stdin, process.stdout, peersFile);
       return 0;
     }
     const code = await carryOut(parseOptions(argv, io), io);

@@ -21,6 +21,7 @@ describe('the command', () => {
     ${'a barrier and a delay'}     | ${[uri, '--barrier-dir', 'x', '--watch', '--rrdp-notify-delay', '1']} | ${'exclude each other'}
     ${'a name with a slash'}       | ${[uri, '--barrier-dir', 'x', '--watch', '--barrier-name', 'a/b']}    | ${'takes letters'}
     ${'a name without barrier'}    | ${[uri, '--barrier-name', 'a']}                                       | ${'need --barrier-dir'}
+    ${'peers without barrier'}     | ${[uri, '--barrier-peers', 'a']}                                      | ${'needs --barrier-dir'}
     ${'more than everything'}      | ${[uri, '--max-removal', '101']}                                      | ${'is a percentage'}
     ${'an unknown option'}         | ${[uri, '--nonsense']}                                                | ${'--nonsense'}
     ${'two URIs'}                  | ${[uri, uri]}                                                         | ${'too many arguments'}

@@ -58,7 +58,7 @@ async function sourceAndBarrier(options: Options, userAgent: string, log: Log) {
 
 async function openSource(options: Options, userAgent: string): Promise<Source> {
   const { source, notification, stateDir, dryRun, insecure, caFile } = options;
-  if (source.kind === 'directory') return directorySource(source.dir);
+  if (source.kind === 'directory') return directorySource(source.dir, options.pollWithoutListing);
   const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
   const common = {
     insecure,

@@ -70,6 +70,11 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       'wait at most this long for the other nodes (default: 5)',
       wholeNumber(0, timerMaxSeconds),
     )
+    .option(
+      '--barrier-peers <file>',
+      'names of the other live nodes, renewed every second: saves writes to that directory',
+      given,
+    )
     .option('--rrdp-max-deltas <n>', 'offer the newest n deltas only', wholeNumber(1))
     .option('--gzip', 'put compressed copies beside snapshots and deltas, for NGINX (gzip_static)')
     .option(
@@ -127,6 +132,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     .option('--verify', 'compare all that is served with its hashes')
     .option('--repair', 'with --verify: repair what is damaged')
     .option('--watch', 'keep running, and update whenever the source changes')
+    .option('--poll-without-listing', 'do not list a source directory to refresh its cache')
     .option(
       '--poll-interval <s>',
       'seconds between two looks at the source (default: 0.5, https 30, with a barrier 1)',

@@ -26,6 +26,7 @@ export interface BarrierChoice {
   readonly name: string | undefined;
   /** Seconds. */
   readonly deadline: number;
+  readonly peersFile?: string;
 }
 
 /** The checked options, and what follows from several of them. */
@@ -146,8 +147,9 @@ function checkPeers(flags: Flags, source: SourceChoice): void {
 }
 
 function createBarrier(flags: Flags): BarrierChoice | undefined {
-  const { barrierDir, barrierName, barrierDeadline, rrdpNotifyDelay, watch } = flags;
+  const { barrierDir, barrierName, barrierDeadline, barrierPeers, rrdpNotifyDelay, watch } = flags;
   if (barrierDir === undefined) {
+    if (barrierPeers !== undefined) throw usage('--barrier-peers needs --barrier-dir');
     if (barrierName === undefined && barrierDeadline === undefined) return undefined;
     throw usage('--barrier-name and --barrier-deadline need --barrier-dir');
   }
@@ -160,6 +162,7 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
     dir: resolve(barrierDir),
     name: barrierName,
     deadline: barrierDeadline ?? barrierDeadlineSeconds,
+    ...(barrierPeers !== undefined && { peersFile: resolve(barrierPeers) }),
   };
 }
 

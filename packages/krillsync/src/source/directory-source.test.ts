@@ -1,12 +1,13 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import { expectServes, publishFirst } from '../testing/first-publication.ts';
+import { expectServes, publishFirst, uri } from '../testing/first-publication.ts';
 import { Scene } from '../testing/scene.ts';
+import { directorySource } from './directory-source.ts';
 
 const program = fileURLToPath(new URL('../testing/update-program.ts', import.meta.url));
 const run = promisify(execFile);
@@ -21,6 +22,17 @@ const filesBelow = (dir: string): readonly string[] =>
   readdirSync(dir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name));
+
+test('a poll without a listing sees a new notification, and does not read the directory', async () => {
+  const repository = new RrdpRepository({ dir: scene.sourceDir });
+  repository.publish(uri('ca/a.roa'), 'a').commit();
+  const source = directorySource(scene.sourceDir, true);
+  const before = await source.stamp('notification.xml');
+  repository.publish(uri('ca/b.roa'), 'b').commit();
+  utimesSync(scene.sourceDir, 0, 1);
+  expect(await source.stamp('notification.xml')).not.toBe(before);
+  expect(statSync(scene.sourceDir).atimeMs).toBe(0);
+});
 
 describe('a notification that is no file', () => {
   test.each<{ what: string; make: (path: string) => unknown; reason: string }>`

@@ -14,7 +14,7 @@ const movedCodes = ['ENOENT', 'ENOTCONN'];
  * Reads a publication server's RRDP files from a local directory, which may be a network mount.
  * Every access is asynchronous, so a hanging one stops the update but not the process.
  */
-export function directorySource(directory: string): Source {
+export function directorySource(directory: string, pollsWithoutListing = false): Source {
   return {
     name: directory,
     async open(path) {
@@ -33,7 +33,7 @@ export function directorySource(directory: string): Source {
     },
     async stamp(path) {
       const file = join(directory, path);
-      await refresh(directory);
+      if (!pollsWithoutListing) await refresh(directory);
       const { mtimeNs, size, ino } = await sourceCall(file, () => stat(file, { bigint: true }));
       return `${mtimeNs} ${size} ${ino}`;
     },
@@ -42,7 +42,7 @@ export function directorySource(directory: string): Source {
 
 /**
  * A network file system may answer from its cache for a second or longer. Listing the directory
- * refreshes the cache (measured with GlusterFS: docs/adr/0022). Errors are ignored, because the
+ * refreshes the cache, if listings carry attributes (docs/adr/0022). Errors are ignored, because the
  * next call reports them.
  */
 const refresh = (directory: string): Promise<unknown> => readdir(directory).catch(() => undefined);

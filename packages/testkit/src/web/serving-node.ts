@@ -48,6 +48,7 @@ export class ServingNode {
       docker load -qi /opt/krillmanager/current/images.tar
       install -d ${paths.serving}/tls ${paths.serving}/ta ${paths.accessLogs}
       cd ${paths.accessLogs}; for f in ${accessLogs.join(' ')}; do install -m 660 -o 33 -g 0 /dev/null $f; done
+      install -d ${paths.heartbeats}
       install -d -o ${krillsyncUid} -g ${krillsyncUid} ${paths.publish} ${sourceDirectory} ${paths.volume}/${onVolume.barrier}
       for d in rrdp rsync state; do install -d -o ${krillsyncUid} -g ${krillsyncUid} ${paths.publish}/$d; done`);
   }
@@ -104,7 +105,11 @@ export class ServingNode {
     const { hosts } = await this.#lab.status();
     const socketPath = hosts.find(({ name }) => name === this.host)?.docker ?? '';
     const containers = dockerContainers({ socketPath });
-    await containers.apply(spec);
+    // These nodes have no agent, so Docker's checks have to be frequent.
+    await containers.apply({
+      ...spec,
+      health: spec.health && { ...spec.health, intervalSeconds: 10 },
+    });
     const isHealthy = async () => {
       const state = (await containers.list()).find(({ name }) => name === spec.name);
       return state?.health === 'healthy';

@@ -160,7 +160,6 @@ export class SimulatedNode {
       agents,
       brick: this.brick,
       lag: () => this.#shared.peers.lag,
-      greetRsyncd: () => Promise.reject(new Error('no answer')),
       nginxStatus: async () =>
         this.refusesFiles ? 'ok' : ((await this.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
       images: Object.values(release.images),

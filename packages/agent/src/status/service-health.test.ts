@@ -1,0 +1,95 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import type { ContainerState } from '@krillmanager/core';
+import { serviceChecks, watchServices } from './service-health.ts';
+
+const realImmediate = setImmediate;
+
+beforeEach(() => void jest.useFakeTimers());
+afterEach(() => void jest.useRealTimers());
+
+const checksWith = (health: Readonly<Record<string, unknown>>) =>
+  serviceChecks(
+    () => null,
+    async () => health,
+  );
+const timeOut = () => new Promise((_, reject) => setTimeout(reject, 3000, new Error('no answer')));
+
+async function watched(name: 'nginx' | 'rsyncd', byDocker: Partial<ContainerState> = {}) {
+  const container = {
+    name,
+    id: '1',
+    specHash: 'h',
+    running: true,
+    health: 'healthy' as const,
+    illness: null,
+    startedAtMs: 1,
+    restarts: 0,
+    ...byDocker,
+  };
+  const run = jest.fn<() => Promise<unknown>>(timeOut);
+  const { list } = watchServices(
+    { list: async () => [container] },
+    { [name]: { ...checksWith({})[name], run } },
+  );
+  await list();
+  const after = async (seconds: number) => {
+    for (let second = 0; second < seconds; second += 1) {
+      jest.advanceTimersByTime(1000);
+      await new Promise((resolve) => realImmediate(resolve));
+    }
+    const [found] = await list();
+    return [found?.health, found?.illness];
+  };
+  return { container, run, after };
+}
+
+test.each(['nginx', 'rsyncd'] as const)(
+  'a hanging %s is unhealthy at the third check, until it answers',
+  async (name) => {
+    const { run, after } = await watched(name);
+    expect(await after(32)).toEqual(['starting', null]);
+    expect(await after(1)).toEqual(['unhealthy', 'no answer']);
+    run.mockResolvedValue('ok');
+    expect(await after(10)).toEqual(['healthy', null]);
+  },
+);
+
+test('a starved service that answers now and then is healthy, whatever Docker says', async () => {
+  const { run, after } = await watched('nginx', { health: 'unhealthy', illness: 'timeout' });
+  await after(5);
+  for (let round = 0; round < 3; round += 1) {
+    run.mockResolvedValueOnce('ok');
+    expect(await after(30)).toEqual(['healthy', null]);
+  }
+});
+
+test('failures before a restart do not count, nor does a check that was under way', async () => {
+  const { container, after } = await watched('nginx');
+  expect(await after(41)).toEqual(['unhealthy', 'no answer']);
+  container.startedAtMs = 2;
+  expect(await after(0)).toEqual(['starting', null]);
+  expect(await after(25)).toEqual(['starting', null]);
+});
+
+test('a check that never ends is a failure, and is not started again', async () => {
+  const { run, after } = await watched('nginx');
+  run.mockReturnValue(new Promise(() => undefined));
+  expect(await after(40)).toEqual(['unhealthy', 'its health check hangs']);
+  expect(run).toHaveBeenCalledTimes(1);
+});
+
+test('a stopped container is not checked', async () => {
+  const { run, after } = await watched('nginx', { running: false });
+  await after(60);
+  expect(run).not.toHaveBeenCalled();
+});
+
+test('krillsync is healthy only by a recent report that says so', async () => {
+  const check = (health: Readonly<Record<string, unknown>>) => checksWith(health).krillsync.run();
+  const at = new Date().toISOString();
+  await expect(check({ at, ok: true })).resolves.toBeUndefined();
+  await expect(check({ at, ok: false, error: 'disk full' })).rejects.toThrow('disk full');
+  await expect(check({})).rejects.toThrow('missing or damaged');
+  jest.advanceTimersByTime(31_000);
+  await expect(check({ at, ok: true })).rejects.toThrow(`no sign of life since ${at}`);
+});

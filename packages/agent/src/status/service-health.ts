@@ -1,0 +1,107 @@
+/*
+ * The agent checks the serving stack itself. Each check by Docker starts several processes and syncs
+ * the container's state to the disk, so Docker's own checks are rare, and their result is not used.
+ */
+import {
+  type ClusterSettings,
+  type ContainerState,
+  type Containers,
+  messageOf,
+  rsyncdConnections,
+} from '@krillmanager/core';
+import { nginxHealth } from './ask-nginx.ts';
+import { greetUnlessFull } from './served-content.ts';
+
+const checkEveryMs = 10_000;
+/** As for "krillsync --health". */
+const reportValidMs = 30_000;
+const illnessMaxChars = 300;
+
+interface ServiceCheck {
+  /** Rejects with what is wrong. */
+  readonly run: () => Promise<unknown>;
+  /** This many failures in a row make the service unhealthy. */
+  readonly maxFailures: number;
+}
+
+export const serviceChecks = (
+  settings: () => Pick<ClusterSettings, 'ports' | 'rsync'> | null,
+  readHealth: () => Promise<Readonly<Record<string, unknown>>>,
+) => ({
+  nginx: { maxFailures: 3, run: nginxHealth },
+  rsyncd: {
+    maxFailures: 3,
+    run: async () => {
+      const current = settings();
+      if (current !== null) await greetUnlessFull(current.ports.rsync, rsyncdConnections(current));
+    },
+  },
+  krillsync: {
+    // A large update may delay its reports.
+    maxFailures: 4,
+    run: async () => {
+      const { at, ok, error } = await readHealth();
+      if (typeof at !== 'string') throw new Error('its health.json is missing or damaged');
+      const isCurrent = Math.abs(Date.now() - Date.parse(at)) <= reportValidMs;
+      if (!isCurrent) throw new Error(`no sign of life since ${at}`);
+      if (ok !== true) throw new Error(String(error));
+    },
+  },
+});
+
+/** One run of a container, from its start to its exit. */
+interface Run extends Pick<ContainerState, 'id' | 'startedAtMs' | 'health' | 'illness'> {
+  readonly failures: number;
+}
+
+/** Checks on its own timer, because the agent's loop may wait for minutes. */
+export function watchServices(
+  containers: Pick<Containers, 'list'>,
+  checks: Readonly<Record<string, ServiceCheck>>,
+) {
+  let runs = new Map<string, Run>();
+  const pending = new Set<string>();
+
+  const check = async (name: string, { run, maxFailures }: ServiceCheck): Promise<void> => {
+    const checked = runs.get(name);
+    if (checked === undefined) return;
+    let failure: string | null = 'its health check hangs';
+    // A read from a stalled disk keeps a thread, so there is never a second one.
+    if (!pending.has(name)) {
+      pending.add(name);
+      failure = await run().then(() => null, messageOf);
+      pending.delete(name);
+    }
+    if (runs.get(name) === checked) runs.set(name, afterCheck(checked, failure, maxFailures));
+  };
+  const timer = setInterval(() => {
+    for (const [name, each] of Object.entries(checks)) void check(name, each);
+  }, checkEveryMs);
+
+  const runOf = ({ name, id, startedAtMs }: ContainerState): Run => {
+    const known = runs.get(name);
+    if (known?.id === id && known.startedAtMs === startedAtMs) return known;
+    return { id, startedAtMs, health: 'starting', illness: null, failures: 0 };
+  };
+
+  return {
+    /** The containers, with the results of these checks in place of Docker's. */
+    list: async (): Promise<readonly ContainerState[]> => {
+      const found = await containers.list();
+      const watched = found.filter(({ name, running }) => running && name in checks);
+      runs = new Map(watched.map((each) => [each.name, runOf(each)]));
+      return found.map((each) => {
+        const { health, illness } = runs.get(each.name) ?? each;
+        return { ...each, health, illness };
+      });
+    },
+    close: (): void => clearInterval(timer),
+  };
+}
+
+function afterCheck(run: Run, failure: string | null, maxFailures: number): Run {
+  if (failure === null) return { ...run, health: 'healthy', illness: null, failures: 0 };
+  const failures = run.failures + 1;
+  if (failures < maxFailures) return { ...run, failures };
+  return { ...run, failures, health: 'unhealthy', illness: failure.slice(0, illnessMaxChars) };
+}

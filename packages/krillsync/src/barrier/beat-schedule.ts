@@ -1,0 +1,61 @@
+/*
+ * A beat is a change of a marker's counter that only shows that its node is alive. A peer list, from
+ * another program, shows the same without a write to the shared directory.
+ *
+ * Invariant: each node learns of every other live node, from its list or from beats. A node that
+ * doubts its list asks for beats, and all nodes beat while one asks. So a missing or incomplete list
+ * costs writes, but no node is overlooked. Earlier releases have no list, and always ask.
+ */
+import { readFileSync, statSync } from 'node:fs';
+import { peerBeatMs, peerListFreshMs, peerLiveMs } from '../limits.ts';
+import { isMarkerName, type Marker } from './marker-directory.ts';
+
+/** @returns undefined if the file is missing, or its writer has stopped renewing it. */
+export function readPeerList(file: string): readonly string[] | undefined {
+  try {
+    if (Math.abs(Date.now() - statSync(file).mtimeMs) > peerListFreshMs) return undefined;
+    return readFileSync(file, 'utf8').split('\n').filter(isMarkerName);
+  } catch {
+    return undefined;
+  }
+}
+
+interface Observation {
+  readonly name: string;
+  readonly markers: readonly Marker[];
+  readonly listed: readonly string[] | undefined;
+  readonly isWaiting: boolean;
+}
+
+/** Only a node that asks makes others beat. Otherwise two nodes would answer each other for ever. */
+export type BeatMode = 'ask' | 'answer' | 'rest';
+
+/** Long enough for a busy node to see the question, and for its answer to be seen. */
+const askMs = 2 * peerLiveMs;
+/** After a heal, an old name may hide the present marker of a node until its next change. */
+const longWaitMs = 2 * peerBeatMs;
+
+/** Call the result after each listing of the directory, with milliseconds of a monotonic clock. */
+export function beatSchedule() {
+  const peers = new Map<string, { readonly marker: Marker; readonly aliveAt: number }>();
+  let listedAt = -Infinity;
+  let joinedAt = 0;
+  let idleAt = 0;
+  return ({ name, markers, listed, isWaiting }: Observation, now: number): BeatMode => {
+    // After a start or an absence, this node is not yet in the lists of the others.
+    if (now - listedAt >= peerLiveMs) joinedAt = now;
+    listedAt = now;
+    if (!isWaiting) idleAt = now;
+    for (const marker of markers.filter((each) => each.name !== name)) {
+      const hasMoved = peers.get(marker.name)?.marker.counter !== marker.counter;
+      if (hasMoved || listed?.includes(marker.name))
+        peers.set(marker.name, { marker, aliveAt: now });
+    }
+    // Beats reveal another server with our name.
+    if (listed === undefined || listed.includes(name)) return 'ask';
+    if (now - joinedAt < askMs || now - idleAt > longWaitMs) return 'ask';
+    const recent = [...peers.values()].filter(({ aliveAt }) => now - aliveAt < askMs);
+    if (recent.some(({ marker }) => !listed.includes(marker.name))) return 'ask';
+    return recent.every(({ marker }) => marker.needsNoBeats) ? 'rest' : 'answer';
+  };
+}
