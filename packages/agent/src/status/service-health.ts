@@ -17,6 +17,10 @@ const checkEveryMs = 10_000;
 const reportValidMs = 30_000;
 const illnessMaxChars = 300;
 
+/** By the time of krillsync's report. It cannot write one on a disk that is full or read-only. */
+export const isSyncAlive = (at: unknown): boolean =>
+  Math.abs(Date.now() - Date.parse(String(at))) <= reportValidMs;
+
 interface ServiceCheck {
   /** Rejects with what is wrong. */
   readonly run: () => Promise<unknown>;
@@ -42,8 +46,7 @@ export const serviceChecks = (
     run: async () => {
       const { at, ok, error } = await readHealth();
       if (typeof at !== 'string') throw new Error('its health.json is missing or damaged');
-      const isCurrent = Math.abs(Date.now() - Date.parse(at)) <= reportValidMs;
-      if (!isCurrent) throw new Error(`no sign of life since ${at}`);
+      if (!isSyncAlive(at)) throw new Error(`no sign of life since ${at}`);
       if (ok !== true) throw new Error(String(error));
     },
   },

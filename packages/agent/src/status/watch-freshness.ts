@@ -5,13 +5,11 @@ import { isDrained, selfOf } from '@krillmanager/tasks';
 import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
 import { isReached, isReady } from './node-status.ts';
-import { filesWithinMs, type ServingWatch } from './serving-watch.ts';
+import { isSyncAlive } from './service-health.ts';
+import { filesWithinMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 import { stepAside, stepAsideEveryMs } from './step-aside.ts';
 
-/** As for "krillsync --health". On a disk that is full or read-only, it cannot write its report. */
-const reportValidMs = 30_000;
-
-interface FreshnessPorts extends Pick<Machine, 'peers' | 'served' | 'clock'> {
+interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
   readonly view: () => View | null;
   readonly serving: ServingWatch;
   /** Of the disk from which this node serves. */
@@ -20,16 +18,7 @@ interface FreshnessPorts extends Pick<Machine, 'peers' | 'served' | 'clock'> {
 }
 
 /** Connects step-aside.ts to the real node. It has its own timer, because the agent's loop waits for disks. */
-export function watchFreshness({
-  view,
-  serving,
-  served,
-  peers,
-  clock,
-  diskStrain,
-  warn,
-}: FreshnessPorts) {
-  const readHealth = lastIfLate(served.health, filesWithinMs);
+export function watchFreshness({ view, serving, served, peers, diskStrain, warn }: FreshnessPorts) {
   const readRsyncVersion = lastIfLate(served.rsync, filesWithinMs);
   const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
   const { check, report, faults } = stepAside({
@@ -41,10 +30,9 @@ export function watchFreshness({
     },
     isDiskStalled,
     syncProblem: async () => {
-      const { at, error } = await readHealth();
+      const { at, error } = await readSyncHealth();
       if (typeof error === 'string') return `krillsync fails: ${error}`;
-      const isAlive = Math.abs(clock.now() - Date.parse(String(at))) <= reportValidMs;
-      return isAlive ? null : 'krillsync does not run, or cannot write to its disk';
+      return isSyncAlive(at) ? null : 'krillsync does not run, or cannot write to its disk';
     },
     askSelf: async () => {
       const current = view();
