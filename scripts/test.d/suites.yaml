@@ -340,6 +340,14 @@ drill:
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
+freshness:
+  needs: [hosts]
+  minutes: 10
+  proves: A node without the volume follows its peers, across a new session, a power cut and a hold. It returns to the volume, and no serial goes back
+  paths:
+    - packages/krillsync/src/{source,checks/hold,daemon/watch,daemon/health}
+    - packages/agent/src/reconcile/{follow-peers,next-serving,observe-node}
+    - "{packages/core/src/services/serving-spec,templates/nginx.conf}"
 hold:
   needs: [hosts, routinator]
   minutes: 7
