@@ -6,7 +6,7 @@ import { Cluster } from './cluster.ts';
 import { smallTestbed } from './small-testbed.ts';
 import { eventually, waitUntil } from './until.ts';
 
-const place = { dir: '/var/tmp/krillmanager-lab-freshness', net: '10.97.0', net6: 'fd97::' };
+const place = { dir: '/var/tmp/krillmanager-lab-freshness', net: '10.52.0', net6: 'fd52::' };
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
