@@ -17,9 +17,20 @@ interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
   readonly warn: (line: string) => void;
 }
 
+/** Why krillsync cannot take an update, by its report. It reports a hold as an error of its source, too. */
+export async function syncProblemIn(
+  { at, error, fault }: Readonly<Record<string, unknown>>,
+  readHold: () => Promise<object | null>,
+): Promise<string | null> {
+  if (!isSyncAlive(at)) return 'krillsync does not run, or cannot write to its disk';
+  if (typeof error !== 'string') return null;
+  return fault !== 'local' && (await readHold()) !== null ? null : `krillsync fails: ${error}`;
+}
+
 /** Connects step-aside.ts to the real node. It has its own timer, because the agent's loop waits for disks. */
 export function watchFreshness({ view, serving, served, peers, diskStrain, warn }: FreshnessPorts) {
   const readRsyncVersion = lastIfLate(served.rsync, filesWithinMs);
+  const readHold = lastIfLate(() => served.held({ orParked: true }), filesWithinMs);
   const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
   const { check, report, faults } = stepAside({
     node: () => {
@@ -29,11 +40,7 @@ export function watchFreshness({ view, serving, served, peers, diskStrain, warn 
       return self && settings ? { self, settings } : null;
     },
     isDiskStalled,
-    syncProblem: async () => {
-      const { at, error } = await readSyncHealth();
-      if (typeof error === 'string') return `krillsync fails: ${error}`;
-      return isSyncAlive(at) ? null : 'krillsync does not run, or cannot write to its disk';
-    },
+    syncProblem: async () => syncProblemIn(await readSyncHealth(), readHold),
     askSelf: async () => {
       const current = view();
       if (current === null) return { answers: false, isSubstitute: false, version: null };
@@ -55,7 +62,7 @@ export function watchFreshness({ view, serving, served, peers, diskStrain, warn 
   });
 
   // A first read has no former answer to fall back on, so it must not wait for a stall.
-  void readRsyncVersion();
+  void Promise.all([readRsyncVersion(), readHold()]);
   let isChecking = false;
   const timer = setInterval(() => {
     if (isChecking) return;
