@@ -21,7 +21,14 @@ jest.setTimeout(10 * minuteMs);
 async function outcomes(): Promise<string> {
   const ip = cluster.ip(faulty);
   const requests = [fetchNotification(ip, readFileSync(cluster.authority)), listModules(ip)];
-  const results = await Promise.all(requests.map((request) => request.then(() => 'answer', (error) => errorCode(error) ?? error)));
+  const results = await Promise.all(
+    requests.map((request) =>
+      request.then(
+        () => 'answer',
+        (error) => errorCode(error) ?? error,
+      ),
+    ),
+  );
   const { status } = await askHttp(`http://${ip}:9655/ready`, { withinMs: 5000 });
   return [...results, status].join(' ');
 }
@@ -31,24 +38,35 @@ const refusing = 'ECONNREFUSED ECONNREFUSED 503';
 async function awaitOutcomes(wanted: string, after: string): Promise<void> {
   const beganMs = Date.now();
   await eventually(outcomes, (found) => found === wanted, 4 * minuteMs);
-  process.stdout.write(`${Math.round((Date.now() - beganMs) / 1000)} s after ${after}: ${wanted}\n`);
+  process.stdout.write(
+    `${Math.round((Date.now() - beganMs) / 1000)} s after ${after}: ${wanted}\n`,
+  );
 }
 
 async function addRoa(asn: number): Promise<void> {
   await cluster.krillc(peer, 'roas', 'update', '--ca=benchmark-0', `--add=10.0.0.0/24 => ${asn}`);
-  await eventually(() => cluster.vrpsOn(peer), (vrps) => vrps.join().includes(`AS${asn}`), 2 * minuteMs);
+  await eventually(
+    () => cluster.vrpsOn(peer),
+    (vrps) => vrps.join().includes(`AS${asn}`),
+    2 * minuteMs,
+  );
 }
 
 beforeAll(async () => {
   const { krill } = await cluster.form(['h1', 'h2', 'h3']);
   peer = cluster.hostOf(krill.node ?? '');
   faulty = peer === 'h3' ? 'h2' : 'h3';
-  await eventually(() => cluster.status(peer), ({ copiesWhole }) => copiesWhole, 3 * minuteMs);
+  await eventually(
+    () => cluster.status(peer),
+    ({ copiesWhole }) => copiesWhole,
+    3 * minuteMs,
+  );
 }, 20 * minuteMs);
 afterAll(() => lab.down());
 
 describe('a node with a frozen disk', () => {
-  const loggedRequests = () => lab.sh(faulty, `grep -c '^${cluster.outside} ' ${paths.accessLogs}/nginx.log || true`);
+  const loggedRequests = () =>
+    lab.sh(faulty, `grep -c '^${cluster.outside} ' ${paths.accessLogs}/nginx.log || true`);
 
   test('answers every request while it is current', async () => {
     await lab.sh(faulty, 'fsfreeze --freeze /srv');
@@ -84,7 +102,11 @@ describe('a node with a frozen disk', () => {
   test('serves the ROA after the thaw, and logs the requests that it has answered', async () => {
     await lab.sh(faulty, 'fsfreeze --unfreeze /srv');
     await eventually(loggedRequests, (count) => Number(count) >= 20, minuteMs);
-    await eventually(() => cluster.vrpsOn(faulty), (vrps) => vrps.join().includes('AS65001'), 4 * minuteMs);
+    await eventually(
+      () => cluster.vrpsOn(faulty),
+      (vrps) => vrps.join().includes('AS65001'),
+      4 * minuteMs,
+    );
     await awaitOutcomes(serving, 'it has the ROA');
   });
 });
