@@ -4,6 +4,7 @@ import { contextHere } from '../testing/this-machine.ts';
 import { forPeople, forPrograms, statusEvery, type Words } from './status.ts';
 
 const own = {
+  ip: parseIp('10.0.0.1'),
   nodes: [parseIp('10.0.0.1')],
   parts: [],
   serving: { hash: null },
@@ -14,7 +15,7 @@ const own = {
 
 /** The output of three looks. The agent does not answer the second one. */
 async function watched(words: Words): Promise<readonly string[]> {
-  const answers = [own, own, null, own, own];
+  const answers = [own, null, own];
   const agents = {
     status: async () => answers.shift() as unknown as NodeStatus,
   } as unknown as Agents;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type IpFamily, type NodeFacts, type Ports, parseIp } from '@krillmanager/core';
+import { type IpFamily, type Ports, parseIp } from '@krillmanager/core';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
 const [self, slave] = [parseIp('fd55::1'), parseIp('fd55::2')];
@@ -17,9 +17,9 @@ async function wait(
   const left = [...answers];
   const said: string[] = [];
   let now = 0;
-  const recruit = async (): Promise<NodeFacts | null> => {
+  const recruit = async () => {
     const family = left.shift() ?? null;
-    return family === null ? null : ({ gluster: { family } } as NodeFacts);
+    return family === null ? null : { unverified: { gluster: { family } } };
   };
   const ports = {
     agents: { recruit } as unknown as Ports['agents'],

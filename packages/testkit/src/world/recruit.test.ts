@@ -34,9 +34,9 @@ const careless: Conditions = {
   replace: ({ agents }) => ({
     agents: {
       ...agents,
-      facts: async (ip) => {
-        const facts = await agents.facts(ip);
-        return facts && { ...facts, recruit: { master: null, proof: null } };
+      plainFacts: async (ip) => {
+        const facts = (await agents.plainFacts(ip))?.unverified;
+        return facts ? { unverified: { ...facts, recruit: { master: null, proof: null } } } : null;
       },
     },
   }),
