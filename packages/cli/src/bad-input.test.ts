@@ -7,7 +7,7 @@ import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-cert
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { runProgram } from './program.ts';
 import { asksForJson, reportError } from './render/report-error.ts';
-import { openCommandMachine } from './run/machine.ts';
+import { type CommandMachine, openCommandMachine } from './run/machine.ts';
 
 /** Ten mistakes. One of them also leaves a key missing, which is reported too. */
 const tenErrors = `domains:
@@ -76,8 +76,11 @@ const failed = (error: unknown, argv: readonly string[]): number =>
     ...(asksForJson(argv) && { json: process.stdout }),
   });
 
+/** Any account can run these tests, because none of them changes the machine. */
+const asIfRoot = (): CommandMachine => ({ ...openCommandMachine(), requireRoot: () => undefined });
+
 /** The exit code and the output for the operator, both ours and commander's. */
-async function said(argv: readonly string[]): Promise<string> {
+async function said(argv: readonly string[], machine = asIfRoot()): Promise<string> {
   const there = argv.map((word) => word.replace('DIR', dir));
   let written = '';
   const write = (text: string | Uint8Array): boolean => {
@@ -87,10 +90,11 @@ async function said(argv: readonly string[]): Promise<string> {
   const spies = [process.stdout, process.stderr].map((stream) =>
     jest.spyOn(stream, 'write').mockImplementation(write),
   );
-  const code = await runProgram(there, openCommandMachine()).catch((error) => failed(error, there));
+  const code = await runProgram(there, machine).catch((error) => failed(error, there));
   for (const spy of spies) spy.mockRestore();
   return `exit ${code}\n${written}`
     .replaceAll(dir, 'DIR')
+    .replaceAll(`owner ${process.getuid?.()}`, 'owner 0')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'THEN');
 }
 
@@ -219,7 +223,7 @@ describe('whoever is not root is told so, but first what is wrong with the quest
     [['krillc', 'list']],
   ])('%j', async (argv) => {
     const uid = jest.spyOn(process, 'getuid').mockReturnValue(1000);
-    expect(await said(argv)).toMatchSnapshot();
+    expect(await said(argv, openCommandMachine())).toMatchSnapshot();
     uid.mockRestore();
   });
 });

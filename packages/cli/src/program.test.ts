@@ -14,7 +14,8 @@ describe('wrong usage ends with 2', () => {
     [['--slave', '--slave-ips=10.0.0.2', 'init']],
     [['--config=/nowhere.yaml', 'init', '--slave-ips=10.0.0.2,10.0.0.3']],
   ])('%j', async (argv) => {
-    await expect(runProgram(argv, openCommandMachine())).rejects.toMatchObject({ exitCode: 2 });
+    const machine = { ...openCommandMachine(), requireRoot: () => undefined };
+    await expect(runProgram(argv, machine)).rejects.toMatchObject({ exitCode: 2 });
   });
 });
 

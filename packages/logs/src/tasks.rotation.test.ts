@@ -8,12 +8,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect } from '@jest/globals';
 import { type ContainerState, dayMs, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
 import { problemIn } from '../../tasks/src/testing/problem-in.ts';
 import { tryTasks } from '../../tasks/src/testing/try-tasks.ts';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { testIfRoot } from '../../testkit/src/test-if-root.ts';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
 import { rotateLogs } from './tasks.ts';
 
@@ -53,14 +54,14 @@ beforeEach(async () => {
   expect(signalled()).toEqual(['nginx SIGUSR1']);
 });
 
-test('a log that is small and of today stays', async () => {
+testIfRoot('a log that is small and of today stays', async () => {
   appendFileSync(path('nginx.log'), line);
   await look();
   expect(names()).toEqual(['nginx.log']);
   expect(signalled()).toEqual([]);
 });
 
-test('a large log is rotated, and every NGINX opens the new one', async () => {
+testIfRoot('a large log is rotated, and every NGINX opens the new one', async () => {
   appendFileSync(path('nginx.log'), Buffer.alloc(largestBytes + 1));
   containers = [container('nginx', nowMs - 1000), container('nginx.old')];
   await look();
@@ -73,14 +74,14 @@ test('a large log is rotated, and every NGINX opens the new one', async () => {
   expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx.old SIGUSR1']);
 });
 
-test('a log that begins on an earlier day is rotated', async () => {
+testIfRoot('a log that begins on an earlier day is rotated', async () => {
   appendFileSync(path('nginx.log'), line);
   nowMs = Date.parse('2026-11-22T00:00:01Z');
   await look();
   expect(readFileSync(path('nginx.log-20261122T000001000Z'), 'utf8')).toBe(line);
 });
 
-test('a log that was removed or has another owner is created again', async () => {
+testIfRoot('a log that was removed or has another owner is created again', async () => {
   rmSync(path('nginx.log'));
   await look();
   expect(names()).toEqual(['nginx.log']);
@@ -92,7 +93,7 @@ test('a log that was removed or has another owner is created again', async () =>
   expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx SIGUSR1']);
 });
 
-test('the oldest logs go when they are too old, or all are too large together', async () => {
+testIfRoot('the oldest logs go when they are too old, or all are too large together', async () => {
   const rotated = (name: string, { days, MiB }: { days: number; MiB: number }) => {
     writeFileSync(path(name), Buffer.alloc(MiB * 1024 * 1024));
     utimesSync(path(name), (noon - days * dayMs) / 1000, (noon - days * dayMs) / 1000);
@@ -105,7 +106,7 @@ test('the oldest logs go when they are too old, or all are too large together', 
   expect(names()).toEqual(['nginx.log', 'nginx.log-4', 'rsyncd.log-3']);
 });
 
-test('a rotation that fails is a problem until one succeeds', async () => {
+testIfRoot('a rotation that fails is a problem until one succeeds', async () => {
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
   await look();
@@ -115,7 +116,7 @@ test('a rotation that fails is a problem until one succeeds', async () => {
   expect(problemIn(rotation)).toBeNull();
 });
 
-test('old logs are removed also if the disk has no room for a new one', async () => {
+testIfRoot('old logs are removed also if the disk has no room for a new one', async () => {
   const local = { ...hostFiles(), write: () => Promise.reject(new Error('no space left')) };
   const ports = {
     containers: { signal: async () => undefined },

@@ -23,6 +23,7 @@ import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-cert
 import { manifest } from '../../../krillsync/src/testing/manifest.ts';
 import { RrdpRepository } from '../../../testkit/src/rrdp-repository.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { isRoot } from '../../../testkit/src/test-if-root.ts';
 import { fetchFrom } from './fetch-from-address.ts';
 import { probeText } from './print-probe.ts';
 import { probe } from './probe.ts';
@@ -287,7 +288,12 @@ describe('over rsync', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(root, 'rsync-'));
     const config = join(root, 'rsyncd.conf');
-    const lines = ['use chroot = no', 'uid = root', 'gid = root', '[repo]', `path = ${dir}`];
+    const lines = [
+      'use chroot = no',
+      ...(isRoot ? ['uid = root', 'gid = root'] : []),
+      '[repo]',
+      `path = ${dir}`,
+    ];
     writeFileSync(config, lines.join('\n'));
     const free = createTcpServer().listen(0, first);
     await once(free, 'listening');

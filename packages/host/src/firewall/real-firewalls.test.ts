@@ -1,10 +1,11 @@
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect } from '@jest/globals';
 import { parseIp, usualSettings } from '@krillmanager/core';
 import { execa } from 'execa';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
 import { firewalldCommands, ufwCommands } from './open-cluster-ports.ts';
 
 /** Debian's own programs, unpacked by scripts/bootstrap and never installed. */
@@ -37,7 +38,7 @@ describe("ufw's own dry run takes every command", () => {
   const dryRun = (argv: readonly string[]) =>
     run('usr/sbin/ufw', [`--rootdir=${root}`, `--datadir=${root}`, '--dry-run', ...argv]);
 
-  test.each([
+  testIfRoot.each([
     ['the world', 'world' as const],
     ['the other nodes', peers],
   ])(
@@ -50,7 +51,7 @@ describe("ufw's own dry run takes every command", () => {
     120_000,
   );
 
-  test('and refuses one that is wrong', async () => {
+  testIfRoot('and refuses one that is wrong', async () => {
     expect(await dryRun(['allow', 'proto', 'tcp', 'from', 'nobody'])).toMatchObject({
       exitCode: 1,
       said: expect.stringContaining('Bad source address'),
@@ -71,7 +72,7 @@ describe('firewalld takes every change, once and again', () => {
       .map((argv) => argv.at(-1) ?? '')
       .filter((change) => change !== '--reload');
 
-  test('and its zone is open for the world, then for the other nodes only', async () => {
+  testIfRoot('and its zone is open for the world, then for the other nodes only', async () => {
     const apply = async (all: readonly string[]) => {
       // It accepts several changes at once if they are of one kind.
       for (const alike of Map.groupBy(all, (change) => change.split('=')[0]).values()) {

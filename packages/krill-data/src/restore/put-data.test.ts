@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
 import { data } from '../testing/sample-data.ts';
 import { put, root } from '../testing/test-directory.ts';
 import { putData, spreadOverDirectories } from './put-data.ts';
 
 const krill = { uid: 1012, gid: 1012 };
-const asRoot = process.getuid?.() === 0 ? test : test.skip;
-asRoot(
+testIfRoot(
   "Krill's user gets all directories and files, and nothing that Krill makes again",
   async () => {
     await put('old', {
@@ -34,7 +34,7 @@ asRoot(
   },
 );
 
-asRoot('a failure ends the copying, and leaves nothing on the volume', async () => {
+testIfRoot('a failure ends the copying, and leaves nothing on the volume', async () => {
   await put('old', Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`keys/${at}`, {}])));
   let copied = 0;
   const failing = putData(join(root, 'old'), join(root, 'volume'), krill, (done) => {

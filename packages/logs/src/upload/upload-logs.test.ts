@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
 import { RemoteServer } from '../../../testkit/src/remote-server.ts';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
 import { uploadLogs } from './upload-logs.ts';
 
 const settings = { remote: 'store:bucket/logs', format: 'json', keepDays: 14 } as const;
@@ -48,7 +49,7 @@ async function exchange(name: string, hoursAgo: number) {
   await utimes(path, time, time);
 }
 
-test(
+testIfRoot(
   "Krill's messages are copied every hour, and stay here for two days",
   async () => {
     await exchange('1.sent', 50);
@@ -67,7 +68,7 @@ test(
   timeoutMs,
 );
 
-test(
+testIfRoot(
   'lines come once, also after a day without the server',
   async () => {
     await rm(join(directory, 'messages'), { recursive: true });
@@ -86,7 +87,7 @@ test(
   timeoutMs,
 );
 
-test(
+testIfRoot(
   'lines come once if the server restarts before their file is recorded',
   async () => {
     await appendFile(join(directory, 'access/rsyncd.log'), '2026/12/23 04:00:00 [7] connect\n');
