@@ -173,6 +173,7 @@ function endOf(child: ChildProcessWithoutNullStreams): Promise<NotHeld> {
   const end = (why: NotHeld['why'], words: string) =>
     resolve({ held: false, why, said: words.trim() });
   child.once('error', (error) => end('unreachable', error.message));
-  child.once('exit', (code) => end(code === takenCode ? 'taken' : 'unreachable', said));
+  // At 'exit', its message may not have been read yet.
+  child.once('close', (code) => end(code === takenCode ? 'taken' : 'unreachable', said));
   return promise;
 }
