@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { mebibyte, minuteMs } from '../packages/core/src/index.ts';
 import { readNotification } from '../packages/krill-data/src/index.ts';
+import { placesBelow } from '../packages/supervisor/src/paths.ts';
 import { PublisherGuard } from '../packages/supervisor/src/publishers/publisher-guard.ts';
 import {
   settingsWith,
@@ -27,7 +28,7 @@ const dir = mkdtempSync(join(tmpdir(), 'growing-'));
 const settings = settingsWith({});
 const krill = await startLocalKrill(settings, dir);
 try {
-  const places = { data: krill.data, removed: join(dir, 'removed') };
+  const places = { ...placesBelow(dir), data: krill.data, removed: join(dir, 'removed') };
   const given = { api: krill.api, say() {}, places, settings, delayMs: 0 };
   const guard = new PublisherGuard(given, new AbortController().signal);
   const customer = await OutsidePublisher.add(krill.socket, 'customer');

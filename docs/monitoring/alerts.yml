@@ -253,6 +253,17 @@ groups:
           summary: "The clock of {{ $labels.node }} differs from the others by {{ humanizeDuration $value }}"
           todo: 'Check its time synchronisation with "timedatectl". At 30 s, Krill does not run there.'
           manual: "docs/troubleshooting.md#a-clock-is-wrong"
+      # At both ends of the hour, because one outage may cause a burst.
+      - alert: KrillManagerActionRepeats
+        expr: >
+          increase(krillmanager_actions_total{action!="krill-freeze"}[1h]) > 4.5
+          and increase(krillmanager_actions_total[20m]) > 0
+          and increase(krillmanager_actions_total[20m] offset 40m) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps repeating the automatic action {{ $labels.action }}"
+          todo: '"krillmanager events" shows why. Remove the cause.'
+          manual: "docs/events.md#automatic-actions"
 
       # Whatever has no rule of its own. The codes are no labels: another code would begin the 15 minutes anew.
       - alert: KrillManagerProblem

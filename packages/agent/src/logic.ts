@@ -1,7 +1,9 @@
 // Code that acts only through ports, for the testkit's fakes. Without adapters it loads quickly.
 
+export { controlRoutes } from './api/control-routes.ts';
 export { takeTrust } from './api/take-trust.ts';
 export { type Readmission, readmission } from './cluster/readmission.ts';
+export { type Automation, openAutomation } from './events/automation.ts';
 export { type Attempts, newAttempts } from './reconcile/attempts.ts';
 export { describeTick, pauseAfter, type Tick, tick, wentWrong } from './reconcile/loop.ts';
 export { type MembershipWatch, membershipWatch } from './reconcile/membership-watch.ts';

@@ -18,6 +18,7 @@ import {
   monotonicMs,
   notifySystemd,
   readServedVersion,
+  within,
 } from '@krillmanager/host';
 import { askPlain } from '@krillmanager/peers/plain-port';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
@@ -28,8 +29,9 @@ import { admitKnown } from './api/admit-known.ts';
 import { agentRoutes, decisiveRoutes } from './api/agent-routes.ts';
 import { agentStatus, type Known, spareNow } from './api/agent-status.ts';
 import { clusterRoutes } from './api/cluster-routes.ts';
+import { controlRoutes } from './api/control-routes.ts';
 import { healthRoute } from './api/health-route.ts';
-import { listenOnSocket, listenWhenFree } from './api/listen.ts';
+import { listenForRoot, listenOnSocket, listenWhenFree } from './api/listen.ts';
 import { krillMetrics } from './api/metrics/krill-metrics.ts';
 import { monitoringRoutes } from './api/metrics/monitoring-routes.ts';
 import { serviceUsage } from './api/metrics/service-usage.ts';
@@ -39,6 +41,7 @@ import { statusPage } from './api/status-page/status-page.ts';
 import { barrierNameIn, barrierPeers, keepPeerList } from './cluster/barrier-peers.ts';
 import type { ClusterLink, LinkPorts } from './cluster/cluster-link.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
+import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
@@ -71,14 +74,23 @@ export async function runAgent(
   };
   const settings = () => known.tick?.view.memory.settings ?? null;
   const services = watchServices(adapters.containers, serviceChecks(settings, readSyncHealth));
-  const machine = { ...adapters, containers: { ...adapters.containers, list: services.list } };
+  await prepareHost(adapters, log);
+  const actions = await openAutomation({
+    ...adapters,
+    isDiskStalled: (): boolean => freshness.isDiskStalled(),
+    say: (line) => log.warn(line),
+  });
+  const machine = {
+    ...adapters,
+    actions,
+    containers: { ...adapters.containers, list: services.list },
+  };
   const wakeUp = new WakeUp();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', () => wakeUp.request(), { once: true });
   const shared = newShared();
   const ports = agentPorts(machine, release, known, shared, () => link.withKrillPortTaken());
-  await prepareHost(machine, log);
-  const reverts = revertWatch(machine, false, (line) => log.warn(line));
+  const reverts = revertWatch(machine, false, (text) => actions.record('brick-overwrite', text));
   const routes = agentRoutes({
     machine,
     release: release.release,
@@ -93,15 +105,19 @@ export async function runAgent(
       cluster: known.tick?.view?.memory.cluster ?? null,
       serves: await readServedVersion(),
       hostname: hostname(),
+      pause: actions.pause(),
+      hasSeenKrill: shared.hasSeenKrill,
       barrierName: barrierNameIn(await readSyncHealth(), machine.clock.now()),
     }),
     spare: () => spareNow(machine, known.tick),
   });
+  const control = controlRoutes(actions, () => tasks.collectEvents(), machine.clock);
   const link: ClusterLink = clusterLink(
     ports,
     {
       ...clusterRoutes(machine, release, {
         ...decisiveRoutes(routes),
+        ...control,
         '/serving': async () => ({ status: 200, body: await freshness.report() }),
       }),
       ...reverts.routes,
@@ -181,6 +197,8 @@ export async function runAgent(
   known.portFaults = await listenWhenFree(server, agentPort, signal);
   const ownServer = httpServer(decisiveRoutes(routes));
   await listenOnSocket(ownServer, paths.agentSocket);
+  const controlServer = httpServer(control);
+  await listenForRoot(controlServer, paths.controlSocket);
   await notifySystemd('READY=1');
   const watch = loopWatch(monotonicMs);
   // No new agent could start on a stalled disk, and this one has to keep clients away.
@@ -193,7 +211,7 @@ export async function runAgent(
     (line) => log.warn(line),
   );
   const endWatching = watchKrillsEnd(() => {
-    endSilentVolume(machine, link, log)
+    endSilentVolume(machine, link)
       .catch((error: unknown) =>
         log.warn(
           { error: String(error) },
@@ -228,6 +246,9 @@ export async function runAgent(
   await link.close();
   server.close();
   ownServer.close();
+  controlServer.close();
+  // A reboot may follow, and empty the inbox.
+  await within(2000, tasks.collectEvents().then(actions.save)).catch(() => undefined);
 }
 
 function learn(known: Known, done: Tick | FailedLook, doing: string): void {
@@ -237,8 +258,10 @@ function learn(known: Known, done: Tick | FailedLook, doing: string): void {
   if (done.view !== null) known.tick = done;
 }
 
+type ActingMachine = Machine & Pick<NodePorts, 'actions'>;
+
 const agentPorts = (
-  machine: Machine,
+  machine: ActingMachine,
   release: InstalledRelease,
   known: Readonly<Known>,
   shared: Shared,
@@ -274,7 +297,13 @@ async function prepareHost(machine: Machine, log: Logger): Promise<void> {
 }
 
 /** Ends a silent client after Krill was killed for it. That does not help a cut-off node. */
-async function endSilentVolume({ mount }: Machine, link: ClusterLink, log: Logger): Promise<void> {
+async function endSilentVolume(
+  { mount, actions }: ActingMachine,
+  link: ClusterLink,
+): Promise<void> {
   if (!link.majority() || !(await mount.endSilent())) return;
-  log.warn('the volume did not answer, and Krill was killed: the volume is mounted again');
+  actions.record(
+    'volume-client-kill',
+    'the volume did not answer, and Krill was killed: the volume is mounted again',
+  );
 }

@@ -14,6 +14,7 @@ type Text =
   | OfInit
   | 'config'
   | 'tail'
+  | 'for'
   | 'since'
   | 'until'
   | 'ca'

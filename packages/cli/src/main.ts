@@ -147,7 +147,7 @@ async function failed(error: unknown, argv: readonly string[]): Promise<number> 
   return reportError(error, { stderr, ...(asksForJson(argv) && { json: stdout }) });
 }
 
-const onlyShow = ['status', 'probe', 'logs', 'config', 'version', 'help'];
+const onlyShow = ['status', 'probe', 'logs', 'events', 'config', 'version', 'help'];
 
 /**
  * The reader has closed the pipe (`| head`). A command that only shows something ends. A command

@@ -10,10 +10,12 @@ import { compareCopiesCommand } from './commands/compare-copies.ts';
 import { configCheck, configNginx, configSchema, configShow } from './commands/config.ts';
 import { drainCommand, undrainCommand } from './commands/drain.ts';
 import { editCommand } from './commands/edit.ts';
+import { eventsCommand } from './commands/events.ts';
 import { helpCommand } from './commands/help.ts';
 import { initCommand } from './commands/init.ts';
 import { leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
+import { pauseCommand, resumeCommand } from './commands/pause.ts';
 import { type LoadRrdp, probeCommand } from './commands/probe.ts';
 import { recoverCommand } from './commands/recover.ts';
 import { reissueCommand } from './commands/reissue.ts';
@@ -26,6 +28,7 @@ import { restartCommand, startCommand, stopCommand } from './commands/running.ts
 import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { versionCommand } from './commands/version.ts';
+import { withEvents } from './events/record-command.ts';
 import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
@@ -128,10 +131,12 @@ export async function runProgram(
     if (options.length > 0 && !options.includes(yes)) command.addOption(unneededYes);
     return command.action(async () => {
       requireRole(machine, roles, nameOf(command));
-      code = await run(contextOf(machine, givenOptions(command)), ...command.args);
+      const context = contextOf(machine, givenOptions(command));
+      code = await withEvents(context, nameOf(command), argv, () => run(context, ...command.args));
     });
   };
   addCommands(program, add);
+  addEvents(program, add);
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
   addRoas(program, add);
@@ -267,6 +272,28 @@ function addCommands(program: Command, add: Add): void {
     .description('log of a service, from all nodes, in order of time')
     .argument('<service>', logSources.join(', '))
     .showHelpAfterError();
+}
+
+function addEvents(program: Command, add: Add): void {
+  const ofEvents = [
+    new Option(
+      '--since <time>',
+      'events since this time: 7d, yesterday, "2026-11-21 20:10" (default: 24h)',
+    ),
+    new Option('-f, --follow', 'keep printing new events'),
+    json,
+  ];
+  add(program, 'events', allRoles, ofEvents, eventsCommand).description(
+    'timeline of all nodes: faults, failovers, automatic actions and commands',
+  );
+  const duration = new Option(
+    '--for <duration>',
+    'when it expires: 30m, 1d, up to 7d (default: 2h)',
+  );
+  add(program, 'pause', allRoles, [duration, json], pauseCommand).description(
+    'prevent automatic repairs on all nodes for a while; failover goes on',
+  );
+  add(program, 'resume', allRoles, [json], resumeCommand).description('end a pause');
 }
 
 function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {

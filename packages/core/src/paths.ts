@@ -42,9 +42,17 @@ export const paths = {
   messages: '/var/log/krillmanager/rfc_trail',
   /** Access logs on their way to `log.remote`. */
   upload: '/var/log/krillmanager/upload',
+  /** This node's part of `krillmanager events`. */
+  events: '/var/log/krillmanager/events',
   run: '/run/krillmanager',
+  /** Commands and jobs leave their events here, for the agent. */
+  eventInbox: '/run/krillmanager/events',
+  /** The agent's copy of the pause, for its jobs and for Krill's supervisor. */
+  pause: '/run/krillmanager/heartbeats/pause.json',
   /** Where the agent answers the commands of its own server. */
   agentSocket: '/run/krillmanager/agent.sock',
+  /** The same for root alone: events and the pause. */
+  controlSocket: '/run/krillmanager/control.sock',
   /** Krill's supervisor reports here to its node's agent, e.g. why it does not start Krill. */
   supervisor: '/run/krillmanager/supervisor',
   /** The agent reports its heartbeats here to Krill's supervisor and to krillsync. */
@@ -120,6 +128,8 @@ export const onVolume = {
   storage: 'status/storage.json',
   audit: 'status/audit.json',
   hold: 'status/hold.json',
+  /** Renewed by a `restore` that runs during a hold. */
+  restoring: 'status/restoring.json',
   /** The record that a held update is accepted. */
   accepted: 'barrier/accepted.json',
   krill: 'krill',
@@ -172,6 +182,8 @@ export const supervisorReports = {
   replaced: 'replaced.json',
   /** Why Krill was killed, written at that moment. */
   killed: 'killed',
+  /** The last automatic actions of the supervisors on this node. */
+  actions: 'actions.json',
   /** The socket of a running Krill's supervisor that gives exports of Krill's data. */
   exports: 'copies.sock',
 } as const;

@@ -61,3 +61,5 @@ const taken: readonly UsedPorts[] = [
 /** The cluster's use of a TCP port on every node, so that NGINX and rsyncd cannot get that port. */
 export const clusterUseOf = (port: number): string | undefined =>
   taken.find(({ first, last = first }) => first <= port && port <= last)?.use;
+
+export const glusterdPort = 24_007;

@@ -1,3 +1,4 @@
+export * from './event-inbox.ts';
 export * from './facts/local-facts.ts';
 export {
   allListeningPorts,

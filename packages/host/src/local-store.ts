@@ -58,7 +58,7 @@ export function localStore(files: HostFiles) {
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
-    const ofTasks = ['history', 'compared', 'kept-backup', 'known-nodes'];
+    const ofTasks = ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'];
     for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }

@@ -1,6 +1,7 @@
 import { hourMs } from '@krillmanager/core';
 import type { Job, JobContext } from '@krillmanager/tasks';
-import type { Compared, ComparisonContext } from './compare/compare-bricks.ts';
+import type { Compared } from './compare/compare-bricks.ts';
+import type { ComparisonContext } from './compare/repair-bricks.ts';
 import type { BrickSeed } from './seed/brick-seed.ts';
 
 /** `daily`: of the old commands of Krill's history, it reads only this day's share. */
@@ -9,7 +10,10 @@ export const compareBricksJob: Job<{ readonly daily: boolean }, Compared, Compar
   deadlineMs: hourMs,
   isBackground: true,
   run: async (input, context) =>
-    (await import('./compare/compare-bricks.ts')).compareBricks(context, input),
+    (await import('./compare/compare-bricks.ts')).compareBricks(context, {
+      ...input,
+      isAutomatic: true,
+    }),
 };
 
 export const unpackSeedJob: Job<

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
 import { checkup } from './checkup.ts';
+import { placesBelow } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import { answersOfKrill, apiWith } from './testing/answers-of-krill.ts';
 
@@ -32,7 +33,7 @@ beforeEach(() => {
     api: apiWith(answer),
     say: () => undefined,
     publishes: true,
-    places: { data },
+    places: { ...placesBelow(data), data },
     delayMs: 0,
   };
   look = checkup(options, startedMs);

@@ -1,6 +1,8 @@
 import { type Fault, fault } from '@krillmanager/core';
 import type { Issue, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
+import { actionsOf } from './actions.ts';
+import { leaveSession } from './leave-session.ts';
 import type { Places } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
 import {
@@ -16,7 +18,7 @@ import type { Supervision } from './supervision.ts';
 interface Asked extends Pick<Supervision, 'api' | 'say'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
-  readonly places: Pick<Places, 'data'>;
+  readonly places: Pick<Places, 'data' | 'actions' | 'pause'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
 }
@@ -43,17 +45,8 @@ export function checkup({ api, say, publishes, places, delayMs }: Asked, started
     const standstill = JSON.stringify(late);
     const found = [...(issues?.keys() ?? []), ...unpublished.keys(), standstill];
     streaks = new Map(found.map((key) => [key, streakOf(key) + 1]));
-    if (late !== null && isLeft(late, streakOf(standstill), startedMs)) {
-      const { recorded, written } = late;
-      say(
-        `Krill is at serial ${recorded.serial}, but its files are at serial ${written.serial}: publishing again`,
-      );
-      // Krill writes files only if there is a new object, so it issues new manifests. They queue
-      // among Krill's own tasks, so that two tasks never write at once. Restored data has no files
-      // yet. A new session brings them at once, while manifests of many CAs take too long.
-      const isRestored = written.session === nothingWritten.session;
-      await ifAnswered(isRestored ? api.resetSession() : api.forcePublish());
-    }
+    if (late !== null && isLeft(late, streakOf(standstill), startedMs))
+      await ifAnswered(publishAgain({ api, say, places }, late));
     if (issues === null) return null;
     if ([...issues.keys()].some((key) => streakOf(key) === lastingLooks / 2)) {
       // Krill repeats some failed exchanges only after hours.
@@ -63,6 +56,24 @@ export function checkup({ api, say, publishes, places, delayMs }: Asked, started
       [...faults].filter(([key]) => streakOf(key) >= looks).map(([, each]) => each);
     return [...lasting(unpublished, lateLooks), ...lasting(issues, lastingLooks)];
   };
+}
+
+/**
+ * Krill writes files only if there is a new object, so it issues new manifests. They queue among Krill's
+ * own tasks, so that two tasks never write at once. Restored data has no files yet. A new session
+ * brings them at once, while manifests of many CAs take too long.
+ */
+function publishAgain(
+  krill: Pick<Asked, 'api' | 'say' | 'places'>,
+  { recorded, written }: Publication,
+): Promise<unknown> {
+  actionsOf(krill).record(
+    'republish',
+    `Krill is at serial ${recorded.serial}, but its files are at serial ${written.serial}: publishing again`,
+  );
+  if (written.session !== nothingWritten.session) return krill.api.forcePublish();
+  const because = 'Krill has no RRDP files, as after a restore';
+  return leaveSession(krill, { session: recorded.session, because, isOrdered: true });
 }
 
 /**

@@ -21,6 +21,8 @@ export function placesBelow(root: string) {
     reissue: join(guard, 'reissue.json'),
     /** Exists between the two calls that repair a child. */
     childRepair: join(guard, 'child-repair.json'),
+    /** Exists while the deltas of a session may have objects that validators refuse. */
+    refusedDeltas: join(guard, 'refused-deltas.json'),
     /** Copies of the publishers' objects that were removed, because validators refuse them. */
     removed: join(krill, 'removed'),
     trustAnchor: join(krill, 'ta'),
@@ -35,6 +37,8 @@ export function placesBelow(root: string) {
     majority: join(root, 'run/krillmanager/heartbeats/majority.json'),
     clock: join(root, paths.heartbeats, agentReports.clock),
     krillSeen: join(root, paths.heartbeats, agentReports.krillSeen),
+    pause: join(root, paths.pause),
+    actions: join(root, supervisorReports.inside, supervisorReports.actions),
     blocked: join(root, paths.krillBlocked),
     /** Exists while the supervisor waits for the locks, a remedy or a busy Krill, which counts as healthy. */
     waiting: join(root, krillWaiting),

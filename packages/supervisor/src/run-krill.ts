@@ -9,6 +9,7 @@ import { orWhenMissing } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import { repeat, unless } from './abortable.ts';
+import { actionsOf } from './actions.ts';
 import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
@@ -132,7 +133,7 @@ async function reportEnd(
 function killNow(krill: KrillProcess, { lost }: LockKeeper, { places, say }: Supervision): void {
   krill.kill();
   const because = messageOf(lost.reason);
-  say(`Krill is killed: ${because}`);
+  actionsOf({ places, say }).record('krill-fence', `Krill is killed: ${because}`);
   reportKilled(places, because);
 }
 

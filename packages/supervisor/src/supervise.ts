@@ -6,6 +6,7 @@ import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { deadline, unless } from './abortable.ts';
+import { actionsOf } from './actions.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
 import { contend } from './contend.ts';
 import {
@@ -116,14 +117,19 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 }
 
 function repair(
-  { places }: Supervision,
+  { places, say }: Supervision,
   { settings, as }: Pick<Task, 'settings' | 'as'>,
   wanted: AbortSignal,
 ) {
   const { mode, settings: keys = {} } = settings.krill;
   const publishes = as === 'run' && mode !== 'third-party';
   const suspends = Object.keys(keys).some((key) => key.startsWith('suspend_child_after_inactive'));
-  return prepareData(places.data, { publishes, suspends }, wanted);
+  const onRepair = (what: string): void =>
+    actionsOf({ places, say }).record(
+      'krill-repair',
+      `repaired what an interrupted Krill has left: ${what}`,
+    );
+  return prepareData(places.data, { publishes, suspends, onRepair }, wanted);
 }
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */

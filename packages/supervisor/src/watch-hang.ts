@@ -1,6 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { hardwareSigners, messageOf } from '@krillmanager/core';
+import { actionsOf } from './actions.ts';
 import { nothingToTell, silenceJudge, type Verdict } from './judge-silence.ts';
 import { readActivity } from './krill-activity.ts';
 import type { KrillProcess } from './krill-process.ts';
@@ -27,7 +28,7 @@ export async function watchHang(
   const replace = async (because: string): Promise<void> => {
     isKilled = true;
     krill.kill();
-    say(`Krill hangs, and is killed: ${because}`);
+    actionsOf({ places, say }).record('krill-kill', `Krill hangs, and is killed: ${because}`);
     const note = `Krill hung here, and was replaced at ${new Date().toISOString()}: ${because}`;
     await replaceRecord(places.replaced, { notes: [note], atMs: Date.now() });
   };

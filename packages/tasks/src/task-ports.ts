@@ -1,4 +1,12 @@
-import type { Agents, Clock, HostFiles, RecordFiles, Role, VolumeFiles } from '@krillmanager/core';
+import type {
+  Actions,
+  Agents,
+  Clock,
+  HostFiles,
+  RecordFiles,
+  Role,
+  VolumeFiles,
+} from '@krillmanager/core';
 import type { ServedFiles } from '@krillmanager/host';
 import type { Jobs } from './job.ts';
 import type { Link } from './link.ts';
@@ -18,6 +26,9 @@ export interface TaskPorts extends SchedulerPorts {
   readonly served: ServedFiles;
   readonly clock: Clock;
   readonly agents: Agents;
+  readonly actions: Actions;
+  /** Takes the events that jobs, commands and Krill's supervisor have left. Never rejects. */
+  readonly collectEvents: () => Promise<void>;
   readonly link: Link;
   readonly jobs: Jobs;
   readonly shared: Shared;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
+import { chmod, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { type Fault, fault } from '@krillmanager/core';
 import { freePort } from '../tasks/krill-port.ts';
@@ -8,6 +8,13 @@ import { freePort } from '../tasks/krill-port.ts';
 export async function listenOnSocket(server: Server, path: string): Promise<void> {
   await rm(path, { force: true });
   await once(server.listen({ path, readableAll: true, writableAll: true }), 'listening');
+}
+
+/** Only root may ask there. Until the chmod, the umask keeps others from connecting. */
+export async function listenForRoot(server: Server, path: string): Promise<void> {
+  await rm(path, { force: true });
+  await once(server.listen({ path }), 'listening');
+  await chmod(path, 0o600);
 }
 
 const retryMs = 2000;

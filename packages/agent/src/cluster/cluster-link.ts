@@ -1,4 +1,5 @@
 import {
+  type Actions,
   type ClusterSettings,
   clusterPort,
   type Fault,
@@ -42,7 +43,7 @@ import { type ReadmissionPorts, readmission } from './readmission.ts';
 export type LinkPorts = IdentityPorts &
   LabelPorts &
   ReadmissionPorts &
-  HealthPorts & { readonly isKrillPortTaken: () => boolean };
+  HealthPorts & { readonly actions: Actions; readonly isKrillPortTaken: () => boolean };
 
 /** A good certificate is checked again after this time; a missing one at every look. */
 const identityEveryMs = 600_000;
@@ -60,9 +61,13 @@ export function clusterLink(
   const warn = (line: string) => log.warn(line);
   let swarmDrained: readonly Ip[] = [];
   const lead = leadership({
-    keepLabels: labelKeeper(ports, say, (nodes) => {
-      swarmDrained = nodes;
-    }),
+    keepLabels: labelKeeper(
+      ports,
+      (line, action) => (action ? ports.actions.record(action, line) : say(line)),
+      (nodes) => {
+        swarmDrained = nodes;
+      },
+    ),
     answerRequests: requestAnswers(ports, readmission(ports, say), warn),
     monotonicMs,
     warn,

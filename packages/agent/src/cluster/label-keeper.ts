@@ -33,7 +33,7 @@ export type LabelKeeper = ReturnType<typeof labelKeeper>;
  */
 export function labelKeeper(
   { swarm, volume }: LabelPorts,
-  say: (line: string) => void,
+  say: (line: string, action: 'krill-evict' | 'krill-admit' | null) => void,
   drained: (nodes: readonly Ip[]) => void = () => undefined,
 ) {
   const lastingFitness = steadyFitness();
@@ -102,7 +102,10 @@ export function labelKeeper(
       changes[hasKrill ? 'push' : 'unshift'](async () => {
         // `init` may have removed the label meanwhile, because the node leaves.
         if (!(await swarm.changeLabel(id, krillLabel, before, value))) return;
-        say(value === 'ok' ? `Krill may run on ${ip}` : `Krill may not run on ${ip}: ${value}`);
+        say(
+          value === 'ok' ? `Krill may run on ${ip}` : `Krill may not run on ${ip}: ${value}`,
+          actionOf(before, value),
+        );
       });
     }
     // A Krill on a faulty node is better than a Krill that no node may run.
@@ -110,6 +113,14 @@ export function labelKeeper(
     told = text;
     dueAt = nowMs + lookEveryMs;
   };
+}
+
+/** To spare the leader is routine. */
+function actionOf(before: string, after: string) {
+  const isFit = (label: string) =>
+    label === krillLabelValues.ok || label === krillLabelValues.leads;
+  if (isFit(before) === isFit(after)) return null;
+  return isFit(after) ? 'krill-admit' : 'krill-evict';
 }
 
 /** How long Krill may run nowhere, e.g. while it moves, before the leader may run it too. */

@@ -3,6 +3,7 @@ import type { LocalStore } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { type Attempts, describeFailure, newAttempts } from './attempts.ts';
+import { eventOf, pausable } from './automatic.ts';
 import { nextAction } from './next-action.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeNode } from './observe-node.ts';
@@ -33,13 +34,18 @@ export async function tick(
   const { view, action } = decided;
   const error = await perform(action, ports, store).then(() => null, messageOf);
   attempts.note(action, error);
+  // A failed restart has still stopped something. Other failures repeat within seconds, and are faults.
+  const event =
+    error === null || ['restart', 'renew'].includes(action.do) ? eventOf(action, view) : null;
+  if (event !== null) ports.actions.record(...event);
   return { view, action, error };
 }
 
 async function decide(ports: NodePorts, store: LocalStore, { tried, noteLook }: Attempts) {
   const node = await observeNode(ports, store);
   noteLook(node);
-  const view = { ...node, tried: tried() };
+  const paused = pausable.filter((name) => !ports.actions.permits(name));
+  const view = { ...node, paused, tried: tried() };
   return { view, action: nextAction(view) };
 }
 

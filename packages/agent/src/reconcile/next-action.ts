@@ -76,8 +76,9 @@ const inVainMs = hourMs;
  * still return replaced files, or an error. First krillsync is restarted, then the volume is
  * mounted again.
  */
-function nextRenewal({ lag, tried, memory }: View): Action | null {
-  if (lag === null || memory.settings?.stopped === true) return null;
+function nextRenewal({ lag, tried, memory, paused }: View): Action | null {
+  if (lag === null || memory.settings?.stopped === true || paused?.includes('catch-up'))
+    return null;
   const { forMs, working, runsKrill } = lag;
   if (forMs < (working ? workingMs : lagAfterMs)) return null;
   const ago = (what: string): number => tried.renewedAgoMs[what] ?? Number.POSITIVE_INFINITY;

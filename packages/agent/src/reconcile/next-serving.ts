@@ -97,7 +97,8 @@ function whyRestart(found: ContainerState, view: View): string | null {
   // fit: its limit is exclusive, and here a service is young for the whole two minutes.
   const young = startedAtMs <= nowMs && nowMs - startedAtMs <= illAfterMs;
   const tended = since(tried.restartedAgoMs) < healEveryMs;
-  if (health !== 'unhealthy' || young || tended) return null;
+  if (health !== 'unhealthy' || young || tended || view.paused?.includes('service-restart'))
+    return null;
   return illness === null ? 'it is unhealthy' : `it is unhealthy: ${illness}`;
 }
 

@@ -1,4 +1,4 @@
-import type { Agents, Ip, IpFamily, VolumeFiles } from '@krillmanager/core';
+import type { Actions, Agents, Ip, IpFamily, VolumeFiles } from '@krillmanager/core';
 import type { Machine } from '../machine/machine.ts';
 import type { Lag } from './lag.ts';
 import type { MembershipWatch } from './membership-watch.ts';
@@ -7,6 +7,7 @@ import type { MembershipWatch } from './membership-watch.ts';
 export interface NodePorts
   extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
     Pick<Machine, 'role' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
+  readonly actions: Actions;
   readonly volume: VolumeFiles;
   readonly agents: Pick<Agents, 'status'>;
   /** What NGINX answers on its status port. */

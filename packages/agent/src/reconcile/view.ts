@@ -1,4 +1,5 @@
 import type {
+  ActionName,
   ClusterRecord,
   FileEncoding,
   Ip,
@@ -116,6 +117,8 @@ export interface View extends NodeView {
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */
   readonly lag: LagView | null;
+  /** The actions that have to wait. */
+  readonly paused?: readonly ActionName[];
   /** The results of the agent's earlier attempts. */
   readonly tried: Tried;
 }

@@ -16,6 +16,8 @@ export interface HistoryEvent {
   readonly text: string;
   /** The problem is a held update. That is no `kind`, because 1.1.0 could not show another one. */
   readonly isHold?: true;
+  /** Of a problem. Absent before 1.3.0. */
+  readonly code?: string;
   readonly fromMs: number;
   /** Null while it lasts. */
   readonly toMs: number | null;
@@ -25,6 +27,8 @@ export interface HistoryEvent {
 export interface History {
   readonly cluster: string;
   readonly sinceMs: number;
+  /** When it was first seen with content. Absent until then, and before 1.3.0. */
+  readonly servingSinceMs?: number;
   /** The last serial in each `slotMs` of a day, the newest last. */
   readonly serials: readonly (readonly [slot: number, serial: number])[];
   readonly events: readonly HistoryEvent[];
@@ -81,6 +85,7 @@ export function record(before: History | null, look: Look): History | null {
   const events = [...follow(known.events, statesOf(ip, look, known.events), nowMs), ...changes];
   const hostnames = Object.entries({ ...known.hostnames, ...look.hostnames });
   return {
+    ...(serial !== null && { servingSinceMs: known.serials.length > 0 ? known.sinceMs : nowMs }),
     ...known,
     serials: withSerial(known.serials, serial, nowMs),
     // Those that last, or have ended most recently.
@@ -131,6 +136,7 @@ function statesOf(
       .map(
         ({ code, what }): State => ({
           ...state('problem', what),
+          code,
           ...(code === 'update-held' && { isHold: true }),
         }),
       ),
@@ -188,7 +194,7 @@ function isSame(event: HistoryEvent, state: State, nowMs: number): boolean {
 }
 
 /** "… for 20 s" and "… for 40 s" are the same problem. */
-const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '#');
+export const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '#');
 
 function withSerial(serials: History['serials'], serial: number | null, nowMs: number) {
   const slot = Math.floor(nowMs / slotMs);

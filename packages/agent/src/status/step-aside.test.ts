@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
 import fc from 'fast-check';
+import { fakeActions } from '../../../core/src/testing/fake-actions.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -26,6 +27,7 @@ function clusterOf(stayCurrent = true) {
     serving: { stayCurrent },
   } as unknown as ClusterSettings;
   const count = { nowMs: 0, requests: 0, renewals: 0 };
+  const actions = fakeActions();
   const refuses = nodes.map(() => false);
   let states: readonly State[] = [];
   const stateOf = (at: number) => ({ ...healthy, ...states[at] });
@@ -47,7 +49,7 @@ function clusterOf(stayCurrent = true) {
         refuses[at] = rules.includes('reject');
       },
       monotonicMs: () => count.nowMs,
-      warn: () => undefined,
+      actions,
     }),
   );
   /** @returns whether the first node refuses clients then */
@@ -61,7 +63,7 @@ function clusterOf(stayCurrent = true) {
     expect(watches.map(({ faults }) => faults().length > 0)).toEqual(refuses);
     return refuses[0];
   };
-  return { after, count };
+  return { after, count, actions };
 }
 
 test.each<[string, State]>([
@@ -127,4 +129,15 @@ test('no sequence of faults makes all nodes refuse', async () => {
     for (const step of sequence) await after(...step);
   });
   await fc.assert(property, { seed: 69, numRuns: 150 });
+});
+
+test('a pause keeps a node from stepping aside, but does not bring it back', async () => {
+  const { after, actions } = clusterOf();
+  const refuses = [];
+  for (const isPaused of [true, false, true]) {
+    actions.isPaused = isPaused;
+    refuses.push(await after(9, hanging));
+  }
+  expect([...refuses, await after(3)]).toEqual([false, true, true, false]);
+  expect(actions.recorded).toEqual(['step-aside', 'step-back']);
 });

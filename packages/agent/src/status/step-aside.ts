@@ -9,6 +9,7 @@
  * So two nodes never rely on each other. Nothing here waits for a disk, Docker or the agent's loop.
  */
 import {
+  type Actions,
   answersOf,
   type ClusterSettings,
   type Fault,
@@ -39,13 +40,13 @@ export interface StepAsidePorts {
   readonly askPeer: (ip: Ip) => Promise<ServingReport | null>;
   readonly applyRules: (rules: string) => Promise<void>;
   readonly monotonicMs: () => number;
-  readonly warn: (line: string) => void;
+  readonly actions: Actions;
 }
 
 export type StepAside = ReturnType<typeof stepAside>;
 
 export function stepAside(ports: StepAsidePorts) {
-  const { askSelf, monotonicMs, warn } = ports;
+  const { askSelf, monotonicMs, actions } = ports;
   const trackLag = lagTracker();
   /** Kept while a peer is silent, so that a lossy link does not restart the two minutes. */
   const peerVersions = new Map<Ip, RepositoryVersion>();
@@ -86,9 +87,10 @@ export function stepAside(ports: StepAsidePorts) {
   };
 
   const enforce = async (next: string | null, rules: string): Promise<void> => {
-    if (next === null && reason === null) return;
-    if (next === null) warn('this node admits clients again');
-    else if (reason === null) warn(`this node refuses new clients: ${next}`);
+    if (reason === null && (next === null || !actions.permits('step-aside'))) return;
+    if (next === null) actions.record('step-back', 'this node admits clients again');
+    else if (reason === null)
+      actions.record('step-aside', `this node refuses new clients: ${next}`);
     reason = next;
     firewallError = await ports
       .applyRules(next === null ? admitClientsRules : rules)

@@ -1,4 +1,10 @@
-import { failingStrain, messageOf, type RepositoryVersion, type Strain } from '@krillmanager/core';
+import {
+  type Actions,
+  failingStrain,
+  messageOf,
+  type RepositoryVersion,
+  type Strain,
+} from '@krillmanager/core';
 import { applyShutOut, monotonicMs } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
@@ -10,6 +16,7 @@ import { filesWithinMs, readSyncHealth, type ServingWatch } from './serving-watc
 import { stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
+  readonly actions: Actions;
   readonly view: () => View | null;
   readonly serving: ServingWatch;
   /** Of the disk from which this node serves. */
@@ -28,7 +35,15 @@ export async function syncProblemIn(
 }
 
 /** Connects step-aside.ts to the real node. It has its own timer, because the agent's loop waits for disks. */
-export function watchFreshness({ view, serving, served, peers, diskStrain, warn }: FreshnessPorts) {
+export function watchFreshness({
+  view,
+  serving,
+  served,
+  peers,
+  diskStrain,
+  actions,
+  warn,
+}: FreshnessPorts) {
   const readRsyncVersion = lastIfLate(served.rsync, filesWithinMs);
   const readHold = lastIfLate(() => served.held({ orParked: true }), filesWithinMs);
   const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
@@ -58,7 +73,7 @@ export function watchFreshness({ view, serving, served, peers, diskStrain, warn 
     askPeer: peers.serving,
     applyRules: applyShutOut,
     monotonicMs,
-    warn,
+    actions,
   });
 
   // A first read has no former answer to fall back on, so it must not wait for a stall.

@@ -3,6 +3,7 @@ import { watchHold } from '@krillmanager/audit/tasks/hold';
 import { checkServing } from '@krillmanager/audit/tasks/self-probe';
 import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
+import { isPauseOn } from '@krillmanager/core';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
 import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
 import { restartGlusterd } from '@krillmanager/storage/tasks/glusterd';
@@ -19,23 +20,27 @@ import { acmeTasks } from '@krillmanager/tls/tasks/acme';
 import { renewCertificates } from '@krillmanager/tls/tasks/certificates';
 import { followOwnCertificate } from '@krillmanager/tls/tasks/own-certificate';
 import { checkServedCertificate } from '@krillmanager/tls/tasks/served-certificate';
+import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';
+import { eventsBetween } from '../status/history-events.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkAddress } from './address.ts';
 import { checkClock, doubtClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { checkDisks } from './disks.ts';
 import { checkDocker, checkKrillService } from './docker.ts';
+import { keepEvents } from './events.ts';
 import { keepFirewall } from './firewall.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
 import { checkKrillPort } from './krill-port.ts';
 import { checkKrillReport } from './krill-report.ts';
-import { recordKrillSeen } from './krill-seen.ts';
+import { recallKrillSeen, recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
 import { resolveOrigins } from './origins.ts';
 import { checkPeers } from './peers.ts';
+import { pruneRecords } from './prune.ts';
 import { followRelease, readInstallation } from './release.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
@@ -88,32 +93,48 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkKrillReport,
   followRelease,
   keepHistory,
+  keepEvents,
+  pruneRecords,
 ];
 
 /** The tasks of one agent, on a real server or on a simulated one. */
-export async function startTasks(given: Omit<TaskPorts, 'isChosen'>) {
-  const ports = { ...given, isChosen: nodeChooser(given.link, given.monotonicMs) };
-  const { shared } = ports;
+export async function startTasks(given: Omit<TaskPorts, 'isChosen' | 'collectEvents'>) {
+  const collectEvents = eventCollector(given);
+  const ports = { ...given, collectEvents, isChosen: nodeChooser(given.link, given.monotonicMs) };
+  const { shared, actions, clock } = ports;
   // These come before the agent answers: a master may call at once, and a release that is being
   // tried must not look like a good one. Their tasks report a failure.
   const before =
-    ports.role === 'member' ? [doubtClock, prepareGluster, readInstallation] : [readInstallation];
+    ports.role === 'member'
+      ? [doubtClock, prepareGluster, readInstallation, recallKrillSeen]
+      : [readInstallation];
   for (const step of [...before, recallHistory]) await step(ports).catch(() => undefined);
+  // The job of a former agent may have spent a budget.
+  await collectEvents();
+  if (ports.role === 'member') actions.awaitPeers(true);
   const { look, findings, metrics } = scheduler(
     allTasks.flatMap((make) => make(ports)),
     ports,
   );
   return {
     look,
-    metrics,
+    collectEvents,
+    metrics: () => [...metrics(), ...actions.metrics()],
     /** Their part of the node's status. */
     sources: () => {
       const { faults, notes, status } = findings();
       const { storage, peers, renewAtMs, installation, hold } = shared;
+      const pause = actions.pause();
       return {
-        faults,
+        faults: [...faults, ...actions.faults()],
         notes,
-        fields: { audit: null, ...status, ...(installation && { installation }) },
+        fields: {
+          audit: null,
+          ...status,
+          ...(installation && { installation }),
+          ...(pause && isPauseOn(pause, clock.now()) && { pause }),
+          servingSinceMs: shared.history?.servingSinceMs ?? clock.now(),
+        },
         storage: storage.health,
         copyCount: storage.replicaCount,
         foreign: peers.isForeign,
@@ -124,7 +145,9 @@ export async function startTasks(given: Omit<TaskPorts, 'isChosen'>) {
     /** Takes each status that anybody asks for. */
     learn: (status: NodeStatus): void => {
       shared.faults = status.faults ?? [];
+      const before = shared.history;
       addToHistory(status, ports);
+      for (const event of eventsBetween(before, shared.history, clock.now())) actions.add(event);
     },
   };
 }

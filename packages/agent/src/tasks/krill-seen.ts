@@ -1,7 +1,9 @@
 import {
   agentReports,
+  glusterdPort,
   hasPart,
   type Ip,
+  isUnverified,
   krillPortOf,
   membersOnly,
   minuteMs,
@@ -9,25 +11,46 @@ import {
   readableToAll,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */
 const lostAfterMs = 20_000;
 const file = `${paths.heartbeats}/${agentReports.krillSeen}`;
 
+export async function recallKrillSeen({
+  local,
+  shared,
+}: Pick<TaskPorts, 'local' | 'shared'>): Promise<void> {
+  shared.hasSeenKrill = (await local.read(file)) !== null;
+}
+
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
 export function recordKrillSeen({
   agents,
   answers,
+  askPeer,
   local,
-}: Pick<TaskPorts, 'agents' | 'answers' | 'local'>): readonly Task[] {
-  let isSeen = false;
+  shared,
+}: Pick<TaskPorts, 'agents' | 'answers' | 'askPeer' | 'local' | 'shared'>): readonly Task[] {
+  /** A node is a witness if it has not booted since it saw Krill, and its GlusterFS is not stopped. */
+  const isWitness = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
+    const report = addresses.includes(ip) ? shared : await askPeer(ip);
+    if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
+    return answers(ip, glusterdPort);
+  };
+  /** Data goes back only if most bricks do. Mounts that merely stall revert nothing. */
+  const mayBeReverted = async (view: NodeView): Promise<boolean> => {
+    if (!hasSettings(view)) return true;
+    const { nodes } = settingsOf(view);
+    const witnesses = await Promise.all(nodes.map((ip) => isWitness(ip, view)));
+    return witnesses.filter((is) => !is).length >= (nodes.length < 3 ? 1 : 2);
+  };
   const usual = { roles: membersOnly, everyMs: 1000, deadlineMs: minuteMs };
   const find: Task = {
     ...usual,
     name: 'krill-seen',
-    isNeeded: (view) => !isSeen && hasSettings(view) && view.volume !== null,
+    isNeeded: (view) => !shared.hasSeenKrill && hasSettings(view) && view.volume !== null,
     run: async (view) => {
       const settings = settingsOf(view);
       // Another program may have Krill's port.
@@ -36,17 +59,18 @@ export function recordKrillSeen({
       const found = await Promise.all(settings.nodes.map(runsKrill));
       if (!found.includes(true)) return;
       await local.write(file, '', readableToAll);
-      isSeen = true;
+      shared.hasSeenKrill = true;
     },
   };
   const forget: Task = {
     ...usual,
     name: 'krill-lost',
-    isNeeded: ({ volume }) => volume === null,
+    isNeeded: ({ volume }) => volume === null && shared.hasSeenKrill,
     firstAfterMs: lostAfterMs,
-    run: async () => {
+    run: async (view) => {
+      if (!(await mayBeReverted(view))) return;
       await local.remove(file);
-      isSeen = false;
+      shared.hasSeenKrill = false;
     },
   };
   return [find, forget];

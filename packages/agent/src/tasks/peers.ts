@@ -20,7 +20,8 @@ export function checkPeers({
   served,
   monotonicMs,
   shared,
-}: Pick<TaskPorts, 'askPeer' | 'served' | 'monotonicMs' | 'shared'>): Task {
+  actions,
+}: Pick<TaskPorts, 'askPeer' | 'served' | 'monotonicMs' | 'shared' | 'actions'>): Task {
   const trackLag = lagTracker();
   const trackUnverified = unverifiedTracker();
   return {
@@ -48,6 +49,8 @@ export function checkPeers({
         );
       const isOurs = (report: PeerReport | null | undefined) => report?.cluster?.id === cluster?.id;
       const ours = reports.filter(isOurs);
+      for (const pause of ours.flatMap((each) => each?.pause ?? [])) void actions.offerPause(pause);
+      actions.awaitPeers(false);
       const isOutdated = [...ours, ...claims.filter(isOurs)].some(
         (each) => (each?.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0),
       );

@@ -25,6 +25,7 @@ import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-opti
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
+import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 import { raftState } from './raft-state.ts';
@@ -37,6 +38,7 @@ export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown
   reaches: tcpReaches,
   answers: tcpAnswers,
   hasFreshTroubles,
+  readSupervisorActions,
   readTimeSync,
   raftState: raftState(machine.local),
   checkReverts,

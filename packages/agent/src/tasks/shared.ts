@@ -18,6 +18,7 @@ export const newShared = () => ({
   /** Of the other nodes that answer. */
   hostnames: {} as Hostnames,
   isKrillPortTaken: false,
+  hasSeenKrill: false,
   /** The names of their markers at the barrier, by address. */
   barrierNames: {} as Readonly<Record<string, string | undefined>>,
   disks: [] as readonly DiskRoom[],

@@ -29,9 +29,14 @@ test.each([
 );
 
 /** The manager `a` has no leader. `degraded` has the nodes of each degraded part. */
-function withoutLeader(other = manager, degraded: readonly (readonly string[])[] = []) {
+function withoutLeader(
+  other = manager,
+  degraded: readonly (readonly string[])[] = [],
+  status: object | null = {},
+) {
   let hasLeft = false;
   const { after } = tryTasks(repairSwarmState, {
+    agents: { status: async () => status as never },
     swarm: {
       leave: async () => {
         hasLeft = true;
@@ -65,6 +70,18 @@ test('a manager stays while its link to the leader fails, and then has time to f
   degraded.pop();
   expect(await hasLeftAfter(0, 60_000)).toBe(false);
   expect(await hasLeftAfter(30_000)).toBe(true);
+});
+
+test('an agent that has restarted during its shut-out learns of it from the others, and stays', async () => {
+  const shutOut = { kind: 'node', nodes: ['a'] };
+  const hasLeftAfter = withoutLeader(manager, [], { shutOut });
+  expect(await hasLeftAfter(0, 90_000, 600_000)).toBe(false);
+  shutOut.nodes = ['b'];
+  expect([await hasLeftAfter(0, 60_000), await hasLeftAfter(30_000)]).toEqual([false, true]);
+});
+
+test('a manager stays if no other node says whether it is shut out', async () => {
+  expect(await withoutLeader(manager, [], null)(0, 90_000)).toBe(false);
 });
 
 test('another degraded node does not keep a manager from rejoining', async () => {

@@ -1,4 +1,4 @@
-import { fault, managersFor, membersOnly, minuteMs } from '@krillmanager/core';
+import { fault, managersFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings, seenWithinMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
@@ -9,14 +9,19 @@ const outdated = fault(
   'start the other managers: this node rejoins the Swarm by itself once they have a quorum',
 );
 
-type SwarmPorts = Pick<TaskPorts, 'raftState' | 'containers' | 'swarm' | 'link' | 'say'>;
+const waits = 'its repair waits for the end of a pause, or for its budget';
+
+type SwarmPorts = Pick<
+  TaskPorts,
+  'raftState' | 'containers' | 'swarm' | 'link' | 'agents' | 'actions'
+>;
 
 /** Longer than an election. */
 const leftOutMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
 export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
-  const { raftState, containers, swarm, link, say } = ports;
+  const { raftState, containers, swarm, link, agents, actions } = ports;
   const othersHaveQuorum = (view: NodeView): boolean => {
     // A manager says so only while it has a leader. One alone may not have noticed a change yet.
     const managers = Object.values(link.seen().nodes).filter(
@@ -47,7 +52,10 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     run: async (view) => {
       if (!(await raftState.hasCrashed())) return;
       const hasQuorum = othersHaveQuorum(view);
-      say(
+      const action = hasQuorum ? 'swarm-reset' : 'docker-restart';
+      if (!actions.permits(action)) return { faults: [{ ...outdated, todo: waits }] };
+      actions.record(
+        action,
         `dockerd has crashed on its Raft log: starting it ${hasQuorum ? 'without' : 'with'} its Swarm state`,
       );
       await raftState.restart(hasQuorum);
@@ -62,6 +70,14 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
       about?.some((ip) => addresses.includes(ip)),
     );
 
+  // An agent that has started during its node's shut-out may not know of it.
+  const isAdmitted = async (view: NodeView): Promise<boolean> => {
+    const others = settingsOf(view).nodes.filter((ip) => !view.addresses.includes(ip));
+    const answers = [...(await statusOfAll(others, agents)).values()];
+    const shutOut = answers.flatMap((status) => status.shutOut?.nodes ?? []);
+    return answers.length > 0 && !shutOut.some((ip) => view.addresses.includes(ip));
+  };
+
   // The others know this manager by an earlier or a later id.
   const leftOut: Task = {
     name: 'swarm-left-out',
@@ -69,10 +85,18 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     everyMs: leftOutMs,
     deadlineMs: 10 * minuteMs,
     isNeeded: (view) =>
-      hasSettings(view) && lacksLeader(view) && othersHaveQuorum(view) && !isDegradedHere(view),
+      hasSettings(view) &&
+      lacksLeader(view) &&
+      othersHaveQuorum(view) &&
+      !isDegradedHere(view) &&
+      isAdmitted(view),
     firstAfterMs: leftOutMs,
     run: async () => {
-      say('only this node has no Swarm leader: leaving the Swarm, to rejoin it');
+      if (!actions.permits('swarm-reset')) return;
+      actions.record(
+        'swarm-reset',
+        'only this node has no Swarm leader: leaving the Swarm, to rejoin it',
+      );
       await swarm.leave();
     },
   };

@@ -5,6 +5,7 @@ import type { LogTaskPorts } from '@krillmanager/logs/tasks';
 import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
 import type { TlsTaskPorts } from '@krillmanager/tls/tasks/ports';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
+import type { Automation } from '../events/automation.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Probes } from './probes.ts';
 import type { Shared } from './shared.ts';
@@ -19,6 +20,7 @@ type SubjectPorts = AuditTaskPorts &
 export type TaskPorts = SubjectPorts &
   Probes &
   Pick<Machine, 'swarm' | 'containers' | 'memoryOf'> & {
+    readonly actions: Automation;
     readonly shared: Shared;
     readonly link: Pick<ClusterLink, 'follow' | 'health'>;
     /** The node's present status; null before the first look. */

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import {
   defaultsVersion,
   type HeldUpdate,
@@ -12,6 +12,7 @@ import {
 import type { NodeView } from '@krillmanager/tasks';
 import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { reviewHoldJob } from '../jobs.ts';
+import { withRestoreLease } from '../restore-lease.ts';
 import { watchHold } from './hold.ts';
 
 const beganMs = Date.parse('2026-12-01T12:00:00Z');
@@ -87,7 +88,7 @@ function holdingCluster(changes: object = {}) {
   const find = (found: Partial<HoldReview>) => {
     scene.review = async () => ({ ...harmful, ...found });
   };
-  return { scene, nodes, pass, find };
+  return { note, scene, nodes, pass, find };
 }
 
 test('one agent publishes a harmless update for all nodes, at its first look', async () => {
@@ -164,4 +165,59 @@ test('a review that fails publishes nothing, says so, and stops no deadline', as
   expect(nodes[0].keeper.notes.join()).toMatch(/cannot be reviewed.*: no snapshot$/);
   expect(await pass(10)).toEqual([7, 7, 7]);
   expect(nodes[0].keeper.notes).toEqual([]);
+});
+
+test('a new session does not restart the 30 minutes', async () => {
+  const { note, pass, find } = holdingCluster();
+  find({ waiting: 1 });
+  await pass(20);
+  note.session = 'next';
+  expect([await pass(9), await pass(1)]).toEqual([
+    [6, 6, 6],
+    [7, 7, 7],
+  ]);
+});
+
+test('a later hold in another session has its own 30 minutes', async () => {
+  const { note, pass, find } = holdingCluster();
+  find({ waiting: 1 });
+  await pass(20);
+  Object.assign(note, { session: 'restored', since: at(20) });
+  expect(await pass(29)).toEqual([6, 6, 6]);
+});
+
+test('the deadline waits for a restore, and comes if that has not helped', async () => {
+  const { nodes, pass, find } = holdingCluster();
+  find({ waiting: 1 });
+  await pass(28);
+  const timers = jest.spyOn(globalThis, 'setInterval');
+  await withRestoreLease(nodes[1].keeper.ports, async () => {
+    for (let minutes = 0; minutes < 20; minutes++) {
+      expect(await pass(1)).toEqual([6, 6, 6]);
+      timers.mock.calls[0]?.[0]();
+    }
+  }).finally(() => timers.mockRestore());
+  expect([await pass(4), nodes[2].shown().endsAt]).toEqual([[6, 6, 6], at(53)]);
+  expect(await pass(1)).toEqual([7, 7, 7]);
+});
+
+test.each([
+  ['during', 5, 6],
+  ['before', -5, 7],
+])(
+  'two nodes that have joined %s the hold (minute %i) bring the first to serial %i',
+  async (_when, minute, serial) => {
+    const { nodes, pass } = holdingCluster();
+    await pass(5);
+    for (const node of nodes.slice(1))
+      Object.assign(node, { serial: 7, servingSinceMs: Date.parse(at(minute)) });
+    expect(await pass(10)).toEqual([serial, 7, 7]);
+  },
+);
+
+test('a hold and its end are one event each', async () => {
+  const { nodes, pass, find } = holdingCluster();
+  find({ waiting: 1 });
+  await pass(40);
+  expect(nodes[0].keeper.actions.recorded).toEqual(['hold', 'hold-end']);
 });

@@ -24,11 +24,13 @@ import {
 import type { Task } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import { reviewHoldJob } from '../jobs.ts';
+import { readLeaseEndMs } from '../restore-lease.ts';
+import { holdEvents } from './hold-events.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
 type HoldPorts = Pick<
   AuditTaskPorts,
-  'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'shared' | 'say'
+  'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'shared' | 'actions'
 >;
 
 /** On the volume, so that another agent goes on with the same deadline. It names the reviewed version. */
@@ -58,27 +60,33 @@ const serves = (node: Pick<NodeStatus, 'session' | 'serial'> | null, version: Re
 
 /** Ends a hold that does more harm than the update would (ADR 34), and explains any other. */
 export function watchHold(ports: HoldPorts): Task {
-  const { files, clock, served, shared, say } = ports;
+  const { files, clock, served, shared, actions } = ports;
   let notes: readonly string[] = [];
   let record: HoldRecord | null = null;
   let limitMs = 0;
+  let leaseEndMs = 0;
+  const recordEvents = holdEvents(ports);
   let tried = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
   let accepted = { serial: 0, atMs: -Infinity };
 
-  const deadlineMs = (): number => (record?.waitingSinceMs ?? Infinity) + (limitMs || Infinity);
+  const deadlineMs = (): number =>
+    Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (limitMs || Infinity));
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync leaves its note. Other acceptances must get their turn in the file.
     if (accepted.serial === held.serial && isFresh(clock.now() - accepted.atMs, minuteMs)) return;
     await acceptUpdate(files, held);
     accepted = { serial: held.serial, atMs: clock.now() };
-    say(`the held serial ${held.serial} is published, because ${because}`);
+    actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
   };
 
   const reviewIfDue = async (held: HeldUpdate): Promise<void> => {
     const { session, serial } = held;
     const atMs = clock.now();
-    const isKnown = record?.serial === serial && isFresh(atMs - record.atMs, reviewEveryMs);
+    const isKnown =
+      record?.session === session &&
+      record.serial === serial &&
+      isFresh(atMs - record.atMs, reviewEveryMs);
     if (isKnown || isFresh(atMs - tried.atMs, tried.restMs)) return;
     const asks = !isFresh(atMs - tried.askedAtMs, askParentsEveryMs);
     const review = await ports.jobs.run(reviewHoldJob, { asksParents: asks }).finally(() => {
@@ -96,8 +104,8 @@ export function watchHold(ports: HoldPorts): Task {
 
   const decide = async (held: HeldUpdate, settings: ClusterSettings, self: Ip): Promise<void> => {
     const stored = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
-    const isOpen = stored?.session === held.session && !serves(await served.rrdp(), stored);
-    record = isOpen ? stored : null;
+    record = stored && isOfHold(stored, held, await served.rrdp()) ? stored : null;
+    leaseEndMs = await readLeaseEndMs(ports);
     const answers = await statusOfAll(settings.nodes, ports.agents);
     if (isLeftBehind(held, self, answers)) return accept(held, 'the other nodes serve it');
     if (decider(settings.nodes, self, answers) !== self) return;
@@ -114,6 +122,7 @@ export function watchHold(ports: HoldPorts): Task {
       const { settings } = view.memory;
       const self = selfOf(view);
       const held = await served.held();
+      await recordEvents(held);
       if (held === null || settings === null || self === null || settings.stopped) {
         [record, notes, shared.hold] = [null, [], {}];
         return {};
@@ -141,9 +150,26 @@ export function watchHold(ports: HoldPorts): Task {
   };
 }
 
-/** A node that was down sees many small removals as one. A new node alone proves nothing. */
+/** A hold outlasts a new session, but serials of two sessions cannot be compared. */
+const isOfHold = (
+  stored: HoldRecord,
+  held: HeldUpdate,
+  served: RepositoryVersion | null,
+): boolean =>
+  !serves(served, stored) &&
+  (stored.session === held.session || stored.atMs >= Date.parse(held.since ?? ''));
+
+/** The clocks differ by a little, and so do the moments at which the nodes see a serial. */
+const toleranceMs = 5000;
+
+/**
+ * A node that was down sees many small removals as one. A node that has joined during the hold had
+ * nothing to compare with, so it has no vote.
+ */
 function isLeftBehind(held: HeldUpdate, self: Ip, answers: Answers): boolean {
-  const others = [...answers].filter(([ip]) => ip !== self);
+  const isNew = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
+    servingSinceMs > Date.parse(held.since ?? '') - toleranceMs;
+  const others = [...answers].filter(([ip, node]) => ip !== self && !isNew(node));
   return 2 * others.filter(([, node]) => serves(node, held)).length > others.length;
 }
 

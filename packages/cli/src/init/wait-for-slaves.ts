@@ -1,6 +1,7 @@
 import {
   type Desired,
   familyOf,
+  glusterdPort,
   type Ip,
   isPeer,
   onChange,
@@ -9,7 +10,6 @@ import {
   until,
 } from '@krillmanager/core';
 
-const glusterdPort = 24_007;
 type Probe = (ip: Ip) => Promise<boolean>;
 
 /** Fails at once if a wait would be in vain. A glusterd that is down is found later. */

@@ -19,6 +19,7 @@ import {
   writable,
 } from '@krillmanager/core';
 import { localStore, readHeldUpdate } from '@krillmanager/host';
+import { recordKrillc } from '../events/record-command.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
@@ -50,6 +51,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     });
   }
   await machine.local.directory(paths.run, openDirectory);
+  await recordKrillc(context, argv);
   const search = { ...machine, stopped: settings.stopped === true };
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,

@@ -75,6 +75,13 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager upgrade --rollback',
   ],
   report: ['krillmanager report', 'krillmanager report --json /tmp/report.tar.gz'],
+  events: [
+    'krillmanager events',
+    'krillmanager events --since=7d --json',
+    'krillmanager events -f',
+  ],
+  pause: ['krillmanager pause', 'krillmanager pause --for=30m'],
+  resume: ['krillmanager resume'],
   start: ['krillmanager start'],
   stop: ['krillmanager stop', 'krillmanager stop --dry-run'],
   drain: [

@@ -2,8 +2,8 @@ import { type Command, Help, type Option } from 'commander';
 
 const groups = {
   'for setup': ['init', 'edit', 'config', 'upgrade', 'leave'],
-  'for monitoring': ['status', 'probe', 'logs', 'report'],
-  'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain'],
+  'for monitoring': ['status', 'probe', 'logs', 'events', 'report'],
+  'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain', 'pause', 'resume'],
   'for ROAs and CAs': ['roas', 'krillc', 'audit', 'accept'],
   'for backup and recovery': ['backup', 'restore', 'reissue', 'recover', 'compare-copies'],
   'for TLS and keys': ['certs', 'renew', 'replace-keys'],

@@ -53,6 +53,7 @@ const docker: readonly Argv[] = [
 /** Daemons that may hang come last. */
 export const reportParts: readonly ReportPart[] = [
   { file: 'status.json', commands: [own('status', '--json')] },
+  { file: 'events.txt', commands: [own('events', '--since=90d')] },
   {
     file: 'versions.txt',
     commands: [

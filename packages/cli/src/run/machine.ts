@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { Machine } from '@krillmanager/agent/machine/machine';
@@ -15,7 +15,9 @@ import {
   type KrillLocks,
   messageOf,
   minuteMs,
+  type NewEvent,
   onVolume,
+  openDirectory,
   paths,
   rootOnly,
   type StepEvent,
@@ -28,6 +30,7 @@ import {
   copyDurably,
   type FirewallScope,
   installedRelease,
+  leaveEvent,
   localStore,
   lockFile,
   planClusterPorts,
@@ -45,6 +48,7 @@ import {
 } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
+import { askControl } from '@krillmanager/peers/ask-control';
 import { isForeign, losesLargePackets } from '@krillmanager/peers/plain-port';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
@@ -94,6 +98,16 @@ function openParts(machine: Machine) {
     requireRoot,
     onInterrupt,
     openLog,
+    login,
+    askControl: (node: Ip | null, path: string) => askControl(machine, node, path),
+    recordEvent: async (event: NewEvent): Promise<void> => {
+      // Without an installed release, no agent would take it.
+      if (!existsSync(paths.release)) return;
+      await machine.local.directory(paths.run, openDirectory).catch(() => undefined);
+      await leaveEvent(machine.local, event);
+      // The question makes the agent save it now, and not within a minute.
+      askControl(machine, null, `/events?sinceMs=${event.atMs}`).catch(() => undefined);
+    },
     /** Allows one changing command at a time on this server. */
     localLock: (command: string) => lockFile(`${paths.run}/init.lock`, thisHolder(command)),
 
@@ -183,6 +197,16 @@ function openParts(machine: Machine) {
 export interface CommandMachine extends ReturnType<typeof openParts> {
   /** This server in a role that `init` is about to give it. */
   readonly inRole: (role: Role) => CommandMachine;
+}
+
+/** Who has logged in, also after `sudo` or `su`. */
+async function login(): Promise<string> {
+  const askKernel = () =>
+    runCommand(['logname'], { deadlineMs: 2000 }).then(
+      ({ stdout }) => stdout.trim(),
+      () => '',
+    );
+  return process.env['SUDO_USER'] || (await askKernel()) || 'root';
 }
 
 /** A second signal ends the process at once. @returns a function that ends the listening */

@@ -1,4 +1,4 @@
-import type { ComparisonContext } from '@krillmanager/storage/compare/compare-bricks';
+import type { ComparisonContext } from '@krillmanager/storage/compare/repair-bricks';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from './context.ts';
 import { desiredCluster } from './desired-cluster.ts';

@@ -29,6 +29,7 @@ import {
   changeUnitFile,
   hostFiles,
   installedRelease,
+  leaveEvent,
   runCommand,
   runTar,
 } from '@krillmanager/host';
@@ -44,7 +45,17 @@ export async function runReleaseChange(): Promise<number> {
       reinstall: installKept,
       agents: machine.agents,
       clock: machine.clock,
-      record: (now) => local.write(changeFile, JSON.stringify(now), rootOnly),
+      record: async (now) => {
+        await local.write(changeFile, JSON.stringify(now), rootOnly);
+        if (now.state !== 'returning') return;
+        const text = `rolling back from release ${now.to} to ${now.from}: ${now.problem}`;
+        await leaveEvent(local, {
+          atMs: Date.now(),
+          kind: 'action',
+          code: 'release-rollback',
+          text,
+        });
+      },
     });
   }
   await runCommand(['systemctl', 'disable', changeUnit]);

@@ -1,4 +1,5 @@
 import { usualSettings } from '../config/service-settings.ts';
+import { describePause } from '../events/pause.ts';
 import type { Agents } from '../ports/ports.ts';
 import { servingNames } from '../services/services.ts';
 import { answersOf } from './answers-of.ts';
@@ -48,6 +49,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
   const services = servicesOf(own, answers, own.nodes.filter((ip) => !isSpared(ip)).length);
   const silent = own.nodes.filter((ip) => !all.has(ip) && ip !== agent);
   const ofCluster = clusterFaults(own, answers, silent);
+  const pause = pauseIn(answers);
   const stopped = own.stopped === true;
   const faults = foldFaults([
     ...faultsAt(null, stopped ? [clusterStopped] : []),
@@ -76,6 +78,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     /** All copies of the volume are online and complete, so another server may be taken down. */
     copiesWhole: nodes.length > 0 && isWhole,
     stopped,
+    ...(pause && { pausedUntil: pause.until }),
     cluster: { id: own.cluster?.id ?? null, epoch: own.cluster?.epoch ?? null },
     nodes,
     /** Only on a mirror: the servers that it copies. */
@@ -94,6 +97,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ca: caIn(answers),
     /** Useful information about the whole cluster that is no problem. */
     notes: [
+      ...(pause?.notes ?? []),
       ...(own.bgpOffByDefault ? [bgpIsOff] : []),
       ...(own.plainByDefault ? [storageIsPlain] : []),
     ] as readonly string[],
@@ -115,6 +119,19 @@ export function mayRunKrill(
   return isDown
     ? []
     : own.nodes.filter((ip) => !answers.has(ip) && !own.drainedNodes?.includes(ip));
+}
+
+function pauseIn(answers: Answers) {
+  const [pause] = [...answers.values()]
+    .flatMap((each) => each.pause ?? [])
+    .toSorted((a, b) => b.version - a.version);
+  if (pause?.untilMs == null) return null;
+  const others = [...answers].flatMap(([ip, each]) => (each.pause ? [] : [ip]));
+  const but = others.length > 0 ? `, but not on ${others.join(', ')}` : '';
+  return {
+    until: new Date(pause.untilMs).toISOString(),
+    notes: [`${describePause(pause)}${but}; "krillmanager resume" ends that`],
+  };
 }
 
 const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'slave' =>

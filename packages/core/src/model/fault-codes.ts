@@ -179,6 +179,10 @@ const table = {
     means: 'A background task of the agent has missed its deadline',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
   },
+  'action-over-budget': {
+    means: 'An automatic action has repeated too often, and waits',
+    manual: 'events.md#budgets',
+  },
   'images-missing': {
     means: 'Images of the release are not loaded',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',

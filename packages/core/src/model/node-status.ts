@@ -1,4 +1,5 @@
 import type { ShutOut } from '../degraded/health-report.ts';
+import type { Pause } from '../events/pause.ts';
 import type { AuditSummary } from './audit.ts';
 import type { KrillSettings, ServiceSettings } from './cluster.ts';
 import type { BrickReport } from './copy-state.ts';
@@ -31,6 +32,10 @@ export interface NodeStatus {
   readonly nodesReadAgoMs?: number;
   /** Set after `krillmanager stop`. */
   readonly stopped?: true;
+  /** Set during `krillmanager pause`. */
+  readonly pause?: Pause;
+  /** Since when it has served this cluster's repository; absent if the agent is of an earlier release. */
+  readonly servingSinceMs?: number;
   /** Set after `krillmanager drain`: load balancers send no clients, and Krill runs elsewhere. */
   readonly drained?: true;
   /** All drained nodes, by the settings that this node has; absent if there is none. */

@@ -1,3 +1,4 @@
+import { type Pause, pauseSchema } from '../events/pause.ts';
 import type { ClusterRecord } from '../model/cluster.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
@@ -25,6 +26,7 @@ export const statusSchema = recordOf<NodeStatus>(() => ({
   doing: text,
   hostname: text.optional(),
   faults: list({ code: text, what: text, todo: text, about: texts.optional() }).optional(),
+  pause: record(pauseSchema).optional(),
   notes: texts.optional(),
   copies: texts.optional(),
   drainedNodes: texts.optional(),
@@ -56,6 +58,9 @@ export interface PeerReport {
   readonly hostname?: string;
   /** The name of its marker, while its krillsync is at the barrier. */
   readonly barrierName?: string;
+  readonly pause?: Pause | null;
+  /** Krill has answered since this node's boot. */
+  readonly hasSeenKrill?: boolean;
 }
 
 export const peerReportSchema = recordOf<PeerReport>(() => ({
@@ -63,6 +68,7 @@ export const peerReportSchema = recordOf<PeerReport>(() => ({
   serves: object(version).nullish(),
   hostname: text.optional(),
   barrierName: text.optional(),
+  pause: record(pauseSchema).nullish(),
 }));
 
 /** The part of a status that says who is in the cluster. A former member gets only this. */

@@ -72,3 +72,18 @@ export const parseSupervisorReport = reportOf<SupervisorReport>(() =>
     lacks: part(field.text),
   }),
 );
+
+/** An automatic action of Krill's supervisor. The numbers rise until the node boots. */
+export interface SupervisorAction {
+  readonly number: number;
+  readonly atMs: number;
+  readonly code: string;
+  readonly text: string;
+}
+
+export const parseSupervisorActions = reportOf<{ readonly actions: readonly SupervisorAction[] }>(
+  () =>
+    field.object({
+      actions: field.list({ number: count(), atMs: count(), code: code(), text: field.text }),
+    }),
+);

@@ -41,6 +41,16 @@ export function parseRecord<T>(
   throw new UserError(`${path} is damaged`, { hint });
 }
 
+/** For a record whose loss does no harm: null if the text is missing or damaged. */
+export function parseOrNull<T>(text: string | null, isRecord: RecordSchema<T>): T | null {
+  try {
+    const value: unknown = JSON.parse(text ?? 'null');
+    return isRecord(value) ? value : null;
+  } catch {
+    return null;
+  }
+}
+
 /** The record in a JSON file on the volume; null if there is no such file. */
 export const readRecord = async <T>(
   files: RecordFiles,

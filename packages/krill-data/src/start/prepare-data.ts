@@ -4,6 +4,7 @@ import {
   dropEmptyPublication,
   findLeftovers,
   forgetContacts,
+  type OnRepair,
 } from './tidy-data.ts';
 
 interface NextKrill {
@@ -11,14 +12,15 @@ interface NextKrill {
   readonly publishes: boolean;
   /** It suspends children by their last contact. */
   readonly suspends: boolean;
+  readonly onRepair?: OnRepair;
 }
 
 /** Repairs what an interrupted Krill has left. Call it only with the locks held, before Krill starts. */
 export async function prepareData(data: string, next: NextKrill, wanted: AbortSignal) {
-  await dropEmptyEntities(data);
-  const hasLostTasks = await takeUpTasks(data);
+  await dropEmptyEntities(data, next.onRepair);
+  const hasLostTasks = await takeUpTasks(data, Date.now(), next.onRepair);
   if (next.publishes) {
-    await dropEmptyPublication(data);
+    await dropEmptyPublication(data, next.onRepair);
     await askForSerial(data, wanted);
   }
   // This only saves time, so its failure must not stop the start.

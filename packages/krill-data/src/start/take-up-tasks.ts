@@ -1,9 +1,10 @@
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hourMs } from '@krillmanager/core';
+import { count, hourMs } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 import { parseTasks } from '../tasks.ts';
+import type { OnRepair } from './tidy-data.ts';
 
 /**
  * Tasks of Krill 0.16 that read the files of each CA. Krill publishes
@@ -25,13 +26,18 @@ const kept = 'keep';
  * Krill publishes first. Call it only with the locks held, before Krill starts.
  * @returns whether a CA may have objects that no task will publish
  */
-export async function takeUpTasks(data: string, now = Date.now()): Promise<boolean> {
+export async function takeUpTasks(
+  data: string,
+  now = Date.now(),
+  onRepair?: OnRepair,
+): Promise<boolean> {
   const running = join(data, layout.runningTasks);
   const pending = join(data, layout.pendingTasks);
   for (const each of [join(running, kept), pending]) await mkdir(each, { recursive: true });
   const left = (await readdir(running)).filter((task) => task !== kept);
   for (const task of left) await rename(join(running, task), join(pending, task));
   const lost = await dropEmpty(pending);
+  if (left.length + lost > 0) onRepair?.(count(left.length + lost, 'unfinished task'));
   for (const { name, kind, dueMs } of parseTasks(await readdir(pending))) {
     // Never beyond the full hour. Otherwise a Krill that restarts often would renew no manifest,
     // and expired manifests would wait after a long outage.

@@ -5,6 +5,9 @@ import { orWhenMissing, readText } from '@krillmanager/host';
 import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 
+/** Gets what was repaired, in words. */
+export type OnRepair = (what: string) => void;
+
 /** Stores with a directory for each entity, beside `cas`. */
 const entityStores = ['signers', 'properties', 'pubd', 'pubd_objects', 'ta_proxy', 'ta_signer'];
 
@@ -12,33 +15,34 @@ const entityStores = ['signers', 'properties', 'pubd', 'pubd_objects', 'ta_proxy
  * Krill makes an entity's directory before its first file. If it dies in between, the next Krill
  * cannot sign, or does not start. rmdir(2) cannot remove data, whatever the volume has listed.
  */
-export async function dropEmptyEntities(data: string): Promise<void> {
+export async function dropEmptyEntities(data: string, onRepair?: OnRepair): Promise<void> {
   const dropIn = async (store: string): Promise<void> => {
     for (const entry of await orWhenMissing([], readdir(store, { withFileTypes: true }))) {
       const path = join(store, entry.name);
-      if (entry.isDirectory() && (await isEmpty(path))) await rmdir(path);
+      if (entry.isDirectory()) await dropIfEmpty(path, onRepair);
     }
   };
   // Krill may well run with a directory that cannot be read or removed.
   await Promise.allSettled([
     ...entityStores.map((store) => dropIn(join(data, store))),
-    dropEmptyCas(data),
+    dropEmptyCas(data, onRepair),
   ]);
 }
 
 /** There may be thousands of CAs. One that has objects has had commands, so it is not opened. */
-async function dropEmptyCas(data: string): Promise<void> {
+async function dropEmptyCas(data: string, onRepair?: OnRepair): Promise<void> {
   const objects = new Set(await orWhenMissing([], readdir(join(data, layout.caObjects))));
   for (const ca of await listCas(data)) {
     const path = join(data, layout.cas, ca);
-    if (!objects.has(`${ca}.json`) && (await isEmpty(path))) await rmdir(path);
+    if (!objects.has(`${ca}.json`)) await dropIfEmpty(path, onRepair);
   }
 }
 
 /** A signer has a file for each key that it ever made, so only one entry is read. */
-async function isEmpty(path: string): Promise<boolean> {
-  for await (const _ of await opendir(path, { bufferSize: 1 })) return false;
-  return true;
+async function dropIfEmpty(path: string, onRepair?: OnRepair): Promise<void> {
+  for await (const _ of await opendir(path, { bufferSize: 1 })) return;
+  await rmdir(path);
+  onRepair?.(`the empty directory ${path}`);
 }
 
 /** Krill reads the files of this many CAs within a second. */
@@ -74,11 +78,13 @@ export async function findLeftovers(data: string): Promise<() => Promise<void>> 
  * left them empty. Without the notification, Krill writes them all again. Call it only with the locks
  * held, before Krill starts.
  */
-export async function dropEmptyPublication(data: string): Promise<void> {
+export async function dropEmptyPublication(data: string, onRepair?: OnRepair): Promise<void> {
   const rrdp = join(data, layout.rrdp);
   const notification = join(rrdp, 'notification.xml');
   const text = await orWhenMissing(null, readText(notification));
   if (text === null) return;
   const snapshot = join(rrdp, snapshotPath(text) ?? 'notification.xml');
-  if ((await orWhenMissing(null, stat(snapshot)))?.size === 0) await rm(notification);
+  if ((await orWhenMissing(null, stat(snapshot)))?.size !== 0) return;
+  await rm(notification);
+  onRepair?.('empty RRDP files');
 }

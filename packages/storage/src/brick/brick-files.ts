@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing, runCommand, timeInName, withoutLinks } from '@krillmanager/host';
-import { linkOf, recordsOf } from './brick-layout.ts';
+import { damagedOf, linkOf } from './brick-layout.ts';
 
 /** Which files a listing has. Without a field, all. */
 export interface ListingScope {
@@ -115,7 +115,7 @@ export async function replaceFromOthers(
 
 async function setAside(brick: string, path: string, rightId: string): Promise<void> {
   const file = join(brick, path);
-  const damaged = join(recordsOf(brick), 'krillmanager-damaged');
+  const damaged = damagedOf(brick);
   await mkdir(damaged, { recursive: true, mode: 0o700 });
   // With the time, so that a second repair of this file does not replace the first one.
   const kept = join(damaged, `${path.replaceAll('/', '_').slice(-200)}.${timeInName(new Date())}`);

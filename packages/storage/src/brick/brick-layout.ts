@@ -14,3 +14,6 @@ export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
 /** @param hex as getfattr prints an id */
 export const uuidOf = (hex: string): string =>
   hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+
+/** Keeps the files that a repair has replaced. */
+export const damagedOf = (brick: string): string => join(recordsOf(brick), 'krillmanager-damaged');

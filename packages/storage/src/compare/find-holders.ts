@@ -1,5 +1,12 @@
 import type { Agents, ClusterSettings } from '@krillmanager/core';
-import { statusOfAll, UserError } from '@krillmanager/core';
+import {
+  type Answers,
+  copyState,
+  faultsOf,
+  type Ip,
+  statusOfAll,
+  UserError,
+} from '@krillmanager/core';
 
 /** The nodes whose bricks have data. @throws UserError unless all of them answer, and are complete */
 export async function findHolders(agents: Agents, settings: ClusterSettings) {
@@ -9,9 +16,32 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
   if (complete.length === wanted) {
     const aheadOf = new Map(complete.map((ip) => [ip, answers.get(ip)?.brick?.aheadOf ?? null]));
     const isMixed = new Set(complete.map((ip) => answers.get(ip)?.release)).size > 1;
-    return { holders: complete.filter((ip) => ip !== settings.storage.arbiter), aheadOf, isMixed };
+    return {
+      holders: complete.filter((ip) => ip !== settings.storage.arbiter),
+      aheadOf,
+      isMixed,
+      answers,
+    };
   }
   throw new UserError(`only ${complete.length} of ${wanted} bricks are complete and answer`, {
     hint: 'nothing was compared; see "krillmanager status"',
   });
 }
+
+/**
+ * Why this brick may differ from the others without being corrupt; null if it may not.
+ * @param mayBeBehind GlusterFS will not heal the file by itself
+ */
+export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): string | null {
+  const all = [...answers.values()];
+  if (all.some(({ shutOut }) => shutOut?.nodes.includes(node))) return 'is shut out';
+  const { storage = 'down' } = answers.get(node) ?? {};
+  if (storage !== 'ok' && storage !== 'healing') return 'is down or cut off';
+  const state = copyState(node, answers);
+  const isKnown = all.every(({ brick }) => brick?.aheadOf !== null);
+  if (!isKnown || (state !== 'good' && state !== 'behind')) return 'is in an unknown state';
+  return state === 'behind' && !mayBeBehind ? 'is behind' : null;
+}
+
+export const isHealStuck = (answers: Answers): boolean =>
+  [...answers.values()].flatMap(faultsOf).some(({ code }) => code === 'copies-not-healing');

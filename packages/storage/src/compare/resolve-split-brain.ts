@@ -3,7 +3,7 @@ import { findDifferences, type Listing } from '@krillmanager/core';
 
 type Listings = ReadonlyMap<Ip, Listing>;
 
-const gfidOf = (entry: string): string => entry.replace(/ .*/, '');
+export const gfidOf = (entry: string): string => entry.replace(/ .*/, '');
 
 const onlyGfids = (listings: Listings): Listings =>
   new Map(

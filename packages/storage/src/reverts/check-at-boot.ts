@@ -1,6 +1,6 @@
 import type { Units } from '@krillmanager/core';
 import { clusterPort, ownAddress, waitAWhile } from '@krillmanager/core';
-import { localStore, monotonicMs } from '@krillmanager/host';
+import { leaveEvent, localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
 import type { RevertPorts } from './revert-watch.ts';
@@ -29,7 +29,10 @@ export async function checkBrickAtBoot(
   await waitAWhile(async () => findSelf() !== null, { clock, withinMs: addressMs, everyMs });
   const self = findSelf();
   if (self === null) return;
-  const { check, routes } = revertWatch(machine, true, say);
+  const { check, routes } = revertWatch(machine, true, (text) => {
+    say(text);
+    void leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'brick-overwrite', text });
+  });
   const server = await openClusterPort({
     self,
     port: clusterPort,

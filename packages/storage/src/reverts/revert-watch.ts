@@ -52,7 +52,11 @@ export interface RevertPorts extends AskingMachine {
 }
 
 /** GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones. */
-export function revertWatch(machine: RevertPorts, isBooting: boolean, say: (line: string) => void) {
+export function revertWatch(
+  machine: RevertPorts,
+  isBooting: boolean,
+  record: (text: string) => void,
+) {
   const { local, brick, clock } = machine;
   let queue: Promise<unknown> = Promise.resolve();
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
@@ -104,7 +108,7 @@ export function revertWatch(machine: RevertPorts, isBooting: boolean, say: (line
     const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(meetings, judge);
     if (isAtRisk) await saveOutvoted(machine);
     if (toHeal.length > 0) {
-      say(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
+      record(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
       await markForHeal(toHeal.flatMap((ip) => ids.get(ip) ?? []));
     }
     if (toHeal.length > 0 || isReverted)

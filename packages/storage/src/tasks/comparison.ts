@@ -39,7 +39,12 @@ export function comparisonTasks({
   jobs,
   brick,
   shared,
-}: Pick<StorageTaskPorts, 'local' | 'clock' | 'jobs' | 'brick' | 'shared'>): readonly Task[] {
+  actions,
+  collectEvents,
+}: Pick<
+  StorageTaskPorts,
+  'local' | 'clock' | 'jobs' | 'brick' | 'shared' | 'actions' | 'collectEvents'
+>): readonly Task[] {
   let last: Comparison | null = null;
   const hasReplicas = (view: NodeView): boolean =>
     hasSettings(view) && (shared.storage.replicaCount ?? 0) > 1;
@@ -55,7 +60,8 @@ export function comparisonTasks({
     (shared.storage.bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
 
   const compare = async (daily: boolean): Promise<undefined> => {
-    await jobs.run(compareBricksJob, { daily });
+    // Its event spends the budget.
+    await jobs.run(compareBricksJob, { daily }).finally(collectEvents);
     last = await readComparison(local);
   };
   // It fails while a brick is down, which is a fault of its own, or drained.
@@ -90,7 +96,11 @@ export function comparisonTasks({
       hasReplicas(view) && last !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
-    run: () => compare(true),
+    run: async () => {
+      if (!actions.permits('file-replace'))
+        throw new Error('it waits for the end of a pause, or for its budget');
+      await compare(true);
+    },
     explain,
   };
 
@@ -99,7 +109,8 @@ export function comparisonTasks({
     roles: membersOnly,
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     deadlineMs: 2 * hourMs,
-    isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded,
+    isNeeded: (view) =>
+      hasReplicas(view) && hasSymptom() && !shared.isDegraded && actions.permits('file-replace'),
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
     run: () => compare(false),

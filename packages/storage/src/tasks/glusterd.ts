@@ -10,7 +10,10 @@ import type { Task } from '@krillmanager/tasks';
 import { backOff, failsAs, isDrained, selfOf, settingsOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-type GlusterdPorts = Pick<StorageTaskPorts, 'glusterd' | 'pool' | 'agents' | 'shared' | 'say'>;
+type GlusterdPorts = Pick<
+  StorageTaskPorts,
+  'glusterd' | 'pool' | 'agents' | 'shared' | 'say' | 'actions'
+>;
 
 /** glusterd takes some seconds to start a brick, and `init` to move one. */
 const idleMs = 15_000;
@@ -20,7 +23,7 @@ const idleMs = 15_000;
  * give up after six starts, and never notice the brick. A glusterd that was stopped stays stopped.
  */
 export function restartGlusterd(ports: GlusterdPorts): Task {
-  const { glusterd, pool, shared, say } = ports;
+  const { glusterd, pool, shared, say, actions } = ports;
   const graceMs = (): number => (shared.storage.isIdle ? idleMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
@@ -41,6 +44,7 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
     isNeeded: async (view) =>
       selfOf(view) !== null &&
       !isDrained(view) &&
+      actions.permits('glusterd-restart') &&
       (shared.storage.isIdle || glusterd.hasFailed().catch(() => false)),
     firstAfterMs: graceMs,
     retryMs: everyMs,
@@ -53,7 +57,8 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
         await glusterd.writePeers(await askPeers(ports, others));
       }
       // Unlike "gluster volume start force", this starts no brick on another server, nor an empty one.
-      say('starting glusterd and its brick again');
+      const cause = shared.storage.isIdle ? 'the brick does not run' : 'glusterd has failed';
+      actions.record('glusterd-restart', `starting glusterd and its brick again: ${cause}`);
       await glusterd.restart();
     },
     explain: failsAs(

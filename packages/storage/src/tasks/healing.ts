@@ -16,9 +16,16 @@ export function keepHealing({
   pool,
   monotonicMs,
   shared,
-  say,
-}: Pick<StorageTaskPorts, 'pool' | 'monotonicMs' | 'shared' | 'say'>): Task {
+  actions,
+}: Pick<StorageTaskPorts, 'pool' | 'monotonicMs' | 'shared' | 'actions'>): Task {
   let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
+
+  const startDaemons = async (): Promise<void> => {
+    if (!actions.permits('heal-restart')) return;
+    // If glusterd is busy, the next look tries again.
+    const hasStarted = await pool.startHealing(volumeName).catch(() => false);
+    if (hasStarted) actions.record('heal-restart', 'started a self-heal daemon that had exited');
+  };
 
   const run = async (): Promise<Findings> => {
     const [found, nowMs] = [shared.storage.bricks, monotonicMs()];
@@ -28,9 +35,7 @@ export function keepHealing({
     if (found !== null && found.online === found.count && found.healPending !== 0) {
       standstill ??= { entries: found.healPending, sinceMs: nowMs, seenMs: nowMs };
       if (standstill.entries === found.healPending) standstill.seenMs = nowMs;
-      // If glusterd is busy, the next look tries again.
-      const hasStarted = await pool.startHealing(volumeName).catch(() => false);
-      if (hasStarted) say('started a self-heal daemon that had exited');
+      await startDaemons();
     }
     return standstill !== null && standstill.seenMs - standstill.sinceMs >= patienceMs.heal
       ? { faults: [notHealing] }

@@ -6,8 +6,8 @@ import type { StorageTaskPorts } from './ports.ts';
 export const watchSplitBrain = ({
   brick,
   shared,
-  say,
-}: Pick<StorageTaskPorts, 'brick' | 'shared' | 'say'>): Task => ({
+  actions,
+}: Pick<StorageTaskPorts, 'brick' | 'shared' | 'actions'>): Task => ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.
@@ -18,9 +18,12 @@ export const watchSplitBrain = ({
   everyMs: minuteMs / 4,
   deadlineMs: 15 * minuteMs,
   run: async () => {
-    for (const path of await brick.removeWithoutGfid()) {
-      say(`removed ${path} from the brick: it was empty, and had no GFID`);
-    }
+    const removed = actions.permits('entry-delete') ? await brick.removeWithoutGfid() : [];
+    if (removed.length > 0)
+      actions.record(
+        'entry-delete',
+        `removed from the brick, because empty and without a GFID: ${removed.join(', ')}`,
+      );
     const files = await brick.findSplitBrains();
     if (files.length === 0) return {};
     const what = `the volume has ${count(files.length, 'file')} in split-brain, such as ${files[0]}`;

@@ -2,6 +2,7 @@ import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { messageOf } from '@krillmanager/core';
 import { writeExport } from '@krillmanager/krill-data';
+import { actionsOf } from '../actions.ts';
 import type { KrillProcess } from '../krill-process.ts';
 import type { Supervision } from '../supervision.ts';
 import { standStillOf } from './stand-still.ts';
@@ -23,7 +24,8 @@ export function openExportPort(
       to.writeHead(200, { 'content-type': 'application/x-tar' }).flushHeaders();
       const { files, stoodStillMs } = await writeExport(places.data, standStillOf(krill), to);
       to.end();
-      say(
+      actionsOf({ places, say }).record(
+        'krill-freeze',
         `Krill's data was copied: ${files.length} files; Krill stood still for ${stoodStillMs} ms`,
       );
     } catch (error) {

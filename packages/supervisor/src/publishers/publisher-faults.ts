@@ -13,7 +13,14 @@ import type { Refused } from './find-refused.ts';
 import type { Removal } from './removed-objects.ts';
 
 /** Why refused objects are still in the repository. */
-export type Obstacle = 'off' | 'own' | 'shared' | 'pending' | { readonly failure: string };
+export type Obstacle =
+  | 'off'
+  | 'own'
+  | 'shared'
+  | 'pending'
+  | 'paused'
+  | 'budget'
+  | { readonly failure: string };
 
 export interface Found {
   readonly refused: readonly (Refused & { readonly obstacle: Obstacle })[];
@@ -90,6 +97,8 @@ const remedies: Readonly<Record<Obstacle & string, (refused: Refused) => string>
     `it belongs to a CA of this Krill, so it is not removed: spread the ROAs of ${publisher} over more CAs, or roll its key if it is a CRL`,
   shared: () =>
     'its removal would take objects of another publisher: see "krillc pubserver publishers list"',
+  paused: (refused) => `its removal waits for "krillmanager resume": ${byHand(refused)}`,
+  budget: (refused) => `its removal waits for some minutes: ${byHand(refused)}`,
   pending: () => "it is being removed, and is gone with one of Krill's next serials",
 };
 

@@ -1,8 +1,10 @@
 import { statfs } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  budgetFault,
   type ClusterSettings,
   type Fault,
+  isOverBudget,
   messageOf,
   minuteMs,
   removesRefusedObjects,
@@ -10,6 +12,7 @@ import {
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
 import { unless } from '../abortable.ts';
+import { actionsOf, lastActions } from '../actions.ts';
 import type { Places } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 import { findOversized } from './find-oversized.ts';
@@ -21,10 +24,11 @@ import {
   publisherFindings,
   removedFault,
 } from './publisher-faults.ts';
-import { keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
+import { refusedDeltas } from './refused-deltas.ts';
+import { dropFormerPublishers, keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
 
 export interface Guarded extends Pick<Supervision, 'api' | 'say'> {
-  readonly places: Pick<Places, 'data' | 'removed'>;
+  readonly places: Pick<Places, 'data' | 'removed' | 'refusedDeltas' | 'actions' | 'pause'>;
   readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
@@ -50,20 +54,32 @@ export class PublisherGuard {
   #checked = { notification: '', atMs: -Infinity };
   /** By publisher: the notification at which it had changes that were not in the snapshot yet. */
   readonly #awaited = new Map<string, string>();
-  /** The publishers whose refused objects may be in deltas of the present session. */
-  readonly #inDeltas = new Set<string>();
+  /** By publisher: the notification at which a removal began. Further calls are the same action. */
+  readonly #removing = new Map<string, string>();
+  readonly #deltas: ReturnType<typeof refusedDeltas>;
+  #isSessionOverBudget = false;
   #serials: readonly { readonly atMs: number; readonly serial: number }[] = [];
 
   constructor(given: Guarded, over: AbortSignal) {
     this.#given = given;
     this.#over = over;
+    this.#deltas = refusedDeltas(given, over);
   }
 
   get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
     const { faults, notes } = publisherFindings(this.#found, Date.now());
     const { count, why } = this.#failures;
     const unknown = `it is not known whether validators take all objects of publishers: ${why}`;
-    return { faults, notes: count < lastingFailures ? notes : [...notes, unknown] };
+    const waiting = [
+      ...(this.#isSessionOverBudget ? [budgetFault('session-reset')] : []),
+      ...(this.#found.refused.some(({ obstacle }) => obstacle === 'budget')
+        ? [budgetFault('object-remove')]
+        : []),
+    ];
+    return {
+      faults: [...faults, ...waiting],
+      notes: count < lastingFailures ? notes : [...notes, unknown],
+    };
   }
 
   /** Looks until Krill ends. Never rejects. */
@@ -96,21 +112,10 @@ export class PublisherGuard {
     const refused = snapshot === null ? [] : await this.#removeAll(snapshot, stats, notification);
     const removals = await readRemovals(places.removed).catch(() => this.#found.removals);
     this.#found = { refused, oversized, removals };
-    await this.#dropDeltas(refused);
+    const outcome = await this.#deltas.drop(refused.map(({ publisher }) => publisher));
+    this.#isSessionOverBudget = outcome === 'over-budget';
     this.#checked = { notification, atMs: performance.now() };
-  }
-
-  /** With a cache, rpki-client fails on some refused deltas for as long as they are listed. */
-  async #dropDeltas(refused: Found['refused']): Promise<void> {
-    const { api, settings, say } = this.#given;
-    if (!removesRefusedObjects(settings)) return;
-    const still = new Set(refused.map(({ publisher }) => publisher));
-    if (!this.#inDeltas.isSubsetOf(still)) {
-      await api.resetSession();
-      say('a new RRDP session begins, because the deltas had objects that validators refuse');
-      this.#inDeltas.clear();
-    }
-    for (const publisher of still) this.#inDeltas.add(publisher);
+    await dropFormerPublishers(places.removed, removals, stats.publishers);
   }
 
   async #oversized({ publishers, serial }: RepositoryStats): Promise<Found['oversized']> {
@@ -136,14 +141,15 @@ export class PublisherGuard {
   async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
     const publishers = new Set(Object.keys(stats.publishers));
     const all = findRefused(snapshot.objects, stats.rsync_base, publishers);
-    for (const publisher of this.#awaited.keys()) {
-      if (!all.some((each) => each.publisher === publisher)) this.#awaited.delete(publisher);
-    }
+    const names = all.map(({ publisher }) => publisher);
+    for (const known of [this.#awaited, this.#removing])
+      for (const publisher of known.keys()) if (!names.includes(publisher)) known.delete(publisher);
+    if (removesRefusedObjects(this.#given.settings)) await this.#deltas.add(stats.session, names);
     const found = [];
     for (const refused of all) {
       const obstacle =
         (await this.#obstacle(refused, stats, notification)) ??
-        (await this.#remove(snapshot, refused).catch((error: unknown) => ({
+        (await this.#remove(snapshot, refused, notification).catch((error: unknown) => ({
           failure: messageOf(error).slice(0, 200),
         })));
       found.push({ ...refused, obstacle });
@@ -168,8 +174,14 @@ export class PublisherGuard {
   }
 
   /** Shortly after a serial, Krill only stages a deletion. A later call makes the serial. */
-  async #remove(snapshot: OpenSnapshot, refused: Refused): Promise<Obstacle> {
-    const { api, places, say } = this.#given;
+  async #remove(snapshot: OpenSnapshot, refused: Refused, notification: string): Promise<Obstacle> {
+    const { api, places } = this.#given;
+    const actions = actionsOf(this.#given);
+    const isBegun = this.#removing.get(refused.publisher) === notification;
+    if (!isBegun && !actions.permits('object-remove'))
+      return isOverBudget('object-remove', lastActions(this.#given), Date.now())
+        ? 'budget'
+        : 'paused';
     const removal = await keepCopy(places.removed, snapshot, refused, this.#over);
     await recordRemoval(places.removed, removal, this.#over);
     this.#awaited.delete(refused.publisher);
@@ -180,7 +192,8 @@ export class PublisherGuard {
       await api.deleteObjects(target).catch((error: unknown) => failures.push(error));
     }
     if (failures.length === refused.targets.length) throw failures[0];
-    say(removedFault(removal).what);
+    if (!isBegun) actions.record('object-remove', removedFault(removal).what);
+    this.#removing.set(refused.publisher, notification);
     return 'pending';
   }
 

@@ -12,6 +12,7 @@ import { readNotification } from '@krillmanager/krill-data';
 import { krillsync } from '../../../krillsync/src/testing/run-command.ts';
 import { OutsidePublisher, refusedObjects } from '../../../testkit/src/outside-publisher.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
+import { placesBelow } from '../paths.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-krill.ts';
 import { type Guarded, PublisherGuard } from './publisher-guard.ts';
 
@@ -88,7 +89,8 @@ async function start(secondsBetweenSerials = 0) {
   const isPublished = (uri: string, is = true) =>
     passesSoon(async () => expect((await snapshot()).includes(`"${uri}"`)).toBe(is));
   const guard = (changes: Partial<ClusterSettings> = {}, more: Partial<Guarded> = {}) => {
-    const places = { data: krill.data, removed: at('removed') };
+    // It has no directory for its actions, and so no budget.
+    const places = { ...placesBelow(at('supervisor')), data: krill.data, removed: at('removed') };
     const given = { api: krill.api, say() {}, places, delayMs: secondsBetweenSerials * 1000 };
     const over = new AbortController();
     ends.defer(() => over.abort());
@@ -177,9 +179,10 @@ test('it only names the object in an upgraded cluster, for an own CA, or without
     `object-refused: validators refuse RRDP for all CAs, because of the publisher customer: ${uri}`,
   );
   expect(upgraded.told()).toContain('krill.removeRefusedObjects: true');
-  await guard({}, { places: { data: krill.data, removed: at('ta.tal') } }).tells(
-    'its removal has failed',
-  );
+  await guard(
+    {},
+    { places: { ...placesBelow(at('supervisor')), data: krill.data, removed: at('ta.tal') } },
+  ).tells('its removal has failed');
   await krill.api.addCa('customer');
   await guard().tells('it belongs to a CA of this Krill');
   expect((await customer.list()).size).toBe(1);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { field, mebibyte, recordOf } from '@krillmanager/core';
+import { dayMs, field, mebibyte, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { OpenSnapshot } from '@krillmanager/krill-data';
 import type { Refused } from './find-refused.ts';
@@ -28,6 +28,10 @@ const recordName = 'last.json';
 /** A publisher that goes on must not fill the volume with copies. Its newest one always stays. */
 const keptBytes = 256 * mebibyte;
 const keptCount = 100;
+const keptMs = 90 * dayMs;
+
+/** A handle may contain slashes, and no plus sign. */
+const directoryOf = (publisher: string): string => publisher.replaceAll(/[/\\.]|^$/g, '+');
 
 /** Copies the objects that are about to be removed, durably. Equal copies are one file. */
 export async function keepCopy(
@@ -36,8 +40,7 @@ export async function keepCopy(
   { publisher, uri, why, lost }: Refused,
   wanted: AbortSignal,
 ): Promise<Removal> {
-  // A handle may contain slashes, and no plus sign.
-  const name = publisher.replaceAll(/[/\\]/g, '+');
+  const name = directoryOf(publisher);
   const own = join(directory, name);
   await mkdir(own, { recursive: true });
   const temporary = join(own, 'copy.new');
@@ -92,4 +95,16 @@ export async function readRemovals(directory: string): Promise<readonly Removal[
     records.push(await text.then(JSON.parse).catch(() => null));
   }
   return records.filter(isRemoval);
+}
+
+/** Deletes the old copies of publishers that Krill no longer has. */
+export async function dropFormerPublishers(
+  directory: string,
+  removals: readonly Removal[],
+  present: object,
+): Promise<void> {
+  for (const { publisher, atMs } of removals) {
+    if (Object.hasOwn(present, publisher) || Date.now() - atMs < keptMs) continue;
+    await rm(join(directory, directoryOf(publisher)), { recursive: true, force: true });
+  }
 }

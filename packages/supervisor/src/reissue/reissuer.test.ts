@@ -91,6 +91,18 @@ test('a session that takes longer than its answer may is not begun again', async
   expect([await at(0), await at(1)]).toEqual([['session_reset'], round]);
 });
 
+test('past its budget, a session stays due. An order of the operator does not wait', async () => {
+  const { start, at, put, places, findings } = krillWith(1);
+  const spent = { number: 1, atMs: Date.now(), code: 'session-reset', text: '' };
+  put(places.actions, { actions: [spent, spent, spent] });
+  await start();
+  expect(await at(0)).toEqual([]);
+  expect(findings().faults).toMatchObject([{ code: 'action-over-budget' }]);
+  expect(await readReissue(places)).toMatchObject({ needsSession: true });
+  put(places.reissueOrder, { id: 'now', atMs: Date.now() });
+  expect([await at(1), findings().faults]).toEqual([inNewSession, []]);
+});
+
 test("with a third party's repository, there is no session to begin", async () => {
   const { start, at } = krillWith(1, false);
   await start();

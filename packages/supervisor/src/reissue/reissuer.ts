@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { ReissueRecord } from '@krillmanager/core';
 import {
+  budgetFault,
   count,
   durationText,
   type Fault,
@@ -13,6 +14,8 @@ import {
   reissuePace,
 } from '@krillmanager/core';
 import { advanceTasks, readSchedulersTime } from '@krillmanager/krill-data';
+import { actionsOf } from '../actions.ts';
+import { leaveSession } from '../leave-session.ts';
 import { lateLooks } from '../policy.ts';
 import { readGuarded } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
@@ -63,6 +66,7 @@ export class Reissuer {
   #leaving: string | null = null;
   #aheadMs = 0;
   #isInDoubt = false;
+  #isOverBudget = false;
   #failure: { readonly why: string; readonly times: number } | null = null;
 
   /** @param over aborts when Krill has exited */
@@ -91,6 +95,7 @@ export class Reissuer {
   get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
     const { because } = this.#record;
     if (because === null) return { faults: [], notes: [] };
+    if (this.#isOverBudget) return { faults: [budgetFault('session-reset')], notes: [] };
     if (this.#isInDoubt) return describeDoubt(because, this.#aheadMs);
     const { why = '', times = 0 } = this.#failure ?? {};
     const left = this.#round?.isRepeat === false ? this.#round.left.size : 0;
@@ -102,7 +107,7 @@ export class Reissuer {
   }
 
   async #advance(nowMs: number): Promise<void> {
-    const { places, api, say, publishes } = this.#krill;
+    const { places, api, publishes } = this.#krill;
     if (!this.#isLoaded) [this.#record, this.#isLoaded] = [await readReissue(places), true];
     await this.#takeOrder();
     const stats = publishes ? await api.repositoryStats() : null;
@@ -115,12 +120,16 @@ export class Reissuer {
       return;
     }
     const isTrusted = await this.#trustsClock();
-    if (stats !== null && this.#needsSession(isTrusted, serialAheadMs))
-      await this.#beginSession(stats.session);
-    this.#leaving = null;
-    if (!isTrusted) return;
+    const isDue = stats !== null && this.#needsSession(isTrusted, serialAheadMs);
+    if (isDue && !(await this.#beginSession(stats.session, because))) return;
+    [this.#leaving, this.#isOverBudget] = [null, false];
+    if (isTrusted) await this.#advanceRound(because, nowMs);
+  }
+
+  async #advanceRound(because: Reason, nowMs: number): Promise<void> {
+    const { places } = this.#krill;
     if (this.#round === null) {
-      say(`reissuing all manifests: ${reasons[because]}`);
+      actionsOf(this.#krill).record('reissue', `reissuing all manifests: ${reasons[because]}`);
       if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
       this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
@@ -131,22 +140,25 @@ export class Reissuer {
     // Krill makes no serial before the time of its last one, except in a new session.
     if (!trustsClock) return this.#record.needsSession === true && this.#aheadMs <= toleratedMs;
     if (this.#record.needsSession) return true;
-    const isOrdered = this.#order !== null && this.#order.id !== this.#record.order;
-    return this.#round === null && (isOrdered || serialAheadMs > toleratedMs);
+    return this.#round === null && (this.#isOrdered || serialAheadMs > toleratedMs);
   }
 
   /**
    * It comes before the reissue. A Krill without our patches may lose files if it makes a serial at the
    * same moment, and the serials of the reissue replace them.
+   * @returns whether it has begun
    */
-  async #beginSession(present: string): Promise<void> {
+  async #beginSession(present: string, because: Reason): Promise<boolean> {
     this.#leaving ??= present;
-    // With a large repository, Krill answers too late. Each further call would be one more session.
-    if (this.#leaving === present) {
-      this.#krill.say('beginning a new RRDP session');
-      await this.#krill.api.resetSession();
-    }
-    await this.#store({ needsSession: false });
+    const end = { session: this.#leaving, because: reasons[because], isOrdered: this.#isOrdered };
+    const outcome = await leaveSession(this.#krill, end);
+    this.#isOverBudget = outcome === 'over-budget';
+    if (outcome === 'left') await this.#store({ needsSession: false });
+    return outcome === 'left';
+  }
+
+  get #isOrdered(): boolean {
+    return this.#order !== null && this.#order.id !== this.#record.order;
   }
 
   async #takeOrder(): Promise<void> {

@@ -10,6 +10,7 @@ import {
 import { writeDurably } from '@krillmanager/host';
 import type { ExportedChild } from '@krillmanager/krill-api';
 import type { StaleSuspension } from '@krillmanager/krill-data';
+import { actionsOf } from '../actions.ts';
 import { readGuarded } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
@@ -48,10 +49,13 @@ export async function repairChild(
   stale: StaleSuspension,
   wanted: AbortSignal,
 ): Promise<Obstacle | null> {
-  const { api, places, say } = krill;
+  const { api, places } = krill;
   const { child, isLost } = stale;
   const obstacle = await (isLost ? checkUnsuspend : checkImport)(krill, ca, stale);
   if (obstacle !== null) return obstacle;
+  const actions = actionsOf(krill);
+  if (!actions.permits('child-repair'))
+    return { why: 'automatic actions are paused', todo: 'run "krillmanager resume"' };
   // This repair must not overwrite the record of one that has failed.
   await resumeRepair(krill);
   // The operator may have suspended it just now.
@@ -68,7 +72,10 @@ export async function repairChild(
   await secondCall(krill, repair);
   await rm(places.childRepair);
   const done = isLost ? 'has its lost certificate back' : 'is imported anew';
-  say(`child ${child} of CA ${ca} ${done}, because it was suspended once`);
+  actions.record(
+    'child-repair',
+    `child ${child} of CA ${ca} ${done}, because it was suspended once`,
+  );
   return null;
 }
 

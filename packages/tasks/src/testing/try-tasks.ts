@@ -1,4 +1,5 @@
 import { dayMs } from '@krillmanager/core';
+import { fakeActions } from '../../../core/src/testing/fake-actions.ts';
 import { nodeChooser } from '../choose-node.ts';
 import { answerJob, type Job, jobRunner } from '../job.ts';
 import type { NodeView } from '../node-view.ts';
@@ -30,7 +31,10 @@ export function tryTasks<Ports, View extends NodeView>(
 ) {
   const time = { nowMs: dayMs };
   const log: string[] = [];
+  const actions = fakeActions((line) => log.push(line));
   const ports = {
+    actions,
+    collectEvents: async () => undefined,
     clock: { now: () => time.nowMs },
     monotonicMs: (): number => ports.clock.now(),
     shared: newShared(),
@@ -45,6 +49,7 @@ export function tryTasks<Ports, View extends NodeView>(
   const tried = {
     time,
     log,
+    actions,
     ports,
     metrics,
     shared: ports.shared as (Ports & TaskPorts)['shared'],

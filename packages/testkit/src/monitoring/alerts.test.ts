@@ -119,6 +119,7 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
   ['DiskFull', one('disk_free_bytes', steady(4), ',path="/"'), 11],
   ['ServiceNearLimit', one('service_open_files', steady(95), ',service="nginx"'), 16],
   ['ClockWrong', one('clock_ahead_seconds', steady(-20), ',node="b"'), 6],
+  ['ActionRepeats', one('actions_total', '0+0.1x200', ',action="service-restart"'), 61],
   ['Problem', one('problems', steady(2)), 16],
 ];
 
@@ -186,6 +187,11 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
     scenario('a renewal fails', { ...healthy, ...shortLived, ...one('problems', steady(1)) }, [
       expected(firing.replace('}', ',severity="critical"}'), 61, 'KrillManagerCertificateEnds'),
     ]),
+    scenario(
+      'one burst of actions',
+      { ...healthy, ...one('actions_total', '0+0x60 0+2x5 10+0x200', ',action="volume-mount"') },
+      [70, 95, 110].map((minutes) => expected(firing, minutes)),
+    ),
     scenario('no node', {}, [expected(firing, 11, 'KrillManagerNotMonitored')]),
   ];
   expectRulesToPass(tests);

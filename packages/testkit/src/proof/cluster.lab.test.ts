@@ -127,6 +127,34 @@ test('access logs outlive the containers, and leave out the agent', async () => 
 
 describeSurvival(cluster, hosts);
 
+test('pause and resume reach all nodes, and events tells of them and of the outages', async () => {
+  // A busy agent may answer too late, and both commands can be repeated.
+  const give = (host: LabHost, command: string, state: string) =>
+    eventually(
+      () => lab.sh(host, `SUDO_USER=alice krillmanager ${command} --json`),
+      (json) => json.split(`"state":"${state}"`).length > hosts.length,
+      minuteMs,
+    );
+  const awaitStatus = (isPaused: boolean) =>
+    eventually(
+      () => cluster.status('h1'),
+      (status) => 'pausedUntil' in status === isPaused,
+      minuteMs,
+    );
+  await give('h2', 'pause --for=10m', 'paused');
+  await awaitStatus(true);
+  await give('h3', 'resume', 'active');
+  await awaitStatus(false);
+
+  const events = await eventually(() => lab.sh('h1', 'krillmanager events'), Boolean, minuteMs);
+  expect(events).toContain(`${cluster.ip('h2')}  command  alice: krillmanager pause`);
+  expect(events).toContain(`${cluster.ip('h3')}  command  alice: krillmanager resume`);
+  // This one has outlasted the power cut, and the next one comes from Krill's supervisor.
+  expect(events).toMatch(/command .* init/);
+  expect(events).toMatch(/session-reset: .* all nodes were down/);
+  expect(events).toContain('krill-start: Krill starts here');
+});
+
 describeRotatedLogs(cluster, hosts);
 
 describe('a second init', () => {

@@ -17,13 +17,17 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
   const seen = new Set<string>();
   const note = (call: string) => void seen.add(`${call} [${[...world.locks.keys()]}]`);
   let lookups = 0;
+  let isReplaced = false;
   const bricks = {
     list: async (ip: Ip) => {
       note('list');
-      return new Map([[path, ip === h2 ? 'other wrong' : 'id right']]);
+      return new Map([[path, ip === h2 && !isReplaced ? 'other wrong' : 'id right']]);
     },
     refused: async (files: readonly string[]) => (lookups++ < refusals ? files : []),
-    replaceFile: async (ip: Ip) => note(`replace on ${ip}`),
+    replaceFile: async (ip: Ip) => {
+      isReplaced = true;
+      note(`replace on ${ip}`);
+    },
   };
   const openLog = () => ({
     file: '',
@@ -38,7 +42,13 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
 test('it reads without the lock, and repairs with the lock and a log', async () => {
   expect(await compare(await formedWorld(3))).toMatchObject({
     result: { ok: true, mended: [{ node: h2, path: 'krill/data/a.json' }] },
-    seen: ['list []', 'log started', `replace on ${h2} [${h1},volume]`, 'log done'],
+    seen: [
+      'list []',
+      `list [${h1},volume]`,
+      'log started',
+      `replace on ${h2} [${h1},volume]`,
+      'log done',
+    ],
   });
 });
 

@@ -14,6 +14,7 @@ import {
   until,
   usageError,
 } from '@krillmanager/core';
+import { leaveEvent } from '@krillmanager/host';
 import { checkManifests } from '@krillmanager/krill-data';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { across, type Crossing } from './crossing.ts';
@@ -94,6 +95,9 @@ export function simulatedMachine(
         if (steps >= interruptedAfter) interrupt();
       },
     }),
+    login: async () => 'alice',
+    askControl: (other, path) => world.at(other ?? ip).askControl(path),
+    recordEvent: (event) => leaveEvent(local, event),
     localLock: (command) => lock(ip, command),
     volumeLock: (command) => lock('volume', command),
     acmeLock: (command) => lock('acme', command),

@@ -1,6 +1,8 @@
 import type { TaskPorts, Tasks } from '@krillmanager/agent/logic';
 import {
   type Attempts,
+  type Automation,
+  controlRoutes,
   describeTick,
   type MembershipWatch,
   membershipWatch,
@@ -9,6 +11,7 @@ import {
   newShared,
   nodeStatus,
   nodesRead,
+  openAutomation,
   pauseAfter,
   type ServedContent,
   startTasks,
@@ -34,6 +37,7 @@ import {
   type NodeStatus,
   onVolume,
   type PeerQueries,
+  type PeerReport,
   type PoolRecord,
   paths,
   type RepositoryVersion,
@@ -97,7 +101,9 @@ export class SimulatedNode {
   readonly #pools: PoolWorld;
   readonly #trees: VolumeTrees;
   readonly #krill: Surroundings['krill'];
-  readonly #ports: NodePorts;
+  readonly #ports: Omit<NodePorts, 'actions'>;
+  /** Null while the agent does not run. */
+  actions: Automation | null = null;
   #tick: Tick | null = null;
   /** The agent's log. A warning begins with "!". */
   readonly log: string[] = [];
@@ -266,8 +272,19 @@ export class SimulatedNode {
     const { host } = this.machine;
     if (!host.up || !this.agentActive || host.clock.now() < this.#restsUntilMs) return;
     const { role, files, mount } = this.storeOf(this.role);
-    const ports = interposed({ ...this.#ports, role, mount, volume: files });
-    this.#tasks ??= await this.#startTasks();
+    this.actions ??= await openAutomation({
+      local: this.local,
+      clock: host.clock,
+      isDiskStalled: () => false,
+      say: (line) => void this.log.push(line),
+    });
+    const { actions } = this;
+    // Its calls are synchronous, and stay inside the agent.
+    const ports = {
+      ...interposed({ ...this.#ports, actions, role, mount, volume: files }),
+      actions,
+    };
+    this.#tasks ??= await this.#startTasks(actions);
     try {
       const done = await tick(ports, localStore(ports.local), this.#attempts);
       // No other cause makes a look fail here.
@@ -284,7 +301,7 @@ export class SimulatedNode {
     await this.installation.follow(this.local, this.mount.tree, this.#releases);
   }
 
-  #startTasks(): Promise<Tasks> {
+  #startTasks(actions: Automation): Promise<Tasks> {
     const { machine, local, glusterd, brick, storageTls, installation, log } = this;
     const inodes = { freeInodes: 1, totalInodes: 1 };
     return startTasks(
@@ -294,7 +311,7 @@ export class SimulatedNode {
           ...machine,
           ...this.storeOf(this.role),
           ...this.#taskPortsAt(machine.ip),
-          ...{ local, glusterd, brick, storageTls },
+          ...{ actions, local, glusterd, brick, storageTls },
           clock: machine.host.clock,
           served: this.served,
           brickSeed: this.brickSeed,
@@ -313,8 +330,23 @@ export class SimulatedNode {
   }
 
   /** What its agent tells the others with its heartbeats. */
-  get peerReport() {
-    return { cluster: this.#tick?.view.memory.cluster ?? null, serves: this.#published };
+  get peerReport(): PeerReport & Pick<NodeStatus, 'cluster'> {
+    return {
+      cluster: this.#tick?.view.memory.cluster ?? null,
+      serves: this.#published,
+      pause: this.actions?.pause() ?? null,
+      hasSeenKrill: this.#shared.hasSeenKrill,
+    };
+  }
+
+  async askControl(url: string) {
+    const { host } = this.machine;
+    if (!host.up || !this.agentActive || !this.actions || !this.#tasks)
+      throw new Error('no connection');
+    const [path = '', query] = url.split('?');
+    const route = controlRoutes(this.actions, this.#tasks.collectEvents, host.clock)[path];
+    const { status = 404, body } = (await route?.(null, new URLSearchParams(query))) ?? {};
+    return { status, body: JSON.stringify(body) };
   }
 
   get role(): Role {
@@ -390,6 +422,7 @@ export class SimulatedNode {
   endAgent(): void {
     this.#tick = null;
     this.#tasks = null;
+    this.actions = null;
     this.#shared = newShared();
     this.#attempts = this.#newAttempts();
     this.#membership = this.#newMembershipWatch();

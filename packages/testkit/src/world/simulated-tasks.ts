@@ -6,6 +6,7 @@ import { isFakePair } from './fake-certificates.ts';
 export interface TaskHost {
   readonly machine: Pick<
     TaskPorts,
+    | 'actions'
     | 'role'
     | 'files'
     | 'local'
@@ -39,7 +40,10 @@ const refuse = (): never => {
 };
 
 /** The ports of the agent's tasks. */
-export function simulatedTaskPorts({ machine, log }: TaskHost): Omit<TaskPorts, 'isChosen'> {
+export function simulatedTaskPorts({
+  machine,
+  log,
+}: TaskHost): Omit<TaskPorts, 'isChosen' | 'collectEvents'> {
   const { clock } = machine;
   const probes: Omit<Probes, keyof typeof machine> = {
     resolve: async () => ['192.0.2.1'],
@@ -47,6 +51,7 @@ export function simulatedTaskPorts({ machine, log }: TaskHost): Omit<TaskPorts, 
     listenerUids: async () => [],
     answers: async () => true,
     hasFreshTroubles: async () => true,
+    readSupervisorActions: async () => [],
     readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
     raftState: {
       rememberRoot: async () => undefined,

@@ -4,6 +4,8 @@ import { expect, test } from '@jest/globals';
 import { auditFindings, describeFault, fault, type NodeStatus, noAudit } from '@krillmanager/core';
 import { requestCounts } from '@krillmanager/logs/request-counts';
 import { auditedCa, lackingCa } from '../../../../core/src/testing/ca-audit.ts';
+import { FakeHostFiles } from '../../../../testkit/src/world/fake-host-files.ts';
+import { openAutomation } from '../../events/automation.ts';
 import { metricsText } from './metrics-text.ts';
 import { nodeMetrics } from './node-metrics.ts';
 
@@ -52,15 +54,28 @@ test('the audit names CA and reason, and since when it cannot check', async () =
   expect(text).toContain('krillmanager_audit_unchecked_timestamp_seconds 7\n');
 });
 
-test.each(['alerts.yml', 'dashboard.json'])('%s uses only metrics that nodes have', (file) => {
-  const clock = { now: () => 0, sleep: async () => undefined };
-  const all = [...nodeMetrics(found), ...requestCounts(clock, tmpdir()).metrics()];
-  const names = new Set(all.map(({ name }) => name));
-  const text = readFileSync(
-    `${import.meta.dirname}/../../../../../docs/monitoring/${file}`,
-    'utf8',
-  );
-  const used = [...text.matchAll(/krillmanager_(?!probe_)(\w+)/g)].map(([, name = '']) => name);
-  expect(used.length).toBeGreaterThan(20);
-  expect(used.filter((name) => !names.has(name))).toEqual([]);
-});
+test.each(['alerts.yml', 'dashboard.json'])(
+  '%s uses only metrics that nodes have',
+  async (file) => {
+    const clock = { now: () => 0, sleep: async () => undefined };
+    const actions = await openAutomation({
+      local: new FakeHostFiles(),
+      clock,
+      isDiskStalled: () => false,
+      say() {},
+    });
+    const all = [
+      ...actions.metrics(),
+      ...nodeMetrics(found),
+      ...requestCounts(clock, tmpdir()).metrics(),
+    ];
+    const names = new Set(all.map(({ name }) => name));
+    const text = readFileSync(
+      `${import.meta.dirname}/../../../../../docs/monitoring/${file}`,
+      'utf8',
+    );
+    const used = [...text.matchAll(/krillmanager_(?!probe_)(\w+)/g)].map(([, name = '']) => name);
+    expect(used.length).toBeGreaterThan(20);
+    expect(used.filter((name) => !names.has(name))).toEqual([]);
+  },
+);

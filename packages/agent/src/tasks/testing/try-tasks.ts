@@ -8,4 +8,8 @@ import type { TaskPorts } from '../task-ports.ts';
 export const tryTasks = (
   make: (ports: TaskPorts) => Task<View> | readonly Task<View>[],
   given: Some<TaskPorts> = {},
-) => tryAnyTasks(make, { shared: newShared(), ...given });
+) => {
+  const tried = tryAnyTasks(make, { shared: newShared(), ...given });
+  Object.assign(tried.actions, { awaitPeers: () => undefined });
+  return tried;
+};

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseLogTime } from './logs.ts';
+import { parseLogTime } from './parse-time.ts';
 
 const now = new Date(2026, 10, 21, 20, 10, 5);
 const local = (...parts: [number, number, number, number, number, number]): string =>

@@ -1,0 +1,30 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { askControl } from '@krillmanager/peers/ask-control';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { FakeHostFiles } from '../../../testkit/src/world/fake-host-files.ts';
+import { openAutomation } from '../events/automation.ts';
+import { controlRoutes } from './control-routes.ts';
+import { listenForRoot } from './listen.ts';
+import { httpServer } from './serve.ts';
+
+test("the control socket is its owner's alone, and takes only a valid, newer order", async () => {
+  const [local, clock] = [new FakeHostFiles(), { now: () => 1000 }];
+  const actions = await openAutomation({ local, clock, isDiskStalled: () => false, say() {} });
+  const socket = join(temporaryDirectory(), 'control');
+  await using server = httpServer(controlRoutes(actions, async () => undefined, clock));
+  await listenForRoot(server, socket);
+  expect(statSync(socket).mode & 0o777).toBe(0o600);
+  const give = (order: object) =>
+    askControl(
+      { local, addresses: () => [] },
+      null,
+      `/pause?${new URLSearchParams({ order: JSON.stringify(order) })}`,
+      socket,
+    );
+  const pause = { version: 2, atMs: 0, untilMs: 2000, login: 'alice' };
+  expect((await give({ ...pause, untilMs: 'ever' })).status).toBe(400);
+  for (const order of [pause, { ...pause, version: 1, untilMs: null }])
+    expect(JSON.parse((await give(order)).body)).toEqual({ pause, isOn: true });
+});

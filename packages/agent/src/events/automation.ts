@@ -1,0 +1,185 @@
+/**
+ * The agent's account of what happens on its node: the events, the pause and the budgets.
+ *
+ * Invariant: each decision is made from memory, and the disk follows in the background. Only one write
+ * is under way, because a frozen disk keeps one of Node's four file threads for each.
+ */
+
+import {
+  type ActionName,
+  type Actions,
+  automaticActions,
+  budgetFault,
+  type Clock,
+  describePause,
+  type EventQuery,
+  field,
+  type HostFiles,
+  isActionName,
+  isFresh,
+  isNewerPause,
+  isOverBudget,
+  isPaused,
+  isPauseOn,
+  type Metric,
+  type NewEvent,
+  type Pause,
+  parseOrNull,
+  paths,
+  pauseSchema,
+  readableToAll,
+  recordOf,
+  rootOnly,
+  single,
+  type TakenAction,
+} from '@krillmanager/core';
+import { readPause } from '@krillmanager/host';
+import { eventLog } from '@krillmanager/logs/events/event-log';
+
+interface AutomationPorts {
+  readonly local: HostFiles;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly isDiskStalled: () => boolean;
+  readonly say: (line: string) => void;
+}
+
+interface State {
+  readonly pause: Pause | null;
+  /** The last ones of each action that has a budget. */
+  readonly taken: readonly TakenAction[];
+}
+
+const stateSchema = recordOf<State>(() => ({
+  pause: field.record(pauseSchema).nullable(),
+  taken: field.list({ atMs: field.number, code: field.text }),
+}));
+
+const peersTimeoutMs = 15_000;
+const stateFile = `${paths.local}/actions.json`;
+
+export type Automation = Awaited<ReturnType<typeof openAutomation>>;
+
+/** It also opens with damaged files, because the agent must start. */
+export async function openAutomation({ local, clock, isDiskStalled, say }: AutomationPorts) {
+  const log = eventLog(local, clock);
+  await log.open().catch(() => undefined);
+  let state = parseOrNull(await local.read(stateFile).catch(() => null), stateSchema) ?? {
+    pause: null,
+    taken: [],
+  };
+  let savedState = state;
+  let saving: Promise<void> | null = null;
+  let awaitsPeersSinceMs = Number.NEGATIVE_INFINITY;
+  let hasNews = false;
+  let sharing = Promise.resolve();
+  const counts = new Map<string, number>();
+  const waiting = new Set<ActionName>();
+
+  const writeNews = async (): Promise<void> => {
+    try {
+      do {
+        hasNews = false;
+        const written = state;
+        if (written !== savedState) await local.write(stateFile, JSON.stringify(written), rootOnly);
+        savedState = written;
+        await log.save();
+      } while (hasNews);
+    } finally {
+      saving = null;
+    }
+  };
+
+  const save = async (): Promise<void> => {
+    if (isDiskStalled()) return;
+    saving ??= writeNews();
+    await saving;
+  };
+
+  const count = (code: ActionName, atMs: number): void => {
+    counts.set(code, (counts.get(code) ?? 0) + 1);
+    waiting.delete(code);
+    const { budget } = automaticActions[code];
+    if (budget === undefined) return;
+    const same = [...state.taken.filter((each) => each.code === code), { code, atMs }];
+    const others = state.taken.filter((each) => each.code !== code);
+    state = { ...state, taken: [...others, ...same.slice(-budget.count)] };
+  };
+
+  const add = (event: NewEvent): void => {
+    if (event.kind === 'action' && isActionName(event.code)) count(event.code, event.atMs);
+    log.add(event);
+    hasNews = true;
+    // The task "events" tries again, and reports a failure.
+    save().catch(() => undefined);
+  };
+
+  /** The copy is in memory, so it does not wait behind the disk. */
+  const sharePause = (): Promise<void> => {
+    sharing = sharing
+      .then(() => local.write(paths.pause, JSON.stringify(state.pause), readableToAll))
+      .catch((error: unknown) => say(`Krill's supervisor does not learn of the pause: ${error}`));
+    return sharing;
+  };
+
+  // It is the newer one if the disk took no writes before this agent's start.
+  const sharedPause = await readPause(local).catch(() => null);
+  if (sharedPause && isNewerPause(sharedPause, state.pause))
+    state = { ...state, pause: sharedPause };
+  if (state.pause !== null) await sharePause();
+
+  const actions: Actions = {
+    permits: (name) => {
+      const awaitsPeers = isFresh(clock.now() - awaitsPeersSinceMs, peersTimeoutMs);
+      if (awaitsPeers && automaticActions[name].isPausable) return false;
+      if (isPaused(name, state.pause, clock.now())) return false;
+      if (!isOverBudget(name, state.taken, clock.now())) return true;
+      waiting.add(name);
+      return false;
+    },
+    record: (code, text) => {
+      say(text);
+      add({ atMs: clock.now(), kind: 'action', code, text });
+    },
+  };
+
+  return {
+    ...actions,
+    add,
+    save,
+    removeExpired: log.removeExpired,
+    read: (query: EventQuery) =>
+      isDiskStalled() ? log.readMemory(query, 'its disk stalls') : log.read(query),
+    /** A starting agent may have missed a pause. So it acts as in one, until it has asked the others. */
+    awaitPeers: (isWaiting: boolean): void => {
+      awaitsPeersSinceMs = isWaiting ? clock.now() : Number.NEGATIVE_INFINITY;
+    },
+    pause: (): Pause | null => state.pause,
+    /** Call it only with an authenticated order. An older one changes nothing. */
+    offerPause: async (pause: Pause): Promise<void> => {
+      if (!isNewerPause(pause, state.pause)) return;
+      state = { ...state, pause };
+      say(describePause(pause));
+      const code = pause.untilMs === null ? 'resume' : 'pause';
+      add({ atMs: clock.now(), kind: 'change', code, text: describePause(pause) });
+      await sharePause();
+    },
+    faults: () =>
+      [...waiting].filter((name) => isOverBudget(name, state.taken, clock.now())).map(budgetFault),
+    metrics: (): readonly Metric[] => [
+      {
+        name: 'actions_total',
+        help: "Automatic actions of this node since its agent's start.",
+        // With the zeros, Prometheus sees the first one as an increase.
+        samples: Object.keys(automaticActions).map((action) => [
+          { action },
+          counts.get(action) ?? 0,
+        ]),
+      },
+      single(
+        'paused',
+        '1 during "krillmanager pause".',
+        Number(isPauseOn(state.pause, clock.now())),
+      ),
+    ],
+  };
+}

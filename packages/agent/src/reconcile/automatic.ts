@@ -1,0 +1,39 @@
+import { type ActionName, specHash } from '@krillmanager/core';
+import { type Action, describeAction } from './action.ts';
+import type { View } from './view.ts';
+
+const names: Partial<Record<Action['do'], ActionName>> = {
+  renew: 'catch-up',
+  askToJoin: 'swarm-rejoin',
+  blockKrill: 'krill-block',
+  suspend: 'node-suspend',
+  resume: 'node-resume',
+  leave: 'node-leave',
+};
+
+/** The loop's actions that a pause stops. Its table leaves them out, so that the others go on. */
+export const pausable = ['service-restart', 'catch-up', 'follow-peers'] as const;
+
+/** The event of an action of the loop; null for routine work, and for what a command has asked for. */
+export function eventOf(action: Action, view: View): readonly [ActionName, string] | null {
+  const text = describeAction(action);
+  if (action.do === 'restart')
+    return [action.because.includes('unhealthy') ? 'service-restart' : 'service-start', text];
+  if (action.do === 'mount')
+    return view.memory.serving && ['volume-mount', `${text}: ${whyMount(view)}`];
+  if (action.do === 'serve') {
+    if (action.container === view.memory.serving?.spec.follower)
+      return ['follow-peers', 'copying from the other nodes, because the volume cannot be read'];
+    const hasExited = view.containers?.some(
+      (each) => each.specHash === specHash(action.container) && !each.running,
+    );
+    return hasExited ? ['service-start', `${text}: it does not run`] : null;
+  }
+  const name = names[action.do];
+  return name ? [name, text] : null;
+}
+
+function whyMount({ mount: { mounted, holds } }: View): string {
+  if (!mounted) return 'it is not mounted';
+  return holds === undefined ? 'it does not answer' : `it blocks the killed process ${holds}`;
+}

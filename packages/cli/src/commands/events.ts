@@ -1,0 +1,48 @@
+import { type Ip, printable } from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
+import { type ClusterEvent, timeline } from '../events/timeline.ts';
+import { parseLogTime } from '../parse-time.ts';
+import { writeText } from '../render/write-text.ts';
+import type { Context } from '../run/context.ts';
+
+const followEveryMs = 2000;
+
+/** Prints one timeline of all nodes. @returns 1 if events of a node may be missing */
+export async function eventsCommand({ machine, options, say, print }: Context): Promise<number> {
+  const { since = '24h', follow, json } = options;
+  const sinceMs = Date.parse(parseLogTime('--since', since, new Date(machine.clock.now())));
+  machine.requireRoot('krillmanager events');
+  const { settings } = await localStore(machine.local).recall();
+  const nodes = settings === null || machine.role === 'mirror' ? [null] : settings.nodes;
+  const readNews = timeline(machine, nodes, sinceMs);
+  const textOf = json ? forPrograms : forPeople(nodes);
+  let failing: readonly (Ip | null)[] = [];
+  const printNews = async (): Promise<number> => {
+    const { events, problems } = await readNews();
+    if (events.length > 0) await writeText(machine.stdout, events.map(textOf).join(''));
+    for (const { node, problem } of problems.filter((each) => !failing.includes(each.node))) {
+      say(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`);
+      print({ node, problem }, '');
+    }
+    failing = problems.map(({ node }) => node);
+    return events.length;
+  };
+  if ((await printNews()) === 0) say(`No events with --since=${since}.`);
+  while (follow) {
+    await machine.clock.sleep(followEveryMs);
+    await printNews();
+  }
+  return failing.length > 0 ? 1 : 0;
+}
+
+function forPeople(nodes: readonly (Ip | null)[]) {
+  const width = Math.max(...nodes.map((ip) => ip?.length ?? 0));
+  return ({ atMs, node, kind, code, text, login }: ClusterEvent): string => {
+    const time = `${new Date(atMs).toISOString().slice(0, 19)}Z`;
+    const columns = [time, node?.padEnd(width), kind.padEnd(7), `${login ?? code}: ${text}`];
+    return `${printable(columns.filter(Boolean).join('  '))}\n`;
+  };
+}
+
+const forPrograms = ({ atMs, node, kind, code, text, login }: ClusterEvent): string =>
+  `${JSON.stringify({ at: new Date(atMs).toISOString(), node, kind, code, text, login })}\n`;

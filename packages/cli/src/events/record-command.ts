@@ -1,0 +1,49 @@
+import { messageOf } from '@krillmanager/core';
+import type { Context } from '../run/context.ts';
+
+/** Monitoring runs these all the time. `krillc` records itself. */
+const readOnly =
+  /^(status|probe|logs|events|report|audit|certs|config .*|roas export|help|version|krillc)$/;
+
+const readOnlyInKrillc =
+  /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;
+
+/** Runs a command. One that can change something leaves an event, and a second one if it fails. */
+export async function withEvents(
+  context: Context,
+  name: string,
+  argv: readonly string[],
+  run: () => Promise<number>,
+): Promise<number> {
+  const { machine, options } = context;
+  if (readOnly.test(name) || options.dryRun || !machine.isRoot) return run();
+  const record = await recorder(context, name);
+  // No option takes a secret: those are in files.
+  await record(['krillmanager', ...argv].join(' '));
+  try {
+    const code = await run();
+    if (code !== 0) await record(`${name} has failed with exit code ${code}`);
+    return code;
+  } catch (error) {
+    await record(`${name} has failed: ${messageOf(error)}`);
+    throw error;
+  }
+}
+
+/** Without the options, which may have a token. Krill's own history has the details. */
+export async function recordKrillc(context: Context, argv: readonly string[]): Promise<void> {
+  const words = argv.filter(
+    (word, at) => /^[a-z][a-z-]*$/.test(word) && !/^-[^=]*$/.test(argv[at - 1] ?? ''),
+  );
+  const flags = argv.filter((word) => word.startsWith('-'));
+  if (words.length === 0 || [...words, ...flags].some((word) => readOnlyInKrillc.test(word)))
+    return;
+  const record = await recorder(context, 'krillc');
+  await record(['krillc', ...words].join(' '));
+}
+
+async function recorder({ machine }: Context, code: string) {
+  const login = await machine.login();
+  return (text: string) =>
+    machine.recordEvent({ atMs: machine.clock.now(), kind: 'command', code, text, login });
+}

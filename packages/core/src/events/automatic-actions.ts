@@ -1,0 +1,224 @@
+/**
+ * All that the cluster does by itself, except routine work: renewals, rotation, and rewriting files
+ * that have drifted. The table of docs/events.md is made from this one.
+ *
+ * A pause must not stop what keeps Krill single, its data sound, or its manifests valid.
+ */
+import { hourMs, minuteMs } from '../model/units.ts';
+
+export interface AutomaticAction {
+  readonly does: string;
+  readonly trigger: string;
+  /** What its own code enforces, in words. */
+  readonly limit?: string;
+  /** How often one node may take it. Past that, it waits. */
+  readonly budget?: { readonly count: number; readonly perMs: number };
+  readonly isPausable?: true;
+}
+
+const table = {
+  'krill-fence': {
+    does: 'Kills Krill',
+    trigger: 'its locks may be lost',
+    limit: 'at once',
+  },
+  'krill-kill': {
+    does: 'Kills Krill',
+    trigger: 'it hangs',
+    limit: 'after 20 s without progress',
+  },
+  'krill-evict': {
+    does: 'Takes the label `krill=ok` from a node',
+    trigger:
+      'the node lacks the volume or the quorum, is degraded, has a wrong clock, or port 3000 is taken',
+    limit: 'never from the last node',
+  },
+  'krill-admit': {
+    does: 'Gives that label back',
+    trigger: 'the node can run Krill again',
+  },
+  'krill-stop': {
+    does: "Stops Krill's container",
+    trigger: 'its node is degraded, and another Krill waits for the locks',
+  },
+  'krill-block': {
+    does: 'Keeps Krill from starting on a node, or allows it again',
+    trigger: 'another server claims that the cluster went on without this node',
+    limit: 'until 10 min after the last claim',
+  },
+  'krill-freeze': {
+    does: 'Freezes Krill for a moment',
+    trigger: 'a backup reads its data',
+    limit: '10 s at most',
+  },
+  'krill-repair': {
+    does: "Repairs Krill's files before its start",
+    trigger: 'an interrupted Krill has left tasks or empty files',
+    limit: 'once for each start',
+  },
+  'object-remove': {
+    does: "Removes a publisher's objects, and keeps a copy",
+    trigger: 'validators would refuse the repository',
+    budget: { count: 30, perMs: 10 * minuteMs },
+    isPausable: true,
+  },
+  'session-reset': {
+    does: 'Begins a new RRDP session',
+    trigger:
+      'all nodes were down, the clock was ahead, deltas have refused objects, or the RRDP files are missing',
+    budget: { count: 3, perMs: 10 * minuteMs },
+  },
+  reissue: {
+    does: 'Reissues all manifests',
+    trigger: 'all nodes were down, or the clock was ahead',
+    limit: '100 CAs in 5 min',
+  },
+  republish: {
+    does: 'Lets Krill publish again',
+    trigger: 'it has recorded a serial without writing its files',
+    limit: 'every 12 min',
+  },
+  'child-repair': {
+    does: 'Imports or unsuspends a child again',
+    trigger: 'a former suspension endangers its certificate',
+    limit: '10 imports in 20 s',
+    isPausable: true,
+  },
+  hold: {
+    does: 'Holds an update',
+    trigger: 'it removes many payloads',
+    limit: '`hold.*`',
+  },
+  'hold-interim': {
+    does: 'Serves an interim session',
+    trigger: 'a manifest would expire during a hold',
+    limit: 'renewals are collected',
+  },
+  'hold-end': {
+    does: 'Publishes a held update',
+    trigger: 'it is harmless, most nodes serve it, or a deadline has come',
+  },
+  'shut-out': {
+    does: 'Shuts out a node, a brick or a link',
+    trigger: 'it is degraded',
+    limit: 'one at a time',
+    isPausable: true,
+  },
+  readmit: {
+    does: 'Ends a shut-out',
+    trigger: 'the part is healthy again, or the cluster needs it',
+    limit: 'later after each relapse',
+  },
+  'volume-mount': {
+    does: 'Mounts the volume',
+    trigger: 'it is not mounted, does not answer, or blocks a killed process',
+  },
+  'volume-client-kill': {
+    does: "Kills the volume's client",
+    trigger: 'Krill was fenced, and the volume does not answer',
+    limit: 'once for each fence',
+  },
+  'glusterd-restart': {
+    does: 'Restarts glusterd',
+    trigger: 'it has failed, or its brick has exited',
+    limit: 'back-off from 10 s to 10 min',
+    isPausable: true,
+  },
+  'heal-restart': {
+    does: 'Starts a self-heal daemon',
+    trigger: 'it has exited, and files wait',
+    limit: 'every 15 s',
+    isPausable: true,
+  },
+  'file-replace': {
+    does: 'Replaces files of a brick, and keeps the former ones',
+    trigger: 'they are corrupt, or in split-brain',
+    limit: '100 files each time',
+    budget: { count: 5, perMs: hourMs },
+    isPausable: true,
+  },
+  'entry-delete': {
+    does: 'Deletes empty entries of a brick',
+    trigger: 'they have no GFID, and block a heal',
+    budget: { count: 5, perMs: hourMs },
+    isPausable: true,
+  },
+  'brick-overwrite': {
+    does: 'Heals a brick from the newer ones',
+    trigger: 'it was reverted to a snapshot',
+    limit: 'once for each revert',
+  },
+  'service-start': {
+    does: 'Starts NGINX, rsyncd or krillsync',
+    trigger: 'its container does not run, or has a former mount',
+  },
+  'service-restart': {
+    does: 'Restarts NGINX, rsyncd or krillsync',
+    trigger: 'it is unhealthy',
+    limit: 'every 10 min',
+    isPausable: true,
+  },
+  'catch-up': {
+    does: 'Restarts krillsync, and then remounts the volume',
+    trigger: 'the node stays behind the others',
+    limit: 'every 10 min; hourly if in vain',
+    isPausable: true,
+  },
+  'follow-peers': {
+    does: 'Copies the repository from the other nodes',
+    trigger: 'the node cannot read the volume',
+    limit: 'after 8 s',
+    isPausable: true,
+  },
+  'step-aside': {
+    does: 'Refuses new clients',
+    trigger: 'the node cannot stay current',
+    limit: 'only while another node is ready',
+    isPausable: true,
+  },
+  'step-back': {
+    does: 'Admits clients again',
+    trigger: 'the node is current, or no other one is ready',
+  },
+  'docker-restart': {
+    does: 'Restarts dockerd',
+    trigger: 'it has crashed on its Raft log, and the other managers have no quorum',
+    limit: 'every 5 s',
+    isPausable: true,
+  },
+  'swarm-reset': {
+    does: "Deletes the node's Swarm state",
+    trigger: 'dockerd has crashed on its Raft log, or only this node has no leader',
+    limit: 'only while the others have a quorum',
+    budget: { count: 3, perMs: hourMs },
+    isPausable: true,
+  },
+  'swarm-rejoin': {
+    does: 'Asks to join the Swarm again',
+    trigger: 'the node is not in the Swarm',
+  },
+  'node-suspend': {
+    does: 'Stops all services of a node',
+    trigger: 'the cluster went on without it',
+  },
+  'node-resume': {
+    does: 'Starts them again',
+    trigger: 'the cluster lists the node after all',
+  },
+  'node-leave': {
+    does: 'Leaves the cluster, and deletes its data',
+    trigger: '`init` has removed the node',
+    limit: 'once',
+  },
+  'release-rollback': {
+    does: 'Installs the former release',
+    trigger: 'the node is unhealthy after an upgrade',
+    limit: 'once for each upgrade',
+  },
+} satisfies Record<string, AutomaticAction>;
+
+export type ActionName = keyof typeof table;
+
+export const automaticActions: Readonly<Record<ActionName, AutomaticAction>> = table;
+
+export const isActionName = (name: string): name is ActionName => Object.hasOwn(table, name);

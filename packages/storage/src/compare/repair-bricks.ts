@@ -1,0 +1,144 @@
+/**
+ * Replaces corrupt files of a brick.
+ *
+ * Invariant: a file goes only if it is still the wrong one *after* its brick was found to lack no
+ * change. A file that was merely behind has been healed by then.
+ */
+import { basename } from 'node:path';
+import {
+  type ClusterSettings,
+  count,
+  type HostFiles,
+  type Ip,
+  isPaused,
+  type Listing,
+  onVolume,
+  repairOfBricks,
+  type Step,
+  statusOfAll,
+  UserError,
+  waitAWhile,
+} from '@krillmanager/core';
+import { leaveEvent, readPause } from '@krillmanager/host';
+import type { JobContext } from '@krillmanager/tasks';
+import { type BrickPorts, maxNamed, type Repair } from './examine-bricks.ts';
+import { whyUnsettled } from './find-holders.ts';
+import { gfidOf } from './resolve-split-brain.ts';
+
+export interface ComparisonContext extends JobContext<BrickPorts & { readonly local: HostFiles }> {
+  /** Takes the cluster's locks, asks for the steps, and executes them. */
+  readonly runSteps: (
+    lock: { readonly holder: string; readonly isLocal: boolean },
+    settings: ClusterSettings,
+    steps: () => Promise<readonly Step[]>,
+  ) => Promise<void>;
+}
+
+/** A lookup brings the name back at once. The self-heal daemon may bring the content. */
+const returnTimeoutMs = 30_000;
+
+export const notRepaired = (why: string): UserError =>
+  new UserError(`some files differ, and are not repaired, because ${why}`, {
+    hint: 'GlusterFS heals a brick that is behind. Try again when "krillmanager status" shows no fault, heal or pause',
+  });
+
+/** @returns the files that are back, and those that are not. The others needed no repair any more */
+export async function repairBricks(
+  { machine, runSteps }: ComparisonContext,
+  settings: ClusterSettings,
+  repairs: readonly Repair[],
+  { isAutomatic, mayBeBehind }: { readonly isAutomatic: boolean; readonly mayBeBehind: boolean },
+) {
+  if (repairs.length === 0) return { back: [], missing: [] };
+  let begun: readonly Repair[] = [];
+  // It may be the lock's own file. Then no command can have that lock.
+  const isLocal = repairs.some(({ path }) => path.startsWith(onVolume.lock));
+  await runSteps({ holder: repairOfBricks, isLocal }, settings, async () => {
+    const answers = await statusOfAll(settings.nodes, machine.agents);
+    for (const { node, isSplit } of repairs) {
+      const why = whyUnsettled(node, answers, mayBeBehind || isSplit);
+      if (why !== null) throw notRepaired(`the brick on ${node} ${why}`);
+    }
+    begun = await stillWrong(machine, repairs);
+    if (isAutomatic && begun.length > 0) await announce(machine, begun);
+    return stepsOf(begun);
+  });
+  let missing = begun;
+  const areBack = async (): Promise<boolean> => {
+    missing = await stillMissing(machine, settings, missing);
+    return missing.length === 0;
+  };
+  await waitAWhile(areBack, { clock: machine.clock, withinMs: returnTimeoutMs, everyMs: 2000 });
+  return { back: begun.filter((each) => !missing.includes(each)), missing };
+}
+
+/** A pause may have begun while the bricks were read. */
+async function announce(
+  { local, clock }: ComparisonContext['machine'],
+  repairs: readonly Repair[],
+): Promise<void> {
+  if (isPaused('file-replace', await readPause(local), clock.now()))
+    throw notRepaired('automatic actions are paused');
+  const why = repairs.some(({ isSplit }) => isSplit) ? 'a split-brain' : 'corruption';
+  const text = `replacing ${count(repairs.length, 'file')} of the brick on ${nodesOf(repairs).join(', ')} because of ${why}, such as ${repairs[0]?.path}`;
+  await leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'file-replace', text });
+}
+
+const nodesOf = (repairs: readonly Repair[]): readonly Ip[] => [
+  ...new Set(repairs.map(({ node }) => node)),
+];
+
+async function listFiles({ bricks }: BrickPorts, nodes: readonly Ip[], repairs: readonly Repair[]) {
+  const listings = new Map<Ip, Listing>();
+  for (const node of new Set(nodes)) {
+    for (let at = 0; at < repairs.length; at += maxNamed) {
+      const only = repairs.slice(at, at + maxNamed).map(({ path }) => path);
+      listings.set(
+        node,
+        new Map([...(listings.get(node) ?? []), ...(await bricks.list(node, { only }))]),
+      );
+    }
+  }
+  return (node: Ip, path: string) => listings.get(node)?.get(path);
+}
+
+/** The former holder of the lock may have repaired a file, and Krill may have replaced it. */
+async function stillWrong(ports: BrickPorts, repairs: readonly Repair[]) {
+  const refused = await ports.bricks.refused(
+    repairs.filter(({ isSplit }) => isSplit).map(({ path }) => path),
+  );
+  const entryOf = await listFiles(ports, nodesOf(repairs), repairs);
+  return repairs.filter(({ node, path, wrong, isSplit }) =>
+    isSplit ? refused.includes(path) : entryOf(node, path) === wrong,
+  );
+}
+
+/** The file may have changed on all bricks since. An arbiter has no content. */
+async function stillMissing(
+  ports: BrickPorts,
+  { storage }: ClusterSettings,
+  repairs: readonly Repair[],
+) {
+  const entryOf = await listFiles(
+    ports,
+    repairs.flatMap(({ node, source }) => [node, source]),
+    repairs,
+  );
+  return repairs.filter(({ node, source, path }) => {
+    const [own = '', right = ''] = [entryOf(node, path), entryOf(source, path)];
+    return node === storage.arbiter ? gfidOf(own) !== gfidOf(right) : own !== right;
+  });
+}
+
+/** One step covers all hard links of a file. */
+function stepsOf(repairs: readonly Repair[]): readonly Step[] {
+  const byFile = new Map(
+    repairs.map((each) => [`${each.node} ${each.right} ${basename(each.path)}`, each]),
+  );
+  return [...byFile.values()].map(({ node, path, right }) => ({
+    kind: 'brick.repair',
+    node,
+    path,
+    right,
+  }));
+}

@@ -1,0 +1,197 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { dayMs, defaultsVersion, minuteMs, usualSettings } from '@krillmanager/core';
+import fc from 'fast-check';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { placesBelow } from '../paths.ts';
+import { apiWith } from '../testing/answers-of-krill.ts';
+import { type Guarded, PublisherGuard } from './publisher-guard.ts';
+
+afterEach(() => void jest.restoreAllMocks());
+
+const base = 'rsync://rsync.example/repo/';
+const sessionOf = (number: number) => `00000000-0000-4000-8000-${String(number).padStart(12, '0')}`;
+
+function put(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+/** A Krill with one publisher, which may have an object that validators refuse. */
+function guardedKrill() {
+  const places = placesBelow(temporaryDirectory());
+  for (const path of [places.state, places.actions]) put(path, '');
+  const krill = {
+    nowMs: Date.parse('2026-12-01T12:00:00Z'),
+    serial: 0,
+    hasPublisher: true,
+    hasObject: false,
+    hasRefusedDelta: false,
+    /** It begins a session, but its answer comes too late. */
+    isSlow: false,
+    resetsAtMs: [] as number[],
+    deletions: 0,
+  };
+  jest.spyOn(Date, 'now').mockImplementation(() => krill.nowMs);
+  jest.spyOn(performance, 'now').mockImplementation(() => krill.nowMs);
+  const session = () => sessionOf(krill.resetsAtMs.length);
+  const publish = (hasObject: boolean): void => {
+    krill.hasRefusedDelta ||= hasObject;
+    Object.assign(krill, { hasObject, serial: krill.serial + 1 });
+    const snapshot = `${session()}/${krill.serial}/0123456789abcdef/snapshot.xml`;
+    const object = hasObject ? `<publish uri="${base}customer/0/.a.roa">\nAAAA\n</publish>\n` : '';
+    put(join(places.data, 'repo/rrdp', snapshot), `<snapshot version="1">\n${object}</snapshot>`);
+    put(
+      join(places.data, 'repo/rrdp/notification.xml'),
+      `<notification session_id="${session()}" serial="${krill.serial}"><snapshot uri="https://rrdp.example/rrdp/${snapshot}" hash="0"/></notification>`,
+    );
+  };
+  const api = apiWith(async (path) => {
+    if (path.endsWith('pubd/delete')) {
+      krill.deletions += 1;
+      publish(false);
+    }
+    if (path.endsWith('session_reset')) {
+      krill.resetsAtMs.push(krill.nowMs);
+      krill.hasRefusedDelta = false;
+      publish(krill.hasObject);
+      if (krill.isSlow) return null;
+    }
+    const publishers = krill.hasPublisher ? { customer: { objects: 1, size: 3 } } : {};
+    const stats = { session: session(), serial: krill.serial, rsync_base: base, publishers };
+    return Buffer.from(JSON.stringify({ ...stats, cas: [] }));
+  });
+  const settings = {
+    ...usualSettings,
+    defaultsVersion,
+    krill: { mode: 'own', ca: 'ca' },
+  } as Guarded['settings'];
+  const start = () =>
+    new PublisherGuard(
+      { api, places, settings, delayMs: 0, say() {} },
+      new AbortController().signal,
+    );
+  let guard = start();
+  publish(false);
+  const look = async (times = 1, everyMs = 5000) => {
+    for (let done = 0; done < times; done++) {
+      krill.nowMs += everyMs;
+      await guard.look().catch((error: Error) => expect(error.message).toContain('session_reset'));
+    }
+    return guard.findings.faults.map(({ code }) => code);
+  };
+  const pauseFor = (ms: number): void =>
+    put(
+      places.pause,
+      JSON.stringify({ version: 1, atMs: krill.nowMs, untilMs: krill.nowMs + ms, login: 'a' }),
+    );
+  const restart = (): void => {
+    guard = start();
+  };
+  return { krill, places, publish, look, pauseFor, restart };
+}
+
+test('a session reset whose answer comes too late is not repeated', async () => {
+  const { krill, publish, look } = guardedKrill();
+  krill.isSlow = true;
+  publish(true);
+  await look(20);
+  expect(krill.resetsAtMs).toHaveLength(1);
+});
+
+test('a session past its budget is a fault, and the next supervisor begins it', async () => {
+  const { krill, publish, look, restart } = guardedKrill();
+  for (let times = 0; times < 4; times++) {
+    publish(true);
+    await look(2);
+  }
+  expect(krill.resetsAtMs).toHaveLength(3);
+  restart();
+  expect(await look()).toContain('action-over-budget');
+  expect(await look(10, minuteMs)).not.toContain('action-over-budget');
+  expect(krill.resetsAtMs).toHaveLength(4);
+});
+
+test(
+  'a removal past its budget waits',
+  async () => {
+    const { krill, publish, look } = guardedKrill();
+    for (let times = 0; times < 35; times++) {
+      publish(true);
+      await look();
+    }
+    expect([krill.deletions, await look()]).toEqual([30, ['object-refused', 'action-over-budget']]);
+    await look(10, minuteMs);
+    expect(krill.hasObject).toBe(false);
+  },
+  5 * minuteMs,
+);
+
+test('during a pause, a refused object is only reported', async () => {
+  const { krill, publish, look, pauseFor } = guardedKrill();
+  pauseFor(5 * minuteMs);
+  publish(true);
+  expect([await look(4, minuteMs), krill.deletions]).toEqual([['object-refused'], 0]);
+  expect(await look(2, minuteMs)).toEqual(['object-removed']);
+});
+
+test.each([
+  [false, 91, false],
+  [false, 89, true],
+  [true, 91, true],
+])(
+  'if the publisher exists (%s), its copies are kept after %i days: %s',
+  async (hasPublisher, days, isKept) => {
+    const { krill, places, publish, look } = guardedKrill();
+    publish(true);
+    await look(2);
+    krill.hasPublisher = hasPublisher;
+    await look(1, days * dayMs);
+    expect(existsSync(join(places.removed, 'customer'))).toBe(isKept);
+  },
+);
+
+test(
+  'in any sequence, sessions keep their budget, and none that is needed is dropped',
+  async () => {
+    const step = fc.constantFrom(
+      'publish',
+      'publish',
+      'publish',
+      'look',
+      'look',
+      'restart',
+      'slow',
+      'pause',
+      'resume',
+    );
+    const holds = fc.asyncProperty(
+      fc.array(step, { minLength: 20, maxLength: 40 }),
+      async (steps) => {
+        const { krill, publish, look, pauseFor, restart } = guardedKrill();
+        const effects = {
+          publish: () => publish(true),
+          look: () => look(1, minuteMs),
+          restart,
+          slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
+          pause: () => pauseFor(minuteMs),
+          resume: () => pauseFor(0),
+        };
+        for (const each of steps) {
+          await effects[each]();
+          await look();
+        }
+        await look(12, minuteMs);
+        const { hasRefusedDelta, resetsAtMs, deletions } = krill;
+        expect(hasRefusedDelta).toBe(false);
+        expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
+        expect(
+          resetsAtMs.filter((atMs, at) => atMs - (resetsAtMs[at - 3] ?? 0) < 10 * minuteMs),
+        ).toEqual([]);
+      },
+    );
+    await fc.assert(holds, { seed: 1, numRuns: 15 });
+  },
+  10 * minuteMs,
+);

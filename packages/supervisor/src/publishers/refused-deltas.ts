@@ -1,0 +1,59 @@
+import { rm } from 'node:fs/promises';
+import { field, parseOrNull, recordOf } from '@krillmanager/core';
+import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
+import type { Actor } from '../actions.ts';
+import { leaveSession } from '../leave-session.ts';
+import type { Places } from '../paths.ts';
+import type { Supervision } from '../supervision.ts';
+
+/** The publishers whose refused objects may be in the deltas of this session. */
+interface RefusedRecord {
+  readonly session: string;
+  readonly publishers: readonly string[];
+}
+
+const recordSchema = recordOf<RefusedRecord>(() => ({
+  session: field.text,
+  publishers: field.texts,
+}));
+
+type Krill = Actor & Pick<Supervision, 'api'> & { readonly places: Pick<Places, 'refusedDeltas'> };
+
+/**
+ * With a cache, rpki-client fails on some refused deltas for as long as they are listed. So a session
+ * has to end once such an object is gone. The volume keeps that need, because it may outlast a failover.
+ */
+export function refusedDeltas(krill: Krill, over: AbortSignal) {
+  const path = krill.places.refusedDeltas;
+  let record: RefusedRecord | null | undefined;
+  const load = async (): Promise<RefusedRecord | null> => {
+    if (record === undefined)
+      record = parseOrNull(await orWhenMissing(null, readText(path)), recordSchema);
+    return record;
+  };
+  return {
+    /** Call it before their objects are removed. */
+    add: async (session: string, publishers: readonly string[]): Promise<void> => {
+      const former = await load();
+      const known = former?.session === session ? former.publishers : [];
+      if (publishers.every((each) => known.includes(each))) return;
+      record = { session, publishers: [...new Set([...known, ...publishers])] };
+      // On a full volume, the objects still have to be reported.
+      await writeDurably(path, JSON.stringify(record), { mode: 0o600, wanted: over }).catch(
+        () => undefined,
+      );
+    },
+    /** @param refused the publishers that still have such objects. @returns null if no session is due */
+    drop: async (refused: readonly string[]) => {
+      const due = await load();
+      if (due === null || due.publishers.every((each) => refused.includes(each))) return null;
+      const because = 'its deltas had objects that validators refuse';
+      const outcome = await leaveSession(krill, { session: due.session, because });
+      if (outcome !== 'left') return outcome;
+      over.throwIfAborted();
+      await rm(path, { force: true });
+      record = null;
+      return outcome;
+    },
+  };
+}
