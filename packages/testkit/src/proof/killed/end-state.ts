@@ -66,6 +66,6 @@ const volumeScript = `cd /var/lib/krillmanager/volume
 
 /** The history and the probe's cache come after some time. A task writes compared.json within seconds. */
 const hostScript = `for _ in $(seq 30); do test -e /var/lib/krillmanager/local/compared.json || sleep 0.5; done
-  grep -c ' km-' /etc/hosts; ls -I history.json -I kept-backup.json -I probe-cache /var/lib/krillmanager/local /run/krillmanager
+  grep -c ' km-' /etc/hosts; ls -I history.json -I kept-backup.json -I probe-cache -I actions.json -I events -I supervisor-actions-read /var/lib/krillmanager/local /run/krillmanager
   systemctl is-active krillmanager-agent var-lib-krillmanager-volume.mount
   docker ps -f name=krillmanager --format '{{.Names}}' | grep -v '^krillmanager-krill\\.' | sort`;
