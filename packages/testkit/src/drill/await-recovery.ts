@@ -37,7 +37,10 @@ export async function awaitRecovery(
     } else if (Date.now() > endMs) return problems;
     // A server that waits for its master knows nothing of the cluster.
     if (typeof status !== 'string' && status.nodes.length > 0) {
-      const named = problems.flatMap((problem) => cures.exec(problem)?.[1] ?? []);
+      // `undrain` would hide whether the cluster readmits a node by itself.
+      const named = problems
+        .filter((problem) => !problem.includes('still shut out'))
+        .flatMap((problem) => cures.exec(problem)?.[1] ?? []);
       namedSinceMs = new Map(named.map((line) => [line, namedSinceMs.get(line) ?? Date.now()]));
       const [due] = [...namedSinceMs].find(([line, sinceMs]) => isDue(line, sinceMs)) ?? [];
       const manager = status.nodes.find(

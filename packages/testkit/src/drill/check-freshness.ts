@@ -6,6 +6,10 @@ const mayHangMs = 20_000;
 
 const nameOf = ({ session, serial }: RepositoryVersion): string => `${session} ${serial}`;
 
+/** Load is no reason to step aside. So a starved node counts like one that a short fault has cut off. */
+const isJudged = ({ leader, fault }: Extract<Entry, { fault: string }>): boolean =>
+  leader !== undefined && fault !== 'node-starved';
+
 /** When any host first served a successor of each version. A held update replaces nothing. */
 function replacementTimes(entries: readonly Entry[]): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
@@ -34,7 +38,7 @@ export function* contentIsFresh(entries: readonly Entry[]): Iterable<Violation> 
   const reported = new Set<string>();
   let connectedSinceMs = 0;
   for (const entry of entries) {
-    if (entry.kind === 'struck' && entry.leader === undefined) shortFaults.add(entry.fault);
+    if (entry.kind === 'struck' && !isJudged(entry)) shortFaults.add(entry.fault);
     if (entry.kind === 'mended' && shortFaults.delete(entry.fault)) connectedSinceMs = entry.atMs;
     if (entry.kind !== 'answered' || shortFaults.size > 0) continue;
     const { atMs, host, serial, transport } = entry;
@@ -50,7 +54,7 @@ export function* contentIsFresh(entries: readonly Entry[]): Iterable<Violation> 
 export function* noRequestHangs(entries: readonly Entry[]): Iterable<Violation> {
   let lasting: { readonly fault: string; readonly atMs: number } | null = null;
   for (const entry of entries) {
-    if (entry.kind === 'struck') lasting = entry.leader === undefined ? null : entry;
+    if (entry.kind === 'struck') lasting = isJudged(entry) ? entry : null;
     if (entry.kind === 'mended') lasting = null;
     if (entry.kind !== 'hung' || lasting === null || entry.beganMs <= lasting.atMs + mayHangMs)
       continue;

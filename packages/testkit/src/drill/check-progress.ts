@@ -24,6 +24,8 @@ export function waitsIn(entries: readonly Entry[]): readonly Waits[] {
   for (const entry of entries) {
     if (entry.kind === 'struck' && entry.leader !== undefined) {
       const { fault, atMs, hosts, leader } = entry;
+      // A relapse has no changes of its own before it.
+      if (before.length === 0) before = [...(all.at(-1)?.before ?? [])];
       open = { fault, atMs, isAtLeader: hosts.includes(leader), before, during: [], late: [] };
       all.push(open);
     }

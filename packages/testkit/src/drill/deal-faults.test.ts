@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { allFaults, dealFaults, faultsFor, faultsNamed } from './deal-faults.ts';
+import { allFaults, dealFaults, faultsFor, faultsNamed, openingRounds } from './deal-faults.ts';
 import { lastingFaults } from './lasting-faults.ts';
 import { seeded } from './random.ts';
 
@@ -15,8 +15,19 @@ test('a lasting fault meets no other', () => {
   const dealt = dealFaults(allFaults, seeded('a'));
   const rounds = Array.from({ length: 300 }, () => dealt.next().value);
   const lasting = rounds.filter((faults) => faults.some(({ lastsAt }) => lastsAt));
-  expect(new Set(lasting.flat())).toEqual(new Set(lastingFaults));
-  expect(lasting.filter(({ length }) => length > 1)).toEqual([]);
+  expect(new Set(lasting.map(([first]) => first))).toEqual(new Set(lastingFaults));
+  expect(lasting.filter((round) => round.some(({ name }) => name !== round[0]?.name))).toEqual([]);
+});
+
+test('a third of the faults begin before the last one has healed', () => {
+  const dealt = dealFaults(allFaults, seeded('a'));
+  const faults = Array.from({ length: 300 }, () => dealt.next().value).flat();
+  expect(faults.filter(({ isSequel }) => isSequel).length / faults.length).toBeCloseTo(1 / 3, 1);
+});
+
+test('only a drill of half an hour has the long stall', () => {
+  expect(openingRounds({ among: allFaults, minutes: 29 })).toEqual([]);
+  expect(openingRounds({ among: allFaults, minutes: 30 })).toMatchObject([[{ lastsMinutes: 15 }]]);
 });
 
 test('each fault has a name of its own', () => {

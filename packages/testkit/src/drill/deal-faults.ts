@@ -35,9 +35,15 @@ export interface Choice {
 export const faultsFor = ({ among, minutes, areChosen }: Choice): readonly Fault[] =>
   among.filter(({ lastsAt }) => !lastsAt || areChosen || minutes >= longDrillMinutes);
 
+/** A drill of half an hour begins with a stall that outlasts the agent's timers, such as its watchdog. */
+export const openingRounds = ({ among, minutes }: Choice): readonly (readonly Fault[])[] =>
+  among
+    .filter(({ name }) => name === 'disk-stalls' && minutes >= 30)
+    .map((fault) => [{ ...fault, lastsMinutes: 15 }]);
+
 /**
  * The faults of each round, in the order in which they strike. They come from a shuffled deck, so
- * that a long drill has all of them. Every third round has two.
+ * that a long drill has all of them. Some strike together, and a third of all are sequels.
  */
 export function* dealFaults(
   among: readonly Fault[],
@@ -50,16 +56,33 @@ export function* dealFaults(
     }
     return deck.pop() as Fault;
   };
+  let [dealt, sequels] = [0, 0];
+  const withSequel = (round: readonly Fault[]): readonly Fault[] => {
+    dealt += round.length;
+    if (3 * (sequels + 1) > dealt + 1) return round;
+    const [sequel] = random.shuffle(
+      among.filter((next) => round.every((each) => mayFollow(each, next))),
+    );
+    if (sequel === undefined) return round;
+    [dealt, sequels] = [dealt + 1, sequels + 1];
+    return [...round, { ...sequel, isSequel: true }];
+  };
   for (;;) {
     const [first, second] = [draw(), draw()];
     if (random.happens(0.5) && mayMeet(first, second)) {
-      yield [first, second].toSorted((a, b) => rank(a) - rank(b));
+      yield withSequel([first, second].toSorted((a, b) => rank(a) - rank(b)));
     } else {
-      yield [first];
-      yield [second];
+      yield withSequel([first]);
+      yield withSequel([second]);
     }
   }
 }
+
+/** A lasting fault of one node relapses. To destroy a replica before the others have healed would lose data. */
+const mayFollow = (before: Fault, next: Fault): boolean =>
+  before.lastsAt
+    ? next === before && before.sparesHost === true
+    : !next.destroys && !tasks.includes(next) && mayMeet(before, next);
 
 const mayMeet = (one: Fault, other: Fault): boolean =>
   one !== other &&

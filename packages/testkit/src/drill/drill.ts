@@ -20,7 +20,8 @@ import { Writer } from './writer.ts';
 
 const mirrorsRoundTripMs = 150;
 /** Long enough for content to become older than rule 8 allows. */
-const lastingMs = 4.25 * minuteMs;
+const lastingMinutes = 4.25;
+const relapseMinutes = 1;
 /** They tell how long a change takes without the fault. */
 const changesBefore = 6;
 /** A call that hangs is repeated at another node after this time. */
@@ -117,7 +118,9 @@ export class Drill {
     ];
     const cures: string[] = [];
     try {
-      await (lasting ? this.#strikeLasting(lasting, witness) : this.#strike(faults, witness));
+      const waves = Map.groupBy(faults, ({ isSequel }) => isSequel).values();
+      if (lasting) await this.#strikeLasting(faults, witness);
+      else for (const wave of waves) await this.#strike(wave, witness);
       const mendedMs = Date.now();
       const problems = await awaitRecovery(this.#cluster, this.#hosts, faults, (host, line) => {
         cures.push(line);
@@ -127,7 +130,7 @@ export class Drill {
       await Promise.all(stops.map((stop) => stop()));
       this.history.record({ kind: 'settled', problems });
       if (problems.length === 0) await this.#compare();
-      const waits = lasting && waitsIn(this.history.entries).at(-1);
+      const waits = lasting && waitsIn(this.history.entries).at(-faults.length);
       return {
         faults: faults.map(({ name }) => name),
         wellAfterMs,
@@ -175,7 +178,9 @@ export class Drill {
     for (const mend of mends) await mend();
   }
 
-  async #strikeLasting(fault: Fault, witness: KrillWitness): Promise<void> {
+  /** @param faults one, and maybe its relapse */
+  async #strikeLasting(faults: readonly Fault[], witness: KrillWitness): Promise<void> {
+    const fault = faults[0] as Fault;
     await this.#timer.run(this.#timed, (done) => done >= changesBefore);
     const [krill, leader] = [witness.living?.host ?? 'h1', await this.#leader()];
     const others = this.#random.shuffle(this.#hosts).filter((host) => host !== krill);
@@ -183,9 +188,22 @@ export class Drill {
     const roles = { krill, leader: next, other } as Roles;
     const struck = (fault.lastsAt ?? []).map((role) => roles[role]);
     const healthy = this.#timed.filter(({ host }) => !(fault.sparesHost && struck.includes(host)));
-    const mend = await this.#begin(fault, [...struck, ...this.#hosts], { krill, leader }, witness);
-    const endMs = Date.now() + lastingMs;
-    await this.#timer.run(healthy, () => Date.now() > endMs).finally(mend);
+    for (const { isSequel, lastsMinutes = lastingMinutes } of faults) {
+      if (isSequel) await this.#awaitReadmission(healthy[0]?.host ?? 'h1');
+      const leading = { krill, leader: isSequel ? await this.#leader() : leader };
+      const mend = await this.#begin(fault, [...struck, ...this.#hosts], leading, witness);
+      const endMs = Date.now() + (isSequel ? relapseMinutes : lastsMinutes) * minuteMs;
+      await this.#timer.run(healthy, () => Date.now() > endMs).finally(mend);
+    }
+  }
+
+  async #awaitReadmission(host: LabHost): Promise<void> {
+    await eventually(
+      () => this.#cluster.status(host),
+      ({ faults = [] }) => !faults.some(({ what }) => what.includes('shut out')),
+      15 * minuteMs,
+    );
+    await sleep(this.#random.between(0, 12_000));
   }
 
   async #leader(): Promise<LabHost> {

@@ -41,8 +41,12 @@ export interface Fault {
   readonly destroys?: true;
   /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
   readonly isAlone?: true;
-  /** It strikes these hosts for three minutes, and meets no other fault. Changes are timed meanwhile. */
+  /** It strikes these hosts for minutes, and meets no other fault. Changes are timed meanwhile. */
   readonly lastsAt?: readonly (keyof Roles)[];
+  /** If that is not the usual time. */
+  readonly lastsMinutes?: number;
+  /** It strikes when the faults before it have just ended, and have not healed yet. */
+  readonly isSequel?: true;
   /** The host that it strikes need not pass on or serve these changes. */
   readonly sparesHost?: true;
   /** A mirror then needs a command that only its own `status` names. */

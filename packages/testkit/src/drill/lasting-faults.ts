@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LabHost } from '../lab.ts';
 import type { Fault, Roles, Scene } from './faults.ts';
 
 type Strike = (scene: Scene) => Promise<() => Promise<unknown>>;
@@ -24,16 +23,22 @@ const throttleDisk: Strike = async ({ cluster: { lab }, hosts: [host] }) => {
   return () => lab.throttle(host, 0);
 };
 
-/** The first host drops packets from the second. @param which a match of nftables */
+const starve: Strike = async ({ cluster: { lab }, hosts: [host] }) => {
+  await lab.starve(host, 3);
+  return () => lab.starve(host, 100);
+};
+
+/** The first host drops packets from the second, or from all others. @param which a match of nftables */
 const dropOneWay =
-  (which: string): Strike =>
+  (which: string, senders: 1 | 'all' = 1): Strike =>
   (scene) => {
-    const from = scene.cluster.ip(scene.hosts[1] as LabHost);
+    const others = scene.hosts.slice(1, senders === 'all' ? undefined : 2);
+    const from = others.map((host) => scene.cluster.ip(host));
     const rules = [
       'add table inet drill',
       'add chain inet drill in { type filter hook input priority -300; }',
       // The resets of a shut-out have the other's address, but come over loopback and cross no link.
-      `add rule inet drill in iifname != lo ip saddr ${from} ${which} drop`,
+      `add rule inet drill in iifname != lo ip saddr { ${from} } ${which} drop`,
     ];
     return between(`nft '${rules.join('; ')}'`, 'nft delete table inet drill')(scene);
   };
@@ -83,7 +88,7 @@ const lasting = (name: string, at: readonly Role[], strike: Strike): Fault => ({
 });
 
 /** The node may step aside. Rule 8 judges its requests, in place of rule 3. */
-const onDisk = (name: string, at: Role, strike: Strike): Fault => ({
+const onNode = (name: string, at: Role, strike: Strike): Fault => ({
   ...lasting(name, [at], strike),
   endsServing: true,
   sparesHost: true,
@@ -96,14 +101,16 @@ const onBrick = (name: string, at: Role, strike: Strike): Fault => ({
 
 /** One node or one link is degraded, and not dead. */
 export const lastingFaults: readonly Fault[] = [
-  onDisk('disk-stalls', 'other', stallDisk),
-  onDisk('disk-stalls-at-krill', 'krill', stallDisk),
-  onDisk('disk-stalls-at-leader', 'leader', stallDisk),
-  onDisk('disk-slow', 'other', throttleDisk),
-  onDisk('disk-flaps', 'other', flapping(stallDisk)),
+  onNode('disk-stalls', 'other', stallDisk),
+  onNode('disk-stalls-at-krill', 'krill', stallDisk),
+  onNode('disk-stalls-at-leader', 'leader', stallDisk),
+  onNode('disk-slow', 'other', throttleDisk),
+  onNode('disk-flaps', 'other', flapping(stallDisk)),
   lasting('krill-stuck', ['krill'], stop('krill')),
   onBrick('brick-stuck', 'other', stop('glusterfsd')),
   onBrick('brick-flaps', 'krill', flapping(stop('glusterfsd'))),
+  onNode('node-starved', 'other', starve),
+  onNode('node-flaps', 'other', flapping(dropOneWay('', 'all'))),
   lasting('link-krill-other', ['krill', 'other'], drop('')),
   lasting('link-krill-leader', ['krill', 'leader'], drop('')),
   lasting('link-one-way', ['other', 'krill'], dropOneWay('')),

@@ -1,7 +1,8 @@
 import { minuteMs } from '@krillmanager/core';
 import { describeWaits } from './check-progress.ts';
-import { type Choice, dealFaults, faultsFor } from './deal-faults.ts';
+import { type Choice, dealFaults, faultsFor, openingRounds } from './deal-faults.ts';
 import type { Drill, Round } from './drill.ts';
+import type { Fault } from './faults.ts';
 import type { Violation } from './history.ts';
 import { seeded } from './random.ts';
 
@@ -16,6 +17,11 @@ export interface DrillPlan extends Choice {
 
 export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
+function* roundsOf(plan: DrillPlan): Iterable<readonly Fault[]> {
+  yield* openingRounds(plan);
+  yield* dealFaults(faultsFor(plan), seeded(`faults ${plan.seed}`));
+}
+
 /** Runs rounds until the time is over, or until a rule is broken. */
 export async function runDrill(drill: Drill, plan: DrillPlan) {
   const { seed, minutes, leastChanges = 0, say, stop } = plan;
@@ -24,17 +30,18 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
       .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
-  for (const faults of dealFaults(faultsFor(plan), seeded(`faults ${seed}`))) {
+  for (const faults of roundsOf(plan)) {
     const isDone = Date.now() > endMs && countOf('accepted') >= leastChanges;
     if (isDone || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);
     const cured = round.cures.map((line) => `, by "${line}"`).join('');
     const waits = round.waits ? `; ${describeWaits(round.waits)}` : '';
-    const time = new Date().toISOString().slice(11, 19);
-    say(
-      `${time} ${round.faults.join(' + ')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}${waits}`,
+    const names = faults.map(
+      ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
     );
+    const time = new Date().toISOString().slice(11, 19);
+    say(`${time} ${names.join('')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}${waits}`);
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;
