@@ -46,6 +46,12 @@ container:
   paths:
     - packages/host/src/system/is-process-running
     - packages/supervisor/src/{supervise,watch-krill,krill-process,export/export-port,testing/krill-stage,testing/stage}
+fault-sequences:
+  needs: []
+  minutes: 5
+  proves: In 2,000 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out
+  paths:
+    - packages/core/src/degraded
 hundred-backups:
   needs: [root, krill, optimised]
   minutes: 3
@@ -321,6 +327,13 @@ debian-testing:
   paths:
     - packages/{audit/src/rpki-client,storage/src/pool,storage/src/brick,host/src/firewall,docker}
     - scripts/{lab-base,release}
+degraded:
+  needs: [hosts]
+  minutes: 8
+  proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
+  paths:
+    - packages/agent/src/cluster/degraded
+    - packages/core/src/{degraded,plan/check-spare}
 drain:
   needs: [hosts, routinator]
   minutes: 3

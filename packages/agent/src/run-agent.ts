@@ -176,6 +176,7 @@ export async function runAgent(
     status,
     view: () => known.tick?.view ?? null,
     isForeign: () => shared.peers.isForeign,
+    isDrainedByPeers: () => link.health()?.isDrained() === true,
     // On a stalled disk, the last status may be old.
     faults: () => [
       ...freshness.faults(),

@@ -199,7 +199,7 @@ function addCommands(program: Command, add: Add): void {
     )
     .argument('[node]', 'its address (default: this server)');
   add(program, 'undrain', membersOnly, [dryRun, yes, noInput, json], undrainCommand)
-    .description('let a drained server take part again')
+    .description('let a drained server take part again, or readmit a repaired one that is shut out')
     .argument('[node]', 'its address (default: this server)');
   add(program, 'accept', membersOnly, [dryRun, yes, noInput, json], acceptCommand).description(
     'publish an update that is held back because it removes many objects',

@@ -6,7 +6,7 @@ export {
   listenerUids,
   unacknowledgedPeers,
 } from './facts/net-tables.ts';
-export { countRetransmissions } from './facts/retransmissions.ts';
+export { countRetransmissions, type TcpCounters } from './facts/retransmissions.ts';
 export { confinedFiles, partsOf } from './files/confined-files.ts';
 export { filesBelow } from './files/files-below.ts';
 export {
@@ -38,7 +38,7 @@ export {
   hasClusterTable,
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
-export { applyShutOut, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
+export { applyNftRules, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
 export * from './firewall/step-aside-rules.ts';
 export {
   type FormerCluster,

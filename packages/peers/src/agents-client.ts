@@ -100,6 +100,10 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     ...plainAgents(plainPort),
     facts: (ip, withinMs) => ask(factsSchema, ip, '/facts', withinMs),
     status: (ip, withinMs) => ask(statusSchema, ip, '/status', withinMs),
+    // Never over the socket, which every account may use.
+    readmit: async (ip, node) => {
+      await askOverTls(statusSchema, ip, `/readmit?node=${node}`, busyMs).catch(() => null);
+    },
     serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??

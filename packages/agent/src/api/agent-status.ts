@@ -58,7 +58,11 @@ export async function agentStatus(
     doing,
     serving,
     swarmDrained: link.swarmDrained(),
-    fields: { ...found.fields, ...(shutOut && { shutOut }) },
+    fields: {
+      ...found.fields,
+      ...(shutOut && { shutOut }),
+      ...(health?.isDrained() && { drained: true }),
+    },
     faults: [
       ...(health?.faults() ?? []),
       ...(blind === null ? [] : [blind]),

@@ -23,6 +23,8 @@ export interface ReadyPorts {
   readonly serving: ServingWatch;
   /** Most nodes of its list are in another cluster. */
   readonly isForeign: () => boolean;
+  /** A node that is shut out learns that from its peers. */
+  readonly isDrainedByPeers?: () => boolean;
   /** It may wait for Docker and the volume, so it only adds to the list of problems. */
   readonly status: () => Promise<Pick<NodeStatus, 'problems'> | null>;
   /** Those of the last status. */
@@ -54,7 +56,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const status = await Promise.race([asked, late]);
     const ready = isReadyNow();
     const problems = status?.problems ?? [...reasons(served), ...faults().map(describeFault)];
-    const drained = isDrained(now) ? [drainedNote] : [];
+    const drained = isDrained(now) || ports.isDrainedByPeers?.() ? [drainedNote] : [];
     const told = now.memory.settings?.stopped ? [stopped] : [...drained, ...problems];
     return answer(ready && drained.length === 0, told);
   };

@@ -1,4 +1,4 @@
-import { type Fault, fault, type SwarmMembership } from '@krillmanager/core';
+import { type Fault, fault, noSwarmLeader, type SwarmMembership } from '@krillmanager/core';
 
 /** A manager asks the leader for the Swarm's state. Without one, that fails in several ways. */
 const leaderless = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
@@ -7,11 +7,7 @@ const leaderless = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
 export function swarmFault(swarm: SwarmMembership | null): Fault | null {
   if (swarm?.problem == null) return null;
   if (swarm.state === 'active' && swarm.manager && leaderless.test(swarm.problem)) {
-    return fault(
-      'swarm-no-leader',
-      'Docker Swarm: The swarm does not have a leader, so Krill cannot fail over',
-      'an election takes up to a minute. If it stays so, see whether most managers are up and reach each other',
-    );
+    return noSwarmLeader;
   }
   if (/swarm-node\.crt.*not valid after/.test(swarm.problem)) {
     return fault(

@@ -1,7 +1,13 @@
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Fault, HeldUpdate, NodeStatus } from '@krillmanager/core';
-import { readHeldUpdate, readRsyncVersion } from '@krillmanager/host';
+import {
+  type Fault,
+  type HeldUpdate,
+  krillPortOf,
+  krillUid,
+  type NodeStatus,
+} from '@krillmanager/core';
+import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillmanager/host';
 import type { Machine } from '../machine/machine.ts';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodesRead } from '../reconcile/nodes-read.ts';
@@ -54,8 +60,10 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     serves ? readRsyncVersion() : null,
     // A disk that fails may never answer.
     Promise.race([machine.brick.report(), sleep(dockerMs, undefined, { ref: false })]),
+    leadsSwarm(machine, view),
   ]);
-  const [held, containers, copies, rsync, brick] = rest;
+  const [held, containers, copies, rsync, brick, leads] = rest;
+  const isUnlisted = containers === null && serving.krillAnswers && (await listensAsKrill(view));
   const status = nodeStatus({
     ...found,
     faults: [...found.faults, ...troubles.faults, ...judged.faults],
@@ -75,6 +83,8 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     ...status,
     hostname: hostname(),
     rsync,
+    ...(containers !== null && { leadsSwarm: leads }),
+    ...(isUnlisted && { runsUnlistedKrill: true }),
     ...(ca && { ca }),
     ...(troubles.damage !== undefined && { krillDamage: troubles.damage }),
     ...nodesRead(view, machine.clock.now()),
@@ -93,3 +103,14 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
   );
   return Promise.race([listed, sleep(dockerMs, null, { ref: false })]);
 }
+
+/** Asked anew: without a leader, the agent's loop waits for Docker, and its view gets old. */
+async function leadsSwarm({ swarm }: Machine, view: Tick['view']): Promise<boolean> {
+  if (view.swarm?.manager === false) return false;
+  // A follower that does not reach its leader would delay each status.
+  const timeoutMs = view.swarm?.leader ? dockerMs : dockerMs / 8;
+  return (await within(timeoutMs, swarm.membership()).catch(() => null))?.leader === true;
+}
+
+const listensAsKrill = async ({ memory: { settings } }: Tick['view']): Promise<boolean> =>
+  settings !== null && (await listenerUids(krillPortOf(settings))).includes(krillUid);

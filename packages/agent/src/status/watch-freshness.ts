@@ -5,7 +5,7 @@ import {
   type RepositoryVersion,
   type Strain,
 } from '@krillmanager/core';
-import { applyShutOut, monotonicMs } from '@krillmanager/host';
+import { applyNftRules, monotonicMs } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import type { Machine } from '../machine/machine.ts';
@@ -71,7 +71,7 @@ export function watchFreshness({
       };
     },
     askPeer: peers.serving,
-    applyRules: applyShutOut,
+    applyRules: applyNftRules,
     monotonicMs,
     actions,
   });

@@ -5,6 +5,7 @@ import {
   drainOnly,
   drainWaitsFor,
   type Ip,
+  isShutOut,
   NodeErrors,
   observeDrainSafety,
   onChange,
@@ -55,14 +56,16 @@ export async function drainCommand(context: Context, name?: string): Promise<num
   });
 }
 
-/** Lets a drained server take part again. It may still be off. */
+/** Lets a drained or shut-out server take part again. It may still be off. */
 export async function undrainCommand(context: Context, name?: string): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager undrain');
   const node = await chosenNode(context, name);
+  // Without its agent, nothing would report that the node is still degraded. Its certificate may have expired.
+  const hasAgent = (await machine.agents.plainStatus(node)) !== null;
   return changeCluster(context, {
     name: 'undrain',
-    scope: drainOnly(node),
+    scope: drainOnly(node, hasAgent),
     desired: async () => {
       const { drained = [], ...present } = await settingsToChange(machine);
       const others = drained.filter((ip) => ip !== node);
@@ -125,7 +128,7 @@ async function desiredWith(
  */
 async function requireSpare(machine: CommandMachine, node: Ip, cluster: SpareCluster) {
   const seen = await observeDrainSafety(machine, cluster);
-  if (!seen.status.has(node)) {
+  if (!seen.status.has(node) && !isShutOut(node, seen.status)) {
     throw new UserError(`the agent on ${node} does not answer; nothing was changed`, {
       hint: 'see "krillmanager status"; a server that is off need not be drained',
     });

@@ -104,6 +104,22 @@ describe('the status of a cluster', () => {
     expect(summarise(own, all({ 1: { storage: 'client' } })).copiesWhole).toBe(true);
   });
 
+  test('finds Krill while only its Docker hangs', () => {
+    const status = summarise(own, all({ 1: { parts: [], runsUnlistedKrill: true } }));
+    expect(status.krill.node).toBe(ips[1]);
+    expect(statusText(status)).not.toContain('runs on no node');
+  });
+
+  test('is not healthy while no node leads the Swarm', () => {
+    const follower = { leadsSwarm: false };
+    const faultsWith = (last: object) =>
+      summarise(own, all({ 0: follower, 1: follower, 2: last })).faults;
+    expect(faultsWith(follower)).toMatchObject([{ code: 'swarm-no-leader' }]);
+    expect(faultsWith({ leadsSwarm: true })).toEqual([]);
+    // An agent of an earlier release.
+    expect(faultsWith({})).toEqual([]);
+  });
+
   test("does not claim that Krill is down if its node's agent is only slow", () => {
     const text = statusText(summarise(own, all({ 1: null }), ips[1]));
     expect(text).toContain('Krill was not found on the nodes that answer');

@@ -1,13 +1,19 @@
 // A shut-out must never cause the outage. Each function returns why one is not safe, or null.
 import type { Ip } from '../model/ip.ts';
-import { calmStrain, type HealthPicture, type ShutOut } from './health-report.ts';
+import {
+  type Cause,
+  calmStrain,
+  failingStrain,
+  type HealthPicture,
+  type ShutOut,
+} from './health-report.ts';
 
 /** The nodes on which the cluster relies meanwhile. */
-const othersOf = ({ nodes }: ShutOut, picture: HealthPicture): readonly Ip[] =>
+const othersOf = ({ nodes }: ShutOut, picture: Pick<HealthPicture, 'nodes'>): readonly Ip[] =>
   picture.nodes.filter((ip) => !nodes.includes(ip));
 
 /** The nodes that have to agree, and then set the rules. A degraded node cannot be trusted to act. */
-export const votersOf = (shutOut: ShutOut, picture: HealthPicture): readonly Ip[] =>
+export const votersOf = (shutOut: ShutOut, picture: Pick<HealthPicture, 'nodes'>): readonly Ip[] =>
   shutOut.kind === 'node' ? othersOf(shutOut, picture) : picture.nodes;
 
 /** What has to hold for as long as it lasts. */
@@ -34,14 +40,18 @@ export function whyNotKeep(shutOut: ShutOut, picture: HealthPicture): string | n
 }
 
 /** What has to hold at its start, too. Later the bricks that stay are the only current ones anyway. */
-export function whyNotBegin(shutOut: ShutOut, picture: HealthPicture): string | null {
+export function whyNotBegin(
+  shutOut: ShutOut,
+  picture: HealthPicture,
+  causes: readonly Cause[],
+): string | null {
   const others = othersOf(shutOut, picture);
   const excused = shutOut.kind === 'node' ? shutOut.nodes : [];
   // If all nodes suffer, one of them still crosses the limit first.
   const strained = others.find((ip) => !isCalm(ip, picture, excused));
   return (
     whyNotKeep(shutOut, picture) ??
-    (strained === undefined ? findBehind(others, picture) : `${strained} is slow, too`)
+    (strained === undefined ? findBehind(others, picture, causes) : `${strained} is slow, too`)
   );
 }
 
@@ -57,12 +67,26 @@ export function isCalm(ip: Ip, { reports }: HealthPicture, excused: readonly Ip[
   return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= calmStrain);
 }
 
-function findBehind(others: readonly Ip[], { reports, bricks }: HealthPicture): string | null {
+/** A heal needs all bricks. It gets past a slow disk or a bad link, but not past these. */
+const blocksHeals = (cause: Cause): boolean =>
+  cause.kind === 'disk' ? cause.disk.strain >= failingStrain : cause.kind !== 'link';
+
+/**
+ * A brick that stays may lack recent changes, e.g. those of a client that was just reconnecting. Another
+ * one that stays has them, because a change needs a quorum. So their heal is awaited only if it can end.
+ */
+function findBehind(
+  others: readonly Ip[],
+  { reports, bricks }: HealthPicture,
+  causes: readonly Cause[],
+): string | null {
+  const awaitsHeal = !causes.some(blocksHeals);
   const marks = [...reports.values()].flatMap(({ brick }) => brick?.aheadOf ?? []);
   for (const ip of others.filter((each) => bricks?.includes(each))) {
     const brick = reports.get(ip)?.brick;
-    if (!brick?.complete || marks.includes(ip)) return `the brick on ${ip} is not healed yet`;
-    if (brick.aheadOf === null) return `the state of the brick on ${ip} is not known`;
+    if (!brick?.complete || (awaitsHeal && marks.includes(ip)))
+      return `the brick on ${ip} is not healed yet`;
+    if (awaitsHeal && brick.aheadOf === null) return `the state of the brick on ${ip} is not known`;
   }
   return null;
 }

@@ -28,7 +28,13 @@ function pictureOf(changes: readonly Change[], more: Partial<HealthPicture> = {}
       ? []
       : [[ip, { ...healthy, hasKrill: false, proposal: nodeA, ...changes[at] }] as const],
   );
-  const usual = { refusing: [], drained: [], managers: 3, bricks: nodes, isOn: true };
+  const usual = {
+    isPaused: false,
+    drained: [],
+    managers: 3,
+    bricks: nodes,
+    isOn: true,
+  };
   return { nodes, reports: new Map(reports), ...usual, ...more };
 }
 const decide = (...given: Parameters<typeof pictureOf>) =>
@@ -53,10 +59,7 @@ test.each<[string, readonly Change[], Partial<HealthPicture>]>([
   ['more than one node is affected', [stalled, stalled], {}],
   ['the brick on 10.0.0.2 is down', [stalled, brick({ runs: false })], {}],
   ['the brick on 10.0.0.2 is not healed yet', [stalled, brick({ complete: false })], {}],
-  ['the brick on 10.0.0.3 is not healed yet', [{ ...stalled, ...brick({ aheadOf: [c] }) }], {}],
-  // As with an arbiter, which has the marks, but not the data.
-  ['the brick on 10.0.0.2 is not healed yet', [stalled, {}, brick({ aheadOf: [b] })], {}],
-  ['the state of the brick on 10.0.0.2 is not known', [stalled, brick({ aheadOf: null })], {}],
+  ['the cluster is paused', [stalled], { isPaused: true }],
   ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a] }],
   ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a, b] }],
   ['the volume would lose its quorum', [stalled], { bricks: [a, b] }],
@@ -69,6 +72,15 @@ test.each<[string, readonly Change[], Partial<HealthPicture>]>([
   expect(degradedFaults(decision)[0]?.what).toBe(
     `the disk of 10.0.0.1 has not finished a write for 40 s (/srv). Changes may wait, and nothing is shut out: ${why}`,
   );
+});
+
+test.each<[string, readonly Change[]]>([
+  ['the brick on 10.0.0.3 is not healed yet', [brick({ aheadOf: [c] })]],
+  ['the brick on 10.0.0.2 is not healed yet', [{}, {}, brick({ aheadOf: [b] })]],
+  ['the state of the brick on 10.0.0.2 is not known', [{}, brick({ aheadOf: null })]],
+])('a slow disk stays while %s, but a stalled one lets no heal end', (why, [own, ...others]) => {
+  expect(decide([{ ...own, ...disk({ usualMs: 400 }) }, ...others]).whyNot).toBe(why);
+  expect(decide([{ ...own, ...stalled }, ...others]).shutOut).toEqual(nodeA);
 });
 
 test('nothing is shut out until the other healthy node proposes it, too', () => {
@@ -93,12 +105,11 @@ test('the wait doubles with each relapse, and is short again after a healthy hou
   expect(waitAfterStall()).toBe(20);
 });
 
-test('a shut-out ends if the key is switched off, or if a new server has that address', () => {
+test('a shut-out ends if the key is switched off, but not if its node falls silent', () => {
   const { memory } = decide([stalled]);
   const later = (...given: Parameters<typeof pictureOf>) =>
     decideShutOut(pictureOf(...given), memory, 60_000).shutOut;
   expect(later([null])).toEqual(nodeA);
-  expect(later([null], { refusing: [a] })).toBeNull();
   expect(later([stalled], { isOn: false })).toBeNull();
 });
 

@@ -2,18 +2,27 @@ import type { ClusterSettings } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { hourMs, minuteMs } from '../model/units.ts';
 import { isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
-import { type Cause, findCauses } from './find-causes.ts';
-import { type HealthPicture, isSameShutOut, type ShutOut } from './health-report.ts';
+import { findCauses } from './find-causes.ts';
+import {
+  type Cause,
+  type HealthPicture,
+  isSameShutOut,
+  type ShutOut,
+  type ShutOutMemory,
+} from './health-report.ts';
 
-/** All that an agent remembers between two decisions. Times are monotonic milliseconds. */
-export interface ShutOutMemory {
-  /** What is shut out, and when it was last known or suspected to fail. */
-  readonly held: { readonly shutOut: ShutOut; readonly failedAtMs: number } | null;
-  /** The last one that has ended, and how often in a row its nodes had been shut out. */
-  readonly last: { readonly nodes: readonly Ip[]; readonly times: number; readonly atMs: number };
-}
+export const noShutOuts: ShutOutMemory = {
+  held: null,
+  last: { nodes: [], times: 0, atMs: 0 },
+  causes: [],
+};
 
-export const noShutOuts: ShutOutMemory = { held: null, last: { nodes: [], times: 0, atMs: 0 } };
+/** Moves a memory to another clock. */
+export const shiftMemory = ({ held, last, ...rest }: ShutOutMemory, ms: number): ShutOutMemory => ({
+  held: held && { ...held, failedAtMs: held.failedAtMs + ms },
+  last: { ...last, atMs: last.atMs + ms },
+  ...rest,
+});
 
 export interface Decision {
   readonly causes: readonly Cause[];
@@ -52,10 +61,16 @@ export function decideShutOut(
   before: ShutOutMemory,
   nowMs: number,
 ): Decision {
-  const causes = findCauses(picture);
+  const causes = findCauses(picture, before.causes);
   const wanted = smallestCover(causes);
   const kept = keepHeld(picture, causes, wanted, before, nowMs);
-  const whyNot = kept !== null || causes.length === 0 ? null : whyNotNow(wanted, picture);
+  // A pause prevents only a new shut-out.
+  const isOngoing = causes.length > 0 && (before.held !== null || before.isInterrupted === true);
+  const isPaused = picture.isPaused && !isOngoing;
+  const whyNot =
+    kept !== null || causes.length === 0
+      ? null
+      : whyNotNow(wanted, { ...picture, isPaused }, causes);
   const proposal = kept?.shutOut ?? (whyNot === null ? wanted : null);
   const isAgreed = (shutOut: ShutOut): boolean =>
     votersOf(shutOut, picture).every((ip) =>
@@ -75,20 +90,27 @@ export function decideShutOut(
     whyNot,
     endsInMs: held === null ? 0 : held.failedAtMs + waitMs(held.shutOut, before, nowMs) - nowMs,
     unfit: picture.isOn ? unfitForKrill(picture, causes, shutOut) : [],
-    memory: { held, last },
+    memory: { held, last, causes, isInterrupted: isOngoing && held === null },
   };
 }
 
-function whyNotNow(wanted: ShutOut | null, picture: HealthPicture): string | null {
+function whyNotNow(
+  wanted: ShutOut | null,
+  picture: HealthPicture,
+  causes: readonly Cause[],
+): string | null {
   if (wanted === null) return 'more than one node is affected';
-  return whyNotBegin(wanted, picture) ?? (picture.isOn ? null : switchedOff);
+  const whilePaused = picture.isPaused ? 'the cluster is paused' : null;
+  return whyNotBegin(wanted, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
 }
 
 /** The least that removes all causes; null if no single node or link does. */
 function smallestCover(causes: readonly Cause[]): ShutOut | null {
   const [first] = causes;
   if (first === undefined) return null;
-  if (causes.length === 1 && first.kind !== 'disk') return { kind: first.kind, nodes: first.nodes };
+  // For a brick alone, its own agent has to set the rules, too.
+  if (causes.length === 1 && (first.kind === 'link' || first.kind === 'brick') && !first.isSilent)
+    return { kind: first.kind, nodes: first.nodes };
   const node = first.nodes.find((ip) => causes.every(({ nodes }) => nodes.includes(ip)));
   return node === undefined ? null : { kind: 'node', nodes: [node] };
 }
@@ -107,10 +129,8 @@ function keepHeld(
   const { shutOut } = before.held;
   if (!causes.every((cause) => covers(shutOut, cause))) return null;
   if (whyNotKeep(shutOut, picture) !== null) return null;
-  // A stalled disk may stop the agent, too. One that refuses has restarted, or has a new server.
-  const isSilent = shutOut.nodes.some(
-    (ip) => !picture.reports.has(ip) && !picture.refusing.includes(ip),
-  );
+  // Silence is no proof of health.
+  const isSilent = shutOut.nodes.some((ip) => !picture.reports.has(ip));
   if (isSilent || isSameShutOut(wanted, shutOut)) return { shutOut, failedAtMs: nowMs };
   return nowMs - before.held.failedAtMs < waitMs(shutOut, before, nowMs) ? before.held : null;
 }

@@ -2,15 +2,14 @@ import { type Fault, fault } from '../model/fault.ts';
 import type { FaultCode } from '../model/fault-codes.ts';
 import { durationText } from '../model/units.ts';
 import { type Decision, switchedOff } from './decide-shut-out.ts';
-import type { Cause } from './find-causes.ts';
-import { type DiskHealth, failingStrain, type ShutOut } from './health-report.ts';
+import { type Cause, type DiskHealth, failingStrain, type ShutOut } from './health-report.ts';
 
 /** One fault for each cause. All agents have the same picture, so they all report the same. */
 export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision): readonly Fault[] {
   if (causes.length === 0) {
     if (shutOut === null) return [];
     const what = `${subjectOf(shutOut)} was degraded, and is still shut out`;
-    const todo = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more`;
+    const todo = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more. If it is repaired, "krillmanager undrain ${shutOut.nodes[0]}" on another manager readmits it at once`;
     return [{ ...fault('node-shut-out', what, todo), about: shutOut.nodes }];
   }
   const effect =
@@ -25,11 +24,24 @@ export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision):
       : '';
   return causes.map((cause) => {
     const { code, what, todo } = describeCause(cause);
-    return { code, what: `${what}${effect}`, todo: `${todo}${switchOn}`, about: cause.nodes };
+    const silence = cause.isSilent ? '. Its agent has stopped reporting' : '';
+    return {
+      code,
+      what: `${what}${silence}${effect}`,
+      todo: `${todo}${switchOn}`,
+      about: cause.nodes,
+    };
   });
 }
 
-const codes = ['disk-stalls', 'brick-hangs', 'link-fails', 'node-shut-out'] satisfies FaultCode[];
+const codes = [
+  'disk-stalls',
+  'brick-hangs',
+  'link-fails',
+  'node-unresponsive',
+  'node-flaps',
+  'node-shut-out',
+] satisfies FaultCode[];
 
 /** The text of these faults names their nodes, because other nodes report them, too. */
 export const namesItsNodes = ({ code }: Pick<Fault, 'code'>): boolean =>
@@ -47,7 +59,7 @@ function describeCause(cause: Cause): Fault {
   if (cause.kind === 'disk') {
     return fault(
       'disk-stalls',
-      `the disk of ${names} ${describeDisk(cause.disk)} (${cause.disk.path})`,
+      `the disk of ${names} ${cause.isSilent ? 'was stalled or slow' : describeDisk(cause.disk)} (${cause.disk.path})`,
       'see "dmesg" there, and whether the disk is throttled or frozen for a snapshot',
     );
   }
@@ -55,11 +67,25 @@ function describeCause(cause: Cause): Fault {
     return fault(
       'brick-hangs',
       `the brick process on ${names} does not answer`,
-      'kill glusterfsd there with SIGKILL: the agent starts it again',
+      'kill glusterfsd there with SIGKILL: the agent starts it again, unless the node is drained or paused',
     );
   }
-  const [what, todo] = linkTexts[cause.loses];
-  return fault('link-fails', `${names} ${what}`, todo);
+  if (cause.kind === 'link') {
+    const [what, todo] = linkTexts[cause.loses];
+    return fault('link-fails', `${names} ${what}`, todo);
+  }
+  if (cause.kind === 'flapping') {
+    return fault(
+      'node-flaps',
+      `${names} drops off the network again and again`,
+      'check its cable, its switch port, and "journalctl -k" there',
+    );
+  }
+  return fault(
+    'node-unresponsive',
+    `${names} is up, but its brick and its agent answer late or not at all`,
+    'look for swapping, CPU steal or a runaway process there, e.g. with vmstat',
+  );
 }
 
 const linkTexts = {

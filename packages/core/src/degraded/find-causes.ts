@@ -1,34 +1,53 @@
 import type { Ip } from '../model/ip.ts';
 import {
-  type DiskHealth,
+  type Cause,
   failingStrain,
   type HealthPicture,
   type HealthReport,
 } from './health-report.ts';
 
-/** One degraded part. A link has two nodes, in the order of the cluster's list. */
-export type Cause = { readonly nodes: readonly Ip[] } & (
-  | { readonly kind: 'disk'; readonly disk: DiskHealth }
-  | { readonly kind: 'brick' }
-  | { readonly kind: 'link'; readonly loses: 'all' | 'large' | 'some' }
-);
-
 /** A ROA needs dozens of synced writes in turn. A spinning disk takes a tenth of this for one. */
 const slowMs = 300;
 const slowerTimes = 10;
 
-/** All disks, bricks and links that fail. */
-export function findCauses(picture: HealthPicture): readonly Cause[] {
-  const { nodes, reports } = picture;
-  const ofNodes = nodes.flatMap((ip): readonly Cause[] => {
-    const report = reports.get(ip);
-    if (report === undefined) return [];
-    const disk =
-      report.disks.find(({ strain }) => strain >= failingStrain) ?? slowDisk(ip, report, picture);
-    if (disk !== undefined) return [{ kind: 'disk', nodes: [ip], disk }];
-    return (report.brick?.strain ?? 0) >= failingStrain ? [{ kind: 'brick', nodes: [ip] }] : [];
-  });
+/**
+ * All nodes, disks, bricks and links that fail.
+ * @param remembered those of the last call. A node keeps its cause until it is proven healthy
+ */
+export function findCauses(picture: HealthPicture, remembered: readonly Cause[]): readonly Cause[] {
+  const ofNodes = picture.nodes.flatMap(
+    (ip) => measuredCause(ip, picture) ?? rememberedCause(ip, picture, remembered) ?? [],
+  );
   return [...ofNodes, ...failingLinks(picture)];
+}
+
+/** What each other node that reports has measured of this one. */
+const suspicionsOf = (ip: Ip, { nodes, reports }: HealthPicture) =>
+  nodes
+    .filter((witness) => witness !== ip && reports.has(witness))
+    .map((witness) => reports.get(witness)?.suspicions?.find((each) => each.ip === ip)?.is);
+
+function measuredCause(ip: Ip, picture: HealthPicture): Cause | null {
+  const report = picture.reports.get(ip);
+  const disk =
+    report &&
+    (report.disks.find(({ strain }) => strain >= failingStrain) ?? slowDisk(ip, report, picture));
+  if (disk !== undefined) return { kind: 'disk', nodes: [ip], disk };
+  // One witness alone may be the degraded node itself.
+  const [kind, ...others] = suspicionsOf(ip, picture);
+  const isUnanimous = others.length > 0 && others.every((each) => each === kind);
+  if (isUnanimous && (kind === 'unresponsive' || kind === 'flapping')) return { kind, nodes: [ip] };
+  return (report?.brick?.strain ?? 0) >= failingStrain ? { kind: 'brick', nodes: [ip] } : null;
+}
+
+/** The proof of health is the node's own report, and that no witness suspects it any more. */
+function rememberedCause(ip: Ip, picture: HealthPicture, causes: readonly Cause[]): Cause | null {
+  const cause = causes.find(({ kind, nodes }) => kind !== 'link' && nodes.includes(ip));
+  if (cause === undefined) return null;
+  const isSilent = !picture.reports.has(ip);
+  const isSelfReported = cause.kind === 'disk' || cause.kind === 'brick';
+  const isSuspected = !isSelfReported && suspicionsOf(ip, picture).some(Boolean);
+  return isSilent || isSuspected ? { ...cause, isSilent } : null;
 }
 
 /** Slow only in comparison with all other nodes. A brick that is being filled is busy, not slow. */

@@ -27,6 +27,8 @@ export interface BrickHealth extends BrickReport {
   /** Its process accepts connections. */
   readonly runs: boolean;
   readonly strain: Strain;
+  /** Where the other nodes can ping it. */
+  readonly port?: number | undefined;
 }
 
 export interface LinkHealth {
@@ -35,6 +37,28 @@ export interface LinkHealth {
   /** Answers come in time, so a high strain is from packets that had to be repeated. */
   readonly isAnswering: boolean;
 }
+
+/** What one node has measured of another. */
+export interface Suspicion {
+  readonly ip: Ip;
+  /**
+   * - `late`: the server is up, and its agent answers late or not at all. That alone harms nobody.
+   * - `unresponsive`: its brick answers late, too.
+   * - `flapping`: it drops off the network again and again.
+   */
+  readonly is: 'late' | 'unresponsive' | 'flapping';
+}
+
+/** One degraded part. A link has two nodes, in the order of the cluster's list. */
+export type Cause = {
+  readonly nodes: readonly Ip[];
+  /** It is only remembered: the node's agent has stopped reporting. */
+  readonly isSilent?: boolean;
+} & (
+  | { readonly kind: 'disk'; readonly disk: DiskHealth }
+  | { readonly kind: 'brick' | 'unresponsive' | 'flapping' }
+  | { readonly kind: 'link'; readonly loses: 'all' | 'large' | 'some' }
+);
 
 /** What the firewalls reject, so that a degraded part looks like a dead one. */
 export interface ShutOut {
@@ -51,6 +75,17 @@ export interface ShutOut {
 export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
   one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();
 
+/** All that an agent remembers between two decisions. Times are monotonic milliseconds. */
+export interface ShutOutMemory {
+  /** What is shut out, and when it was last known or suspected to fail. */
+  readonly held: { readonly shutOut: ShutOut; readonly failedAtMs: number } | null;
+  /** The last one that has ended, and how often in a row its nodes had been shut out. */
+  readonly last: { readonly nodes: readonly Ip[]; readonly times: number; readonly atMs: number };
+  readonly causes: readonly Cause[];
+  /** A shut-out has had to end, and something has failed ever since. */
+  readonly isInterrupted?: boolean;
+}
+
 /** What each agent measures, and tells the others once a second. */
 export interface HealthReport {
   readonly disks: readonly DiskHealth[];
@@ -65,23 +100,40 @@ export interface HealthReport {
   readonly hasKrill: boolean;
   /** What it would shut out. Nothing happens until the others propose the same. */
   readonly proposal: ShutOut | null;
+  /** Agents of 1.2.0 send none of the following. */
+  readonly suspicions?: readonly Suspicion[];
+  /** For an agent that starts. Its times count from this report. */
+  readonly memory?: ShutOutMemory;
+  /** For a node that is shut out, and so cannot read the settings. */
+  readonly drained?: readonly Ip[];
 }
 
 const { text, texts, number, numberOrNull, flag, object, list } = field;
 
+const diskFields = { path: text, strain: number, waitsMs: number, usualMs: numberOrNull };
+const partFields = { kind: text, nodes: texts };
+
 export const healthReportSchema = recordOf<HealthReport>(() => ({
-  disks: list({ path: text, strain: number, waitsMs: number, usualMs: numberOrNull }),
+  disks: list(diskFields),
   brick: object({
     complete: flag,
     aheadOf: texts.nullable(),
     runs: flag,
     strain: number,
+    port: number.optional(),
   }).nullable(),
   links: list({ to: text, strain: number, isAnswering: flag }),
   unheard: texts,
   isManager: flag,
   hasKrill: flag,
-  proposal: object({ kind: text, nodes: texts }).nullable(),
+  proposal: object(partFields).nullable(),
+  suspicions: list({ ip: text, is: text }).optional(),
+  memory: object({
+    held: object({ shutOut: object(partFields), failedAtMs: number }).nullable(),
+    last: object({ nodes: texts, times: number, atMs: number }),
+    causes: list({ ...partFields, disk: object(diskFields).optional() }),
+  }).optional(),
+  drained: texts.optional(),
 }));
 
 /** The cluster as one agent sees it. */
@@ -89,8 +141,6 @@ export interface HealthPicture {
   readonly nodes: readonly Ip[];
   /** Only recent ones. A node that is down or has an earlier release is missing. */
   readonly reports: ReadonlyMap<Ip, HealthReport>;
-  /** Nodes that refuse to report: their agent does not run, or has an earlier release. */
-  readonly refusing: readonly Ip[];
   readonly drained: readonly Ip[];
   /** How many Swarm managers the cluster should have. */
   readonly managers: number;
@@ -98,4 +148,5 @@ export interface HealthPicture {
   readonly bricks: readonly Ip[] | null;
   /** `storage.shutOutDegraded` */
   readonly isOn: boolean;
+  readonly isPaused: boolean;
 }

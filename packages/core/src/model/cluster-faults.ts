@@ -14,6 +14,7 @@ export const clusterFaults = (
 ): readonly Fault[] =>
   [
     lostQuorum(own, answers, silent),
+    lostLeader(own, answers),
     damagedData(answers),
     unfinishedChange(own, answers),
     lostCertificateFiles(own, answers),
@@ -55,6 +56,19 @@ function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): F
       ? 'see with "gluster volume status" which bricks are down, and whether the nodes reach each other'
       : `start ${names} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(answers)}`;
   return fault('volume-no-quorum', what.join('. '), todo);
+}
+
+export const noSwarmLeader = fault(
+  'swarm-no-leader',
+  'Docker Swarm: The swarm does not have a leader, so Krill cannot fail over',
+  'an election takes up to a minute. If it stays so, see whether most managers are up and reach each other',
+);
+
+/** Docker itself says so only after it has waited for a leader. */
+function lostLeader({ nodes }: NodeStatus, answers: Answers): Fault | null {
+  const all = nodes.map((ip) => answers.get(ip));
+  const hasSwarm = all.some((each) => each?.swarm === 'manager');
+  return hasSwarm && all.every((each) => each?.leadsSwarm === false) ? noSwarmLeader : null;
 }
 
 function wayOut(answers: Answers): string {

@@ -92,7 +92,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     backup: newestBackup(own, answers),
     /** The last audit of the ROAs; null if there was none. */
     audit: newestAudit(answers),
-    krill: { node: own.nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null },
+    krill: { node: own.nodes.find((ip) => runs(answers.get(ip), 'krill')) ?? null },
     /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
     ca: caIn(answers),
     /** Useful information about the whole cluster that is no problem. */
@@ -170,10 +170,10 @@ const nodeHangs = fault(
 
 /** A node reports a refusal for some seconds longer. If Krill answers anywhere, it is outdated. */
 function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
-  const runs = [...found.values()].some(
+  const isRunning = [...found.values()].some(
     (status) => isOurs(own, status) && hasPart(status, 'krill'),
   );
-  if (!runs) return found;
+  if (!isRunning) return found;
   return new Map(
     [...found].map(([ip, status]) => {
       const refused = status.krillRefusal && describeRefusal(status.krillRefusal);
@@ -247,10 +247,13 @@ function nodeRow(status: NodeStatus, own: NodeStatus, usual: string) {
   };
 }
 
+const runs = (status: NodeStatus | undefined, name: string): boolean =>
+  hasPart(status, name) || (name === 'krill' && status?.runsUnlistedKrill === true);
+
 function servicesOf(own: NodeStatus, answers: Answers, nodes: number) {
   const service = (name: string, desired: number) => ({
     name,
-    running: [...answers.values()].filter((status) => hasPart(status, name)).length,
+    running: [...answers.values()].filter((status) => runs(status, name)).length,
     desired: own.stopped ? 0 : desired,
   });
   const serving = servingNames(publishes(own)).map((name) => service(name, nodes));

@@ -56,6 +56,16 @@ const ofShutOut = [
   'krill-off-volume',
 ] as const;
 
+const ofStalledNode = [
+  ...ofShutOut,
+  'node-down',
+  'node-hangs',
+  'look-fails',
+  'docker-down',
+  'nginx-fails',
+  'rsyncd-fails',
+] as const;
+
 /**
  * A new fault needs a row here, and a call of `fault` where it is found. Then write the table of the
  * manual: `KRILLMANAGER_WRITE=1 pnpm test fault-codes`.
@@ -112,15 +122,21 @@ const table = {
     means: "A node's disk does not finish writes, or is ten times slower than the others",
     manual: 'troubleshooting.md#a-node-is-degraded',
     explains: [...ofWaitingVolume, 'service-surplus'],
-    explainsThere: [
-      ...ofShutOut,
-      'node-down',
-      'node-hangs',
-      'look-fails',
-      'docker-down',
-      'nginx-fails',
-      'rsyncd-fails',
-    ],
+    explainsThere: ofStalledNode,
+    ofCluster: true,
+  },
+  'node-unresponsive': {
+    means: 'A server is up, but its brick and its agent answer all other nodes late',
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explains: [...ofWaitingVolume, 'service-surplus', 'node-unverified'],
+    explainsThere: [...ofStalledNode, 'node-cut-off'],
+    ofCluster: true,
+  },
+  'node-flaps': {
+    means: 'A server has dropped off the network three times in two minutes',
+    manual: 'troubleshooting.md#a-node-is-degraded',
+    explains: [...ofWaitingVolume, 'service-surplus', 'node-unverified'],
+    explainsThere: [...ofShutOut, 'node-down', 'node-cut-off'],
     ofCluster: true,
   },
   'brick-hangs': {

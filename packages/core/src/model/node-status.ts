@@ -61,6 +61,10 @@ export interface NodeStatus {
   /** How many copies the volume has; absent if that is not known. */
   readonly copyCount?: number;
   readonly swarm: SwarmStanding;
+  /** Whether it leads the Swarm at this moment; absent if Docker does not answer. */
+  readonly leadsSwarm?: boolean;
+  /** Docker does not answer, so `parts` is empty. But Krill listens here, and answers. */
+  readonly runsUnlistedKrill?: true;
   /** How many managers the cluster should have. */
   readonly managersWanted?: number;
   /** The nodes on which the Swarm starts nothing, by `docker node update`. Only its leader knows. */
@@ -205,4 +209,14 @@ export const describeRefusal = (refusal: KrillRefusal): string =>
 /** @param files paths below Krill's data directory; one at least */
 export function describeEmptyFiles([first, ...others]: readonly string[]): string {
   return others.length === 0 ? `${first} is empty` : `${first} and ${others.length} more are empty`;
+}
+
+/** What the cluster has shut out, by any node's answer. */
+export const shutOutIn = (answers: ReadonlyMap<Ip, NodeStatus>): ShutOut | undefined =>
+  [...answers.values()].find(({ shutOut }) => shutOut)?.shutOut;
+
+/** Whether this node has left both the volume and the Swarm by a shut-out. */
+export function isShutOut(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean {
+  const shutOut = shutOutIn(answers);
+  return shutOut?.kind === 'node' && shutOut.nodes.includes(node);
 }

@@ -145,3 +145,13 @@ test('a drained server is not off if only its agent is silent', () => {
   const seen = { ...viewOf({ changes: { 1: null }, drained: [1] }), storage: viewOf({}).storage };
   expect(drainWaitsFor(ipOf(1), seen)).toBe('the agent on 10.55.0.1 does not answer');
 });
+
+test('a node that is shut out can be spared with all that it lacks, and no other one', () => {
+  const shutOut = { kind: 'node', nodes: [ipOf(3)] } as const;
+  const scene = { changes: { 1: { shutOut, ...withKrill } }, healPending: 40 };
+  expect(check(3, scene)).toEqual([]);
+  expect(drainWaitsFor(ipOf(3), viewOf({ ...scene, drained: [3] }))).toBeNull();
+  expect(check(2, { ...scene, healPending: 0 })).toEqual([
+    'the cluster relies on 10.55.0.2, because 10.55.0.3 is shut out',
+  ]);
+});

@@ -1,6 +1,7 @@
+import { subjectOf } from '../degraded/degraded-faults.ts';
 import { copyState } from '../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
-import { hasPart, type NodeStatus } from '../model/node-status.ts';
+import { hasPart, isShutOut, type NodeStatus, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick, VolumeState } from '../ports/storage-pool.ts';
 import { isSame } from './copies.ts';
@@ -43,6 +44,12 @@ export function checkSpare(node: Ip, seen: SpareView): Spare {
 
 function checkAbsence(node: Ip, seen: SpareView): Spare {
   if (seen.nodes.length < 2) return { problems: [], losses: ['clients get no answers'] };
+  const shutOut = shutOutIn(seen.status);
+  if (shutOut !== undefined && !shutOut.nodes.includes(node)) {
+    const what = `the cluster relies on ${node}, because ${subjectOf(shutOut)} is shut out`;
+    const hint = 'repair that first: see "krillmanager status"';
+    return { problems: [new UserError(what, { hint })], losses: [] };
+  }
   const copies = checkCopies(node, seen);
   const managers = checkManagers(node, seen);
   const missing = new Set([...copies.missing, ...managers.missing]);
@@ -66,10 +73,12 @@ export function drainWaitsFor(node: Ip, seen: SpareView): string | null {
   const own = status.get(node);
   // It is off already. If its copy runs, only its agent is silent, and the copy may be needed.
   const hasCopy = seen.storage?.online.some(({ host }) => ipOfHost(host) === node);
-  if (own === undefined) return hasCopy ? `the agent on ${node} does not answer` : null;
+  if (own === undefined)
+    return hasCopy && !isShutOut(node, status) ? `the agent on ${node} does not answer` : null;
   const others = nodes.filter((ip) => ip !== node);
   if (others.length > 0 && own.stopped !== true) {
-    if (hasPart(own, 'krill')) return `Krill still runs on ${node}`;
+    // On a stalled disk, its container may never end.
+    if (hasPart(own, 'krill') && !isShutOut(node, status)) return `Krill still runs on ${node}`;
     if (!others.some((ip) => hasPart(status.get(ip), 'krill')))
       return 'Krill is starting elsewhere';
   }
@@ -121,7 +130,10 @@ function checkCopies(
   return {
     missing: missing.flatMap(({ host }) => ipOfHost(host) ?? []),
     isDecisive,
-    problems: unhealed(healPending, seen).map(
+    problems: (shutOutIn(seen.status)
+      ? othersUnhealed(node, seen)
+      : unhealed(healPending, seen)
+    ).map(
       (what) =>
         new UserError(what, {
           hint: 'wait until the bricks are complete: "krillmanager status" shows it',
@@ -129,6 +141,16 @@ function checkCopies(
     ),
   };
 }
+
+/** GlusterFS's count includes all that the degraded node itself lacks. */
+const othersUnhealed = (node: Ip, { nodes, status }: SpareView): readonly string[] =>
+  nodes
+    .filter((ip) => {
+      const state = ip === node ? null : copyState(ip, status);
+      // A brick that is out of the volume heals no other one, so waiting for that would not end.
+      return state === 'incomplete' || (state === 'behind' && shutOutIn(status)?.kind === 'link');
+    })
+    .map((ip) => `the brick on ${ip} is not complete yet`);
 
 function unhealed(
   pending: number | null,

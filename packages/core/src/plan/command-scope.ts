@@ -1,5 +1,6 @@
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
+import { isShutOut, shutOutIn } from '../model/node-status.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { checkRelease } from './check-node.ts';
@@ -50,9 +51,12 @@ export const servicesOnly = (touched: Touched): CommandScope => ({
   asks: ['docker'],
 });
 
-/** For `drain` and `undrain`, which change this node and nothing else. */
-export const drainOnly = (node: Ip): CommandScope => ({
-  plan: (observed, desired) => planDrained(observed, desired, node),
+/**
+ * For `drain` and `undrain`, which change this node and nothing else.
+ * @param mayReadmit whether a shut-out of the node ends, too
+ */
+export const drainOnly = (node: Ip, mayReadmit = false): CommandScope => ({
+  plan: (observed, desired) => planDrained(observed, desired, node, mayReadmit),
   check: checkHere,
   asks: ['docker'],
 });
@@ -123,15 +127,19 @@ function planSettings({ contents, agentEnabled }: Observed, desired: Desired): r
 }
 
 /** A node that is off learns from the volume when it is back. */
-function planDrained(observed: Observed, desired: Desired, node: Ip): Plan {
+function planDrained(observed: Observed, desired: Desired, node: Ip, mayReadmit: boolean): Plan {
   const isDrained = desired.settings.drained?.includes(node) === true;
-  const status = observed.status.get(node);
+  // A node that stays shut out cannot read the volume either.
+  const status =
+    isShutOut(node, observed.status) && !mayReadmit ? undefined : observed.status.get(node);
   const follows = status === undefined || (status.drained ?? false) === isDrained;
+  const readmits = mayReadmit && shutOutIn(observed.status)?.nodes.includes(node);
   const krill = isDrained ? planVacating(observed, desired) : planLabels(observed, desired);
   return {
     version: 1,
     steps: [
       ...planSettings(observed, desired),
+      ...(readmits ? [{ kind: 'node.readmit', node } as const] : []),
       ...(follows ? [] : [{ kind: isDrained ? 'node.drain' : 'node.undrain', node } as const]),
       ...krill.filter((step) => 'node' in step && step.node === node),
     ],

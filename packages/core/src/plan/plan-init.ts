@@ -5,6 +5,7 @@ import {
   type TlsSettings,
   type VolumeContents,
 } from '../model/cluster.ts';
+import { shutOutIn } from '../model/node-status.ts';
 import { certificateDays, covers, isLasting } from '../policy.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { clusterOf, onlyReplacesKrill, planKrill } from './plan-krill.ts';
@@ -41,6 +42,7 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
     ...replacedNodes(seen, desired).map(
       (node): Step => ({ kind: 'node.replace', node, destructive: true }),
     ),
+    ...planReadmission(seen),
     ...planTrust(observed, desired),
     ...finishRemovals(observed, desired),
     // GlusterFS takes seconds to start its first volume.
@@ -84,6 +86,12 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
     ],
   };
 }
+
+/** A new server at the address of a degraded one cannot report its health before it has joined. */
+const planReadmission = ({ status, facts }: Observed): readonly Step[] =>
+  (shutOutIn(status)?.nodes ?? [])
+    .filter((ip) => facts.get(ip)?.cluster === null)
+    .map((node) => ({ kind: 'node.readmit', node }));
 
 /**
  * Puts steps before the one that waits, or at the end if no step waits. Joining nodes and a

@@ -43,6 +43,16 @@ describe('a new server with the address of a lost one', () => {
     ]);
   });
 
+  test('is readmitted first if the lost one is shut out, which a member is not', () => {
+    const shutOut = { kind: 'node', nodes: [h3] } as const;
+    const stepsFor = (observed: Observed) => {
+      const status = new Map([...observed.status].map(([ip, each]) => [ip, { ...each, shutOut }]));
+      return planInit({ ...observed, status }, desired).steps.map(brief);
+    };
+    expect(stepsFor(renewed).slice(1, 3)).toEqual(['node.readmit 3', 'pool.readmit 3']);
+    expect(stepsFor(formed)).toEqual([]);
+  });
+
   test('gets the identity by which the pool knows the lost one', () => {
     const others = [h2, h3].map((ip) => ({ ip, uuid: `uuid-${ip}` }));
     const members = [{ ip: h1, uuid: identity.uuid }, ...others];

@@ -22,6 +22,8 @@ export interface Agents extends PlainAgents {
   /** These two are authenticated. So only this server and the members of its cluster answer. */
   facts(ip: Ip, withinMs?: number): Promise<NodeFacts | null>;
   status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
+  /** Tells the agent at `ip` that `node` is repaired. Its status shows whether it has followed. */
+  readmit(ip: Ip, node: Ip): Promise<void>;
 }
 
 /** Over port 9655, which needs no certificate and proves nothing. */

@@ -70,6 +70,6 @@ ${chain('output', 'daddr', outgoing)}
 }
 
 /** Replaces the rules in one transaction. It writes to no disk. */
-export async function applyShutOut(rules: string = withoutTable): Promise<void> {
+export async function applyNftRules(rules: string): Promise<void> {
   await runCommand(['nft', '-f', '-'], { input: rules, deadlineMs: 10_000 });
 }

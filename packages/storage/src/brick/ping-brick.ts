@@ -12,21 +12,28 @@ for (const [at, word] of [lastFragment + 40, 1, 0, 2, dumpProgram, 1, pingProced
   ping.writeUInt32BE(word, at * 4);
 }
 
-/** Connects to this server's brick, at the port that its process was started with. */
-async function connectToBrick(host: string): Promise<Socket> {
+/**
+ * The port that this server's brick was started with.
+ * @throws Error if it does not run
+ */
+export async function readBrickPort(): Promise<number> {
   const pids = `/run/gluster/vols/${volumeName}`;
   const [name = ''] = (await readdir(pids)).filter((each) => each.endsWith('.pid'));
   const pid = Number(await readText(join(pids, name)));
   const argv = (await readText(`/proc/${pid}/cmdline`)).split('\0');
   const port = Number(argv[argv.indexOf('--brick-port') + 1]);
   if (!(port > 0)) throw new Error('the brick does not run');
+  return port;
+}
+
+export async function connectToBrick(host: string, port: number): Promise<Socket> {
   const options = await readText(`/var/lib/glusterd/vols/${volumeName}/info`);
   if (!/^server\.ssl=on$/m.test(options)) return connect({ host, port });
   const read = (ending: string) =>
     readFile(`/etc/ssl/glusterfs.${ending}`).catch(() =>
       readFile(`/usr/lib/ssl/glusterfs.${ending}`),
     );
-  // The brick is on this server, and gets only pings.
+  // It gets only pings. A false answer could prevent a shut-out, but not cause one.
   const [cert, key] = [await read('pem'), await read('key')];
   return connectTls({ host, port, cert, key, rejectUnauthorized: false });
 }
@@ -35,13 +42,13 @@ async function connectToBrick(host: string): Promise<Socket> {
  * Pings a brick over one lasting connection, because the brick logs each new one. The kernel accepts
  * connections for a process that hangs, so only an answer proves that it works.
  */
-export function brickPinger(open: (host: string) => Promise<Socket> = connectToBrick) {
+export function brickPinger(open: () => Promise<Socket>) {
   let socket: Socket | null = null;
   return {
     /** Waits without a limit. @returns false if the brick does not run */
-    ping: async (host: string, sent: () => void): Promise<boolean> => {
+    ping: async (sent: () => void): Promise<boolean> => {
       if (socket === null || socket.destroyed) {
-        socket = await open(host).catch(() => null);
+        socket = await open().catch(() => null);
         socket?.on('error', () => undefined).unref();
       }
       const asked = socket;

@@ -11,3 +11,9 @@ test.each([
   const noteFor = healProgress(() => 60_000 * minutes++);
   expect(counts.map(noteFor).at(-1)).toBe(`a brick is healing: ${text}`);
 });
+
+test('promises no end while no file is counted', () => {
+  const noteOf = healProgress(() => 0);
+  noteOf(500);
+  expect(noteOf(0)).toBe('a brick is healing');
+});

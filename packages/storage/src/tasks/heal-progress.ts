@@ -9,6 +9,8 @@ const leastHealed = 20;
 export function healProgress(monotonicMs: () => number): (files: number) => string {
   let samples: readonly { readonly files: number; readonly atMs: number }[] = [];
   return (files) => {
+    // GlusterFS has not counted them yet.
+    if (files === 0) return healingNote;
     const atMs = monotonicMs();
     samples = [...samples.filter((each) => atMs - each.atMs <= windowMs), { files, atMs }];
     // The count rises while the heal finds more files, so the pace is taken from the peak.

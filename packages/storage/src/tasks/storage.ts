@@ -53,7 +53,9 @@ export function storageTasks(
         ...(rejected.length > 0 ? [rejection(rejected)] : []),
       ];
       wasUnwritten = unwritten !== null;
-      return { faults, notes: health === 'healing' ? [healingText(seen.lacking)] : [] };
+      // Nothing heals while a brick is down or shut out.
+      const isHealing = health === 'healing' && allRun && !shared.isDegraded;
+      return { faults, notes: isHealing ? [healingText(seen.lacking)] : [] };
     },
     explain: ({ times }) => {
       // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.

@@ -1,5 +1,12 @@
 import type { RequestOptions } from 'node:https';
-import { failingStrain, type HealthReport, type Ip, type LinkHealth } from '@krillmanager/core';
+import {
+  failingStrain,
+  type HealthReport,
+  type Ip,
+  type LinkHealth,
+  type Suspicion,
+} from '@krillmanager/core';
+import type { TcpCounters } from '@krillmanager/host';
 import { type Pulse, pulse } from '../pulse.ts';
 import {
   answerSchema,
@@ -10,24 +17,30 @@ import {
   readLines,
 } from './health-frames.ts';
 import { lossGauge } from './loss-gauge.ts';
+import { type BrickPinger, type PeerGauge, peerGauge } from './peer-gauge.ts';
 import { nextStrain, strainGauge } from './strain.ts';
 
 /** An older report is not known. One that a third node passes on is up to three ticks old. */
 const reportValidMs = 8000;
+/** For the last report of an agent that restarts. */
+const restartMs = 30_000;
 /** For the word of a third node that a node is up. */
 const witnessValidMs = 4000;
 /** Between two connections, the kernel has no packet that waits. */
 const lossValidMs = 4000;
 
-interface ExchangeOptions {
+export interface ExchangeOptions {
   readonly self: Ip;
   readonly way: (peer: Ip) => RequestOptions;
-  readonly own: () => HealthReport;
+  /** Null while this agent starts. */
+  readonly own: () => HealthReport | null;
   /** Whether the small heartbeats of that node arrive. */
   readonly hears: (peer: Ip) => boolean;
   /** The nodes to which the kernel has to repeat packets. */
   readonly findLosses: () => Promise<readonly Ip[]>;
-  readonly countRetransmissions: () => Promise<ReadonlyMap<Ip, number>>;
+  readonly countRetransmissions: () => Promise<ReadonlyMap<Ip, TcpCounters>>;
+  readonly pingerOf: (peer: Ip, port: () => number | undefined) => BrickPinger;
+  readonly ownPingMs: () => number;
   readonly mtu: () => number;
   readonly monotonicMs: () => number;
 }
@@ -35,8 +48,12 @@ interface ExchangeOptions {
 interface Link {
   readonly pulse: Pulse;
   unanswered: number;
+  answerMs: number;
   strain: number;
   lostAtMs: number;
+  readonly peer: PeerGauge;
+  /** At any time since its last answer. */
+  wasDown: boolean;
 }
 
 /** Asks every other node for its report. Each question fills a whole packet, and so tests the link. */
@@ -53,6 +70,11 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     recent(witnessValidMs).some(([by, { report }]) => by !== ip && !report.unheard.includes(ip));
   /** A node that is down has no failing link. */
   const isMeasured = ([ip, link]: [Ip, Link]): boolean => isUp(ip) && !link.pulse.isRefused();
+  const isRestarting = (ip: Ip, { brick }: HealthReport): boolean => {
+    const link = links.get(ip);
+    if (link === undefined || (brick !== null && link.peer.isBrickRefusing())) return false;
+    return !link.wasDown && (link.pulse.isRefused() || hears(ip));
+  };
   const lacks = () => [...links].filter(([, link]) => link.unanswered > 1).map(([ip]) => ip);
 
   const losses = strainGauge(async () => {
@@ -63,7 +85,9 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
   const open = (peer: Ip): Link => {
     const heard = ({ askedAt, reports }: HealthAnswer): void => {
       link.unanswered = 0;
-      someLost.answered(peer, monotonicMs() - askedAt);
+      link.wasDown = false;
+      link.answerMs = monotonicMs() - askedAt;
+      someLost.answered(peer, link.answerMs);
       for (const { ip, ageMs, report } of reports) {
         const atMs = askedAt - ageMs;
         if (links.has(ip) && atMs > (known.get(ip)?.atMs ?? 0)) known.set(ip, { report, atMs });
@@ -71,8 +95,14 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     };
     const link: Link = {
       unanswered: 0,
+      answerMs: 0,
       strain: 0,
       lostAtMs: Number.NEGATIVE_INFINITY,
+      peer: peerGauge(
+        options.pingerOf(peer, () => known.get(peer)?.report.brick?.port),
+        monotonicMs,
+      ),
+      wasDown: false,
       pulse: connect({
         protocol: healthProtocol,
         // A busy server is slow to answer, and a new handshake would make it busier.
@@ -94,6 +124,7 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     for (const [ip, link] of links) {
       if (others.includes(ip)) continue;
       link.pulse.close();
+      link.peer.close();
       links.delete(ip);
       known.delete(ip);
       someLost.forget(ip);
@@ -101,19 +132,33 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     for (const ip of others) if (!links.has(ip)) links.set(ip, open(ip));
   };
 
+  const mayLosePackets = ([ip, link]: [Ip, Link]): boolean =>
+    link.unanswered > 0 && !link.pulse.isRefused() && (isUp(ip) || !link.peer.isDown());
+
+  const measure = (ip: Ip, link: Link): void => {
+    const { unanswered } = link;
+    // An agent that is only slow does not make its link fail.
+    const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.lostAtMs <= lossValidMs;
+    link.strain = nextStrain(link.strain, isLossy && isMeasured([ip, link]) ? unanswered : 0);
+    link.peer.tick({
+      unanswered,
+      answerMs: link.answerMs,
+      roundTripMs: someLost.quickestMs(ip),
+      isLossy,
+      isReached: hears(ip) || link.pulse.isRefused(),
+      hasWitness: [...links.keys()].some((other) => other !== ip && hears(other)),
+      ownPingMs: options.ownPingMs(),
+    });
+    link.wasDown ||= link.peer.isDown();
+    link.unanswered += 1;
+  };
+
   return {
     setOthers,
     tick: (): void => {
-      const isAnyLate = [...links].some((each) => each[1].unanswered > 0 && isMeasured(each));
-      if (isAnyLate) losses.tick();
+      if ([...links].some(mayLosePackets)) losses.tick();
       someLost.tick([...links].flatMap(([ip, { unanswered }]) => (unanswered <= 2 ? [ip] : [])));
-      for (const [ip, link] of links) {
-        // An agent that is only slow does not make its link fail.
-        const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.lostAtMs <= lossValidMs;
-        const counts = isLossy && isMeasured([ip, link]);
-        link.strain = nextStrain(link.strain, counts ? link.unanswered : 0);
-        link.unanswered += 1;
-      }
+      for (const [ip, link] of links) measure(ip, link);
       for (const link of links.values()) link.pulse.beat();
     },
     links: (): readonly LinkHealth[] =>
@@ -124,16 +169,30 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
       }),
     /** The nodes to which a link can be measured now. */
     measured: (): readonly Ip[] => [...links].filter(isMeasured).map(([ip]) => ip),
-    refusing: (): readonly Ip[] =>
-      [...links].filter(([, link]) => link.pulse.isRefused()).map(([ip]) => ip),
-    reports: () => recent().map(([ip, { report }]) => [ip, report] as const),
+    suspicions: (): readonly Suspicion[] =>
+      [...links].flatMap(([ip, { peer }]) => {
+        const is = peer.suspicion();
+        return is === null ? [] : [{ ip, is }];
+      }),
+    forgive: (ip: Ip): void => links.get(ip)?.peer.forgive(),
+    /** @param voters their last reports outlast a restart of their agents */
+    reports: (voters: readonly Ip[] = []) =>
+      new Map(
+        [
+          ...recent(restartMs).filter(
+            ([ip, { report }]) => voters.includes(ip) && isRestarting(ip, report),
+          ),
+          ...recent(),
+        ].map(([ip, { report }]) => [ip, report]),
+      ),
     /** Gives the reader for a connection of another agent. */
     answer: (socket: { readonly write: (line: string) => unknown }) =>
       readLines(questionSchema, ({ askedAt, lacks: wanted }) => {
         const passedOn = recent()
           .filter(([ip]) => wanted.includes(ip))
           .map(([ip, { report, atMs }]) => ({ ip, report, ageMs: monotonicMs() - atMs }));
-        const reports = [{ ip: self, report: own(), ageMs: 0 }, ...passedOn];
+        const report = own();
+        const reports = [...(report ? [{ ip: self, report, ageMs: 0 }] : []), ...passedOn];
         socket.write(lineOf({ askedAt, reports }));
       }),
     close: (): void => setOthers([]),

@@ -1,20 +1,18 @@
 import type { RequestOptions } from 'node:https';
 import {
+  type Actions,
   type ClusterSettings,
   clusterPort,
   type Decision,
-  decideShutOut,
   degradedFaults,
-  type HealthReport,
   type Ip,
   managersFor,
   messageOf,
-  noShutOuts,
   servedPorts,
   shutsOutDegraded,
 } from '@krillmanager/core';
 import {
-  applyShutOut,
+  applyNftRules,
   countRetransmissions,
   monotonicMs,
   mtuOf,
@@ -22,15 +20,16 @@ import {
   shutOutRules,
   unacknowledgedPeers,
 } from '@krillmanager/host';
+import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import type { NodeView } from '@krillmanager/tasks';
 import type { Machine } from '../../machine/machine.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
-import { exchangeReports } from './exchange-reports.ts';
 import { healthMetrics } from './health-metrics.ts';
 import { measureNode } from './measure-node.ts';
+import { shutOutVoter } from './shut-out-voter.ts';
 import { strainGauge, tickMs } from './strain.ts';
 
-export type HealthPorts = Pick<Machine, 'brick' | 'containers'>;
+export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & { readonly actions: Actions };
 
 interface WatchOptions {
   readonly self: Ip;
@@ -65,29 +64,36 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
 
   const others = () => settings.nodes.filter((ip) => ip !== self);
   const node = measureNode(ports, self);
-  const own = (): HealthReport => ({
-    disks: node.disks(),
-    brick: node.brick(),
-    links: exchange.links(),
-    unheard: others().filter((ip) => !hears(ip)),
-    isManager,
-    hasKrill,
-    proposal: decision?.proposal ?? null,
-  });
-  const exchange = exchangeReports({
+  const voter = shutOutVoter({
     self,
     way,
-    own,
     hears,
+    measured: () => ({ disks: node.disks(), brick: node.brick(), isManager, hasKrill }),
+    cluster: () => ({
+      nodes: settings.nodes,
+      drained: settings.drained ?? [],
+      managers: managersFor(settings, settings.nodes.length),
+      bricks: node.bricks(),
+      isOn: shutsOutDegraded(settings),
+      isPaused: !ports.actions.permits('shut-out'),
+    }),
+    pingerOf: (peer, portOf) =>
+      brickPinger(async () => {
+        const port = portOf();
+        if (port === undefined) throw new Error(`the port of the brick on ${peer} is not known`);
+        return connectToBrick(peer, port);
+      }),
+    ownPingMs: node.pingMs,
     findLosses: () => unacknowledgedPeers(clusterPort),
     countRetransmissions: () => countRetransmissions(clusterPort),
     mtu: () => mtu,
     monotonicMs,
   });
+  const { exchange } = voter;
   const firewall = enforceShutOut({
-    apply: (shutOut) => applyShutOut(shutOutRules(shutOut, self, servedPorts(settings))),
+    apply: (shutOut) => applyNftRules(shutOutRules(shutOut, self, servedPorts(settings))),
     monotonicMs,
-    warn,
+    record: ports.actions.record,
   });
 
   /**
@@ -99,9 +105,9 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     const found = unfit.length === 0 ? [] : await ports.containers.singletons().catch(() => []);
     const krill = found.find(({ name, running }) => name === 'krill' && running);
     hasKrill = krill !== undefined;
-    const next = exchange.reports().find(([ip, each]) => each.hasKrill && !unfit.includes(ip));
+    const next = [...exchange.reports()].find(([ip, each]) => each.hasKrill && !unfit.includes(ip));
     if (krill === undefined || next === undefined || !unfit.includes(self)) return;
-    warn(`stopping Krill here, so that it fails over to ${next[0]}`);
+    ports.actions.record('krill-stop', `stopping Krill here, so that it fails over to ${next[0]}`);
     await runCommand(['docker', 'stop', krill.id], { deadlineMs: 60_000 }).catch((error) =>
       warn(`Krill was not stopped: ${messageOf(error)}`),
     );
@@ -111,28 +117,17 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     // If the agent itself is starved, late answers say nothing about disk or brick.
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
     tickedAtMs = monotonicMs();
-    exchange.tick();
     const before = decision;
-    decision = decideShutOut(
-      {
-        nodes: settings.nodes,
-        reports: new Map([[self, own()], ...exchange.reports()]),
-        refusing: exchange.refusing(),
-        drained: settings.drained ?? [],
-        managers: managersFor(settings, settings.nodes.length),
-        bricks: node.bricks(),
-        isOn: shutsOutDegraded(settings),
-      },
-      before?.memory ?? noShutOuts,
-      monotonicMs(),
-    );
+    voter.tick();
+    decision = voter.decision();
+    if (decision === null) return;
     if (decision.causes.length > (before?.causes.length ?? 0)) {
       for (const { what } of degradedFaults(decision)) warn(what);
     }
     // From the proposal on, so that the supervisor knows it before any lock is free.
     const begins = decision.proposal?.kind === 'node' && before?.shutOut?.kind !== 'node';
     if (begins) nodeShutOutAtMs = monotonicMs();
-    firewall.follow(decision.shutOut);
+    firewall.follow(decision);
     handOver.tick();
     const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
     if (isNews) unfitChangedAtMs = monotonicMs();
@@ -152,12 +147,14 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
       mtu = await mtuOf(self);
     },
     answer: exchange.answer,
-    metrics: () => healthMetrics(own(), exchange.measured(), decision?.shutOut ?? null),
+    readmit: voter.readmit,
+    isDrained: voter.isDrained,
+    metrics: () => healthMetrics(voter.ownReport(), exchange.measured(), decision?.shutOut ?? null),
     servingDiskStrain: () => node.disks()[0]?.strain ?? 0,
     unfit: (): readonly Ip[] => decision?.unfit ?? [],
     nodeShutOutAt: () => nodeShutOutAtMs,
     shutOut: () => decision?.shutOut ?? null,
-    faults: () => [...(decision === null ? [] : degradedFaults(decision)), ...firewall.faults()],
+    faults: () => [...voter.faults(), ...firewall.faults()],
     close: async (): Promise<void> => {
       clearInterval(timer);
       exchange.close();

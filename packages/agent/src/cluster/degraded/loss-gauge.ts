@@ -1,33 +1,44 @@
 import type { Ip, Strain } from '@krillmanager/core';
+import type { TcpCounters } from '@krillmanager/host';
 import { strainAfter, strainGauge } from './strain.ts';
 
 /** The kernel repeats a lost packet after 200 ms at the earliest. */
 const lateMs = 150;
 /** Counting needs a process. So it goes on only for this many ticks after a late answer. */
 const watchedTicks = 10;
+/** In one tick. Probes and status need less, also with jumbo frames. */
+const transferBytes = 64_000;
 
 interface Link {
   quickestMs: number;
   ticksLeft: number;
-  repeated: number | undefined;
+  counters: TcpCounters | undefined;
   strain: Strain;
 }
 
 /**
  * Finds links that lose some packets. Each answer still comes within a second, but a ROA waits for
- * hundreds of round trips. A second counts if the kernel has repeated a packet in it.
+ * hundreds of round trips. A second counts if the kernel has repeated a packet in it, unless this node
+ * transfers logs or a backup: TCP finds the speed of a link by losing packets.
  */
-export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, number>>) {
+export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, TcpCounters>>) {
   const links = new Map<Ip, Link>();
   let answering: readonly Ip[] = [];
 
   const counting = strainGauge(async () => {
-    const counts = await countRetransmissions().catch(() => new Map<Ip, number>());
+    const counts = await countRetransmissions().catch(() => new Map<Ip, TcpCounters>());
+    const growthOf = (ip: Ip, counter: keyof TcpCounters): number => {
+      const [before, now] = [links.get(ip)?.counters, counts.get(ip)];
+      return before && now ? now[counter] - before[counter] : 0;
+    };
+    // The sum falls when a connection closes.
+    const isTransferring = [...links.keys()].some(
+      (ip) => Math.abs(growthOf(ip, 'bytes')) > transferBytes,
+    );
     for (const [ip, link] of links) {
-      const [before, now] = [link.repeated, counts.get(ip)];
-      const hasLost = before !== undefined && now !== undefined && now > before;
-      link.strain = strainAfter(link.strain, hasLost && answering.includes(ip));
-      link.repeated = now;
+      const hasLost = growthOf(ip, 'lost') > 0 && answering.includes(ip);
+      if (!(hasLost && isTransferring)) link.strain = strainAfter(link.strain, hasLost);
+      link.counters = counts.get(ip);
     }
   });
 
@@ -36,7 +47,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, nu
       const link = links.get(ip) ?? {
         quickestMs: ms,
         ticksLeft: 0,
-        repeated: undefined,
+        counters: undefined,
         strain: 0,
       };
       links.set(ip, link);
@@ -48,10 +59,11 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, nu
       answering = peers;
       const all = [...links.values()];
       if (all.some(({ ticksLeft, strain }) => ticksLeft > 0 || strain > 0)) counting.tick();
-      else for (const link of all) link.repeated = undefined;
+      else for (const link of all) link.counters = undefined;
       for (const link of all) link.ticksLeft = Math.max(0, link.ticksLeft - 1);
     },
     strain: (ip: Ip): Strain => links.get(ip)?.strain ?? 0,
+    quickestMs: (ip: Ip): number => links.get(ip)?.quickestMs ?? 0,
     forget: (ip: Ip): void => void links.delete(ip),
   };
 }

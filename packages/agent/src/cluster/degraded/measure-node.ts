@@ -1,9 +1,14 @@
 import { stat } from 'node:fs/promises';
 import { type BrickHealth, type DiskHealth, type Ip, paths } from '@krillmanager/core';
-import { orWhenMissing, removeSyncedWrites, timeSyncedWrite } from '@krillmanager/host';
+import {
+  monotonicMs,
+  orWhenMissing,
+  removeSyncedWrites,
+  timeSyncedWrite,
+} from '@krillmanager/host';
 import { recordsOf } from '@krillmanager/storage/brick/brick-layout';
 import { readBrickIds } from '@krillmanager/storage/brick/own-brick';
-import { brickPinger } from '@krillmanager/storage/brick/ping-brick';
+import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storage/brick/ping-brick';
 import type { Machine } from '../../machine/machine.ts';
 import { strainGauge } from './strain.ts';
 
@@ -28,9 +33,14 @@ const lookEveryTicks = 5;
 
 /** Measures this node's disks and its brick. No answer waits for a disk. */
 export function measureNode({ brick }: Pick<Machine, 'brick'>, self: Ip) {
-  const pinger = brickPinger();
   // While the brick is shut out, its own address is rejected here, too.
   const loopback = self.includes(':') ? '::1' : '127.0.0.1';
+  let port: number | undefined;
+  let pingMs: number | null = null;
+  const pinger = brickPinger(async () => {
+    port = await readBrickPort();
+    return connectToBrick(loopback, port);
+  });
   const stateDisk = diskGauge(paths.state, (sent) => timeSyncedWrite(paths.state, sent));
   const brickDisk = diskGauge(paths.brick, (sent) => timeSyncedWrite(recordsOf(paths.brick), sent));
   let ticks = 0;
@@ -43,7 +53,10 @@ export function measureNode({ brick }: Pick<Machine, 'brick'>, self: Ip) {
   };
 
   const process = strainGauge(async (sent) => {
-    if (runs || ticks % lookEveryTicks === 1) runs = await pinger.ping(loopback, sent);
+    if (!runs && pingMs !== null && ticks % lookEveryTicks !== 1) return;
+    const beganMs = monotonicMs();
+    runs = await pinger.ping(sent);
+    pingMs = monotonicMs() - beganMs;
   });
   const files = strainGauge(async () => {
     const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds())).keys()];
@@ -63,7 +76,9 @@ export function measureNode({ brick }: Pick<Machine, 'brick'>, self: Ip) {
     },
     disks: (): readonly DiskHealth[] => disks().map(({ health }) => health()),
     brick: (): BrickHealth | null =>
-      known.report && { ...known.report, runs, strain: process.strain() },
+      known.report && { ...known.report, runs, strain: process.strain(), port },
+    /** How long this node's brick took for its last ping. */
+    pingMs: (): number => pingMs ?? 0,
     bricks: () => known.bricks,
     close: (): Promise<void> => {
       pinger.close();

@@ -1,124 +1,8 @@
-// The agents' real gauges, exchange and decision, on a network in memory.
-import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import {
-  type Decision,
-  decideShutOut,
-  degradedFaults,
-  type HealthReport,
-  type Ip,
-  noShutOuts,
-  parseIp,
-} from '@krillmanager/core';
+import { degradedFaults } from '@krillmanager/core';
 import fc from 'fast-check';
-import { exchangeReports } from './exchange-reports.ts';
-import { nextStrain, tickMs } from './strain.ts';
-
-type LinkState = 'ok' | 'cut' | 'small' | 'lossy';
-
-/** Nodes are numbered from 0. */
-interface Weather {
-  readonly link?: (from: number, to: number) => LinkState;
-  readonly stalled?: readonly number[];
-  readonly down?: readonly number[];
-  /** These agents get no processor. */
-  readonly paused?: readonly number[];
-  /** These agents are too busy to finish a handshake with node 0. */
-  readonly slow?: readonly number[];
-  /** All agents answer late. */
-  readonly busy?: true;
-  readonly earlierRelease?: readonly number[];
-}
-
-async function simulate(count: number) {
-  const nodes = Array.from({ length: count }, (_, at) => parseIp(`10.0.0.${at + 1}`));
-  let weather: Weather = {};
-  let nowMs = 1;
-  const isAway = (at: number) => [...(weather.down ?? []), ...(weather.paused ?? [])].includes(at);
-  const isEarlier = (at: number) => weather.earlierRelease?.includes(at) === true;
-  const way = (from: number, to: number): LinkState =>
-    isAway(to) ? 'cut' : (weather.link?.(from, to) ?? 'ok');
-  const hears = (from: number, to: number) => way(from, to) !== 'cut' && way(to, from) !== 'cut';
-  const isCut = (from: number, to: number) => !hears(from, to) && !weather.paused?.includes(to);
-  const answerers: ReturnType<typeof exchangeReports>['answer'][] = [];
-
-  const agents = nodes.map((self, at) => {
-    const state = { decision: null as Decision | null, unanswered: 0, strain: 0 };
-    const own = (): HealthReport => ({
-      disks: [{ path: '/', strain: state.strain, waitsMs: state.unanswered * tickMs, usualMs: 1 }],
-      brick: at < 3 ? { complete: true, aheadOf: [], runs: true, strain: 0 } : null,
-      links: exchange.links(),
-      unheard: nodes.filter((_, to) => to !== at && !hears(at, to)),
-      isManager: at < 3,
-      hasKrill: false,
-      proposal: state.decision?.proposal ?? null,
-    });
-    const exchange = exchangeReports(
-      {
-        self,
-        own,
-        way: (host) => ({ host }),
-        hears: (ip) => hears(at, nodes.indexOf(ip)),
-        findLosses: async () =>
-          nodes.filter((_, to) => weather.link?.(at, to) === 'small' || isCut(at, to)),
-        countRetransmissions: async () =>
-          new Map(nodes.map((ip, to) => [ip, way(at, to) === 'lossy' ? nowMs : 0])),
-        mtu: () => 0,
-        monotonicMs: () => nowMs,
-      },
-      ({ way: address, question, answers, heard }) => {
-        const to = nodes.indexOf(address().host as Ip);
-        const write = (line: string) => answers(heard)(Buffer.from(line));
-        return {
-          beat: () => {
-            const lateMs = way(at, to) === 'lossy' || weather.busy ? 300 : 0;
-            if (['cut', 'small'].includes(way(at, to)) || !hears(at, to) || isEarlier(to)) return;
-            if (to === 0 && weather.slow?.includes(at)) return;
-            answerers[to]?.({ write })(Buffer.from(question(nowMs - lateMs)));
-          },
-          isRefused: () => isEarlier(to),
-          isUnrouted: () => false,
-          problem: () => '',
-          close: () => undefined,
-        };
-      },
-    );
-    exchange.setOthers(nodes.filter((ip) => ip !== self));
-    answerers.push(exchange.answer);
-    const tick = (): void => {
-      state.unanswered = weather.stalled?.includes(at) ? state.unanswered + 1 : 0;
-      state.strain = nextStrain(state.strain, state.unanswered);
-      exchange.tick();
-      const reports = new Map([[self, own()], ...exchange.reports()]);
-      const cluster = { nodes, drained: [], managers: 3, bricks: nodes.slice(0, 3), isOn: true };
-      const picture = { ...cluster, reports, refusing: exchange.refusing() };
-      state.decision = decideShutOut(picture, state.decision?.memory ?? noShutOuts, nowMs);
-    };
-    return { tick, state };
-  });
-
-  const running = () => agents.filter((_, at) => !isAway(at) && !isEarlier(at));
-  const decisions = () => running().flatMap(({ state }) => state.decision ?? []);
-  const inForce = () => [
-    ...new Set(decisions().flatMap(({ shutOut: it }) => (it ? `${it.kind} ${it.nodes}` : []))),
-  ];
-  /** @returns all that was shut out meanwhile */
-  const pass = async (seconds: number, next: Weather = {}): Promise<readonly string[]> => {
-    weather = next;
-    const seen = new Set<string>();
-    for (let second = 0; second < seconds; second++) {
-      nowMs += tickMs;
-      for (const { tick } of running()) tick();
-      await setImmediate();
-      const now = inForce();
-      if (now.length > 1) throw new Error(`shut out at once: ${now.join('; ')}`);
-      for (const each of now) seen.add(each);
-    }
-    return [...seen];
-  };
-  await pass(2);
-  return { nodes, pass, inForce, decisions };
-}
+import { checkSequences } from './testing/check-sequences.ts';
+import { type LinkState, simulate, type Weather } from './testing/simulate-nodes.ts';
 
 const between =
   (state: LinkState, ...pairs: readonly string[]) =>
@@ -162,7 +46,11 @@ test.each<[string, number, Weather]>([
   ['a busy agent gets no answer from one other', 60, { slow: [1] }],
   ['all agents answer late', 60, { busy: true }],
   ['all links lose packets', 60, { link: () => 'lossy' }],
-  ['an agent is paused', 60, { paused: [1] }],
+  ['an agent is frozen', 60, { frozen: [1] }],
+  ['an agent is stopped', 60, { stopped: [1] }],
+  ['an agent is stopped while all bricks are slow', 60, { stopped: [1], busy: true }],
+  ['a node drops off the network twice', 36, { flapping: [1] }],
+  ['our own transfer fills a link', 60, { link: between('lossy', '01'), transfers: true }],
 ])('nothing is shut out if %s, nor afterwards', async (_, seconds, weather) => {
   const { pass } = await simulate(3);
   expect([...(await pass(seconds, weather)), ...(await pass(30))]).toEqual([]);
@@ -170,11 +58,11 @@ test.each<[string, number, Weather]>([
 
 test.each<[string, Weather]>([
   ['is down', { down: [1] }],
-  ['has an earlier release', { earlierRelease: [1] }],
+  ['has an earlier release', { stopped: [1] }],
 ])('a node with a stalled disk stays while another one %s', async (_, weather) => {
   const { pass } = await simulate(3);
   expect(await pass(60, { ...weather, stalled: [0] })).toEqual([]);
-  expect(await pass(10, { stalled: [0] })).toEqual(['node 10.0.0.1']);
+  expect(await pass(12, { stalled: [0] })).toEqual(['node 10.0.0.1']);
 });
 
 test('a shut-out ends within seconds if another node dies', async () => {
@@ -184,12 +72,84 @@ test('a shut-out ends within seconds if another node dies', async () => {
   expect(inForce()).toEqual([]);
 });
 
-test('a node stays shut out if its stalled disk stops its agent, too', async () => {
+test.each<[Weather, number, string]>([
+  [{ starved: [1] }, 15, 'node-unresponsive'],
+  [{ flapping: [1] }, 50, 'node-flaps'],
+])('the healthy nodes shut out %j within %d s, and keep it out', async (weather, seconds, code) => {
+  const { pass, isRejected, decisions } = await simulate(3);
+  await pass(seconds, weather);
+  for (let second = 0; second < 200; second++) {
+    expect(isRejected(1)).toBe(true);
+    await pass(1, weather);
+  }
+  expect(decisions().flatMap(degradedFaults)[0]?.code).toBe(code);
+  await pass(70);
+  expect(decisions().flatMap(degradedFaults)).toEqual([]);
+});
+
+test.each<Weather>([{ stopped: [0, 1] }, { stopped: [0], down: [1] }])(
+  'a stalled node without its agent is out after %j, and its disk is named',
+  async (weather) => {
+    const { pass, isRejected, decisions } = await simulate(3);
+    await pass(15, { stalled: [0] });
+    await pass(60, { stopped: [0] });
+    await pass(60, weather);
+    await pass(60, { stopped: [0] });
+    expect(isRejected(0)).toBe(true);
+    expect(decisions().flatMap(degradedFaults)).toMatchObject([
+      { code: 'disk-stalls' },
+      { code: 'disk-stalls' },
+    ]);
+  },
+);
+
+test('a shut-out ends if a remaining brick fails while its agent restarts', async () => {
   const { pass, inForce } = await simulate(3);
   await pass(15, { stalled: [0] });
-  await pass(100, { paused: [0] });
-  expect(inForce()).toEqual(['node 10.0.0.1']);
+  await pass(10, { stalled: [0], stopped: [1], brickDown: [1] });
+  expect(inForce()).toEqual([]);
 });
+
+test('an outage is no proof of health', async () => {
+  const { pass, isRejected } = await simulate(3);
+  await pass(15, { stalled: [0] });
+  await pass(10, { down: [0] });
+  await pass(60, { stopped: [0] });
+  expect(isRejected(0)).toBe(true);
+});
+
+test('a pause prevents a new shut-out, but not one that had to end for a moment', async () => {
+  const { pass, isRejected } = await simulate(3);
+  const paused = { stalled: [0], isPaused: true };
+  const states = [];
+  for (const weather of [paused, { stalled: [0] }, { ...paused, brickDown: [1] }, paused]) {
+    await pass(15, weather);
+    states.push(isRejected(0));
+  }
+  expect(states).toEqual([false, true, false, true]);
+});
+
+test('of five nodes, a starved one is named although another one is down', async () => {
+  const { pass, decisions } = await simulate(5);
+  await pass(20, { starved: [0], down: [4] });
+  expect(decisions().flatMap(degradedFaults)[0]?.code).toBe('node-unresponsive');
+});
+
+test('undrain readmits a repaired node at once, but not one that still stalls', async () => {
+  const { pass, undrain, isRejected } = await simulate(3);
+  await pass(15, { stalled: [0] });
+  undrain(0);
+  await pass(1, { stalled: [0] });
+  await pass(8);
+  expect(isRejected(0)).toBe(true);
+  undrain(0);
+  await pass(1);
+  expect(isRejected(0)).toBe(false);
+});
+
+test('sequences of faults keep progress and freshness, and harm no healthy node', async () => {
+  await checkSequences({ seed: 70, numRuns: 25 });
+}, 180_000);
 
 const linkState = fc.oneof(
   { arbitrary: fc.constant<LinkState>('ok'), weight: 8 },

@@ -66,6 +66,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'node.drain', node: h2 },
     'drain 10.55.0.2: its /ready fails, and it ends each connection after one answer',
   ],
+  'node.readmit': [{ kind: 'node.readmit', node: h2 }, 'end the shut-out of 10.55.0.2'],
   'node.undrain': [
     { kind: 'node.undrain', node: h2 },
     'let load balancers send clients to 10.55.0.2 again',

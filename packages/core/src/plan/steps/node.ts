@@ -1,8 +1,10 @@
 import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
+import { answersOf } from '../../model/answers-of.ts';
 import { count } from '../../model/count.ts';
 import { hostName, type Ip, type IpFamily } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
+import { shutOutIn } from '../../model/node-status.ts';
 import { agentUnit, patienceMs } from '../../policy.ts';
 import type { Ports } from '../../ports/ports.ts';
 import type { Handlers } from '../step.ts';
@@ -15,6 +17,7 @@ export type NodeStep = Readonly<
   /** The node's agent does this when it has read the settings. */
   | { kind: 'node.drain'; node: Ip }
   | { kind: 'node.undrain'; node: Ip }
+  | { kind: 'node.readmit'; node: Ip }
 >;
 
 export const nodeHandlers: Handlers<NodeStep> = {
@@ -68,6 +71,21 @@ export const nodeHandlers: Handlers<NodeStep> = {
   'node.undrain': {
     describe: ({ node }) => `let load balancers send clients to ${node} again`,
     apply: ({ node }, { ports }) => awaitDrained(ports, node, false),
+  },
+  'node.readmit': {
+    describe: ({ node }) => `end the shut-out of ${node}`,
+    apply: ({ node }, { ports: { agents, clock }, desired: { nodes } }) => {
+      const isReadmitted = async (): Promise<boolean> => {
+        await Promise.all(nodes.map((ip) => agents.readmit(ip, node)));
+        return !shutOutIn(await answersOf(nodes, agents.status))?.nodes.includes(node);
+      };
+      return until(isReadmitted, {
+        clock,
+        withinMs: patienceMs.agentAnswer,
+        what: `the cluster to readmit ${node}`,
+        hint: 'it is still degraded: "krillmanager status" says why',
+      });
+    },
   },
 };
 

@@ -1,0 +1,97 @@
+/**
+ * Judges another node from outside, for the faults that it cannot report itself.
+ *
+ * Invariant: a node that is down, or whose agent alone is stopped, is at most `late`.
+ */
+import { calmStrain, failingStrain, type Suspicion } from '@krillmanager/core';
+import { strainAfter, strainGauge } from './strain.ts';
+
+/** A ROA needs hundreds of the brick's answers. */
+const slowPingMs = 300;
+const slowerTimes = 10;
+const downAfterTicks = 3;
+/** A reboot is one outage, and a second reboot is no fault either. */
+const flapping = { outages: 3, withinMs: 120_000, endsAfterMs: 45_000 };
+
+export interface BrickPinger {
+  /** @returns false if the brick refuses, or its port is not known */
+  readonly ping: (sent: () => void) => Promise<boolean>;
+  readonly close: () => void;
+}
+
+/** What is known of the peer at one tick. */
+interface Sighting {
+  /** The ticks since its agent last answered. */
+  readonly unanswered: number;
+  /** How long that answer took. */
+  readonly answerMs: number;
+  /** Its kernel does not acknowledge packets. It does that however busy the server is. */
+  readonly isLossy: boolean;
+  /** A heartbeat or a refusal shows that the server is up. */
+  readonly isReached: boolean;
+  /** This node hears a third one, so its own network works. */
+  readonly hasWitness: boolean;
+  /** The network's part of each answer. */
+  readonly roundTripMs: number;
+  /** Of this node's own brick, which is slow too if all servers are busy. */
+  readonly ownPingMs: number;
+}
+
+export type PeerGauge = ReturnType<typeof peerGauge>;
+
+export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
+  let agentStrain = 0;
+  let brickStrain = 0;
+  let lastPing: { readonly isAnswered: boolean; readonly ms: number } | null = null;
+  let isDown = false;
+  let outagesAtMs: readonly number[] = [];
+
+  const pings = strainGauge(async (sent) => {
+    let sentAtMs = monotonicMs();
+    const isAnswered = await pinger.ping(() => {
+      sentAtMs = monotonicMs();
+      sent();
+    });
+    lastPing = { isAnswered, ms: isAnswered ? monotonicMs() - sentAtMs : 0 };
+  });
+
+  const countOutage = ({ unanswered, isLossy, isReached, hasWitness }: Sighting): void => {
+    const wasDown = isDown;
+    isDown = !isReached && (isDown || (isLossy && unanswered >= downAfterTicks));
+    if (wasDown || !isDown || !hasWitness) return;
+    const nowMs = monotonicMs();
+    outagesAtMs = [...outagesAtMs.filter((atMs) => nowMs - atMs < flapping.withinMs), nowMs];
+  };
+  const isFlapping = (): boolean =>
+    outagesAtMs.length >= flapping.outages &&
+    monotonicMs() - Math.max(...outagesAtMs) < flapping.endsAfterMs;
+
+  return {
+    tick: (sighting: Sighting): void => {
+      countOutage(sighting);
+      const hasNetwork = !isDown && !sighting.isLossy;
+      const limitMs = sighting.roundTripMs + Math.max(slowPingMs, slowerTimes * sighting.ownPingMs);
+      const isLate = sighting.unanswered > 0 || sighting.answerMs > limitMs;
+      agentStrain = strainAfter(agentStrain, hasNetwork && isLate);
+      // An agent that answers measures its brick itself.
+      const isPinging = hasNetwork && agentStrain > 0;
+      if (isPinging) pings.tick();
+      else lastPing = null;
+      // TCP would repeat a lost ping long after the network is back.
+      if (!hasNetwork) pinger.close();
+      const pingMs = isPinging ? Math.max(pings.waitsMs(), lastPing?.ms ?? 0) : 0;
+      brickStrain = strainAfter(brickStrain, pingMs > limitMs);
+    },
+    suspicion: (): Suspicion['is'] | null => {
+      if (isFlapping()) return 'flapping';
+      if (agentStrain <= calmStrain) return null;
+      return brickStrain >= failingStrain ? 'unresponsive' : 'late';
+    },
+    isDown: (): boolean => isDown,
+    isBrickRefusing: (): boolean => lastPing?.isAnswered === false,
+    forgive: (): void => {
+      [agentStrain, brickStrain, outagesAtMs] = [0, 0, []];
+    },
+    close: pinger.close,
+  };
+}
