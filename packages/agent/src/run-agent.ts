@@ -5,8 +5,6 @@ import {
   agentReports,
   damagedRecord,
   fault,
-  krillUid,
-  openDirectory,
   ownAddress,
   paths,
 } from '@krillmanager/core';
@@ -14,7 +12,6 @@ import type { InstalledRelease } from '@krillmanager/host';
 import {
   keepMemorySmall,
   localStore,
-  migrateConnections,
   monotonicMs,
   notifySystemd,
   readServedVersion,
@@ -44,6 +41,7 @@ import { clusterLink } from './cluster/cluster-link.ts';
 import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
+import { prepareHost } from './machine/prepare-host.ts';
 import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
 import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
@@ -284,18 +282,6 @@ const agentPorts = (
   images: Object.values(release.images),
   imageArchive: release.imageArchive,
 });
-
-async function prepareHost(machine: Machine, log: Logger): Promise<void> {
-  const { local } = machine;
-  await local.directory(paths.supervisor, { mode: 0o755, uid: krillUid, gid: krillUid });
-  await local.directory(paths.heartbeats, openDirectory);
-  // The agent also has to run on a disk that has become read-only.
-  await local
-    .directory(paths.messages, { mode: 0o700, uid: krillUid, gid: krillUid })
-    .catch((error: unknown) => log.warn(String(error)));
-  const migrates = await migrateConnections().catch((error: unknown) => String(error));
-  if (migrates !== true) log.warn({ migrates }, 'a replaced NGINX or rsyncd may reset connections');
-}
 
 /** Ends a silent client after Krill was killed for it. That does not help a cut-off node. */
 async function endSilentVolume(

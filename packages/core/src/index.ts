@@ -41,7 +41,7 @@ export * from './model/decode-text.ts';
 export * from './model/distance.ts';
 export * from './model/fault.ts';
 export type { FaultCode } from './model/fault-codes.ts';
-export type { ClusterFault } from './model/fold-faults.ts';
+export { type ClusterFault, foldFaults } from './model/fold-faults.ts';
 export * from './model/held-together.ts';
 export * from './model/held-update.ts';
 export * from './model/ip.ts';

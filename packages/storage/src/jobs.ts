@@ -5,7 +5,11 @@ import type { ComparisonContext } from './compare/repair-bricks.ts';
 import type { BrickSeed } from './seed/brick-seed.ts';
 
 /** `daily`: of the old commands of Krill's history, it reads only this day's share. */
-export const compareBricksJob: Job<{ readonly daily: boolean }, Compared, ComparisonContext> = {
+export const compareBricksJob: Job<
+  { readonly daily: boolean; readonly mayRepair?: boolean },
+  Compared,
+  ComparisonContext
+> = {
   name: 'compare-bricks',
   deadlineMs: hourMs,
   isBackground: true,

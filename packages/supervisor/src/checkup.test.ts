@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
@@ -14,6 +14,7 @@ const since = '2026-12-01T12:00:01.123456789Z';
 let answers: Map<string, string>;
 let asked: string[];
 let look: ReturnType<typeof checkup>;
+let options: Parameters<typeof checkup>[0];
 let data: string;
 
 beforeEach(() => {
@@ -29,7 +30,7 @@ beforeEach(() => {
     const text = answers.get(path);
     return text === undefined ? null : Buffer.from(text);
   };
-  const options = {
+  options = {
     api: apiWith(answer),
     say: () => undefined,
     publishes: true,
@@ -75,6 +76,16 @@ describe('a serial that Krill has not written is published again, repeatedly if 
     rmSync(join(data, 'repo/rrdp/notification.xml'));
     await looks(2);
     expect(asked).toEqual(['/api/v1/pubd/session_reset']);
+  });
+
+  test('also if the Krill before this one has just been asked for that session', async () => {
+    mkdirSync(dirname(options.places.actions), { recursive: true });
+    krill({ recorded: 11, at: '2020-01-01T00:00:00Z' });
+    rmSync(join(data, 'repo/rrdp/notification.xml'));
+    await looks(2);
+    look = checkup(options, Date.now() + 1);
+    await looks(2);
+    expect(asked).toHaveLength(2);
   });
 
   test('but not while the serial changes', async () => {

@@ -46,7 +46,7 @@ export function checkup({ api, say, publishes, places, delayMs }: Asked, started
     const found = [...(issues?.keys() ?? []), ...unpublished.keys(), standstill];
     streaks = new Map(found.map((key) => [key, streakOf(key) + 1]));
     if (late !== null && isLeft(late, streakOf(standstill), startedMs))
-      await ifAnswered(publishAgain({ api, say, places }, late));
+      await ifAnswered(publishAgain({ api, say, places }, late, startedMs));
     if (issues === null) return null;
     if ([...issues.keys()].some((key) => streakOf(key) === lastingLooks / 2)) {
       // Krill repeats some failed exchanges only after hours.
@@ -66,6 +66,7 @@ export function checkup({ api, say, publishes, places, delayMs }: Asked, started
 function publishAgain(
   krill: Pick<Asked, 'api' | 'say' | 'places'>,
   { recorded, written }: Publication,
+  startedMs: number,
 ): Promise<unknown> {
   actionsOf(krill).record(
     'republish',
@@ -73,7 +74,7 @@ function publishAgain(
   );
   if (written.session !== nothingWritten.session) return krill.api.forcePublish();
   const because = 'Krill has no RRDP files, as after a restore';
-  return leaveSession(krill, { session: recorded.session, because, isOrdered: true });
+  return leaveSession(krill, { session: recorded.session, because, isOrdered: true, startedMs });
 }
 
 /**

@@ -13,6 +13,8 @@ interface SessionEnd {
   readonly because: string;
   /** An operator waits for it, so the budget does not delay it. */
   readonly isOrdered?: boolean;
+  /** When this Krill started. Earlier calls are not in its queue. */
+  readonly startedMs?: number;
 }
 
 /** Krill may still have the last call in its queue. */
@@ -21,12 +23,13 @@ const retryMs = minuteMs;
 /** @throws Error if Krill does not answer. It may begin the session all the same */
 export async function leaveSession(
   krill: Actor & Pick<Supervision, 'api'>,
-  { session, because, isOrdered = false }: SessionEnd,
+  { session, because, isOrdered = false, startedMs = 0 }: SessionEnd,
 ): Promise<'left' | 'pending' | 'over-budget'> {
   if ((await krill.api.repositoryStats()).session !== session) return 'left';
   const headline = `beginning a new RRDP session after ${session},`;
   const isAsked = lastActions(krill).some(
-    ({ text, atMs }) => text.startsWith(headline) && isFresh(Date.now() - atMs, retryMs),
+    ({ text, atMs }) =>
+      text.startsWith(headline) && atMs >= startedMs && isFresh(Date.now() - atMs, retryMs),
   );
   if (isAsked) return 'pending';
   const actions = actionsOf(krill);

@@ -99,6 +99,9 @@ test(
     await actions.removeExpired();
     expect((await textsOf(actions))[0]).toBe('90');
     expect(await textsOf(actions, node.nowMs - 3 * dayMs)).toEqual(['3', '2', '1']);
+    const problemSince = async (sinceMs: number) =>
+      (await actions.read({ sinceMs, afterId: 0 })).problem;
+    expect(await problemSince(0)).toBeUndefined();
     for (let count = 1; count <= 6000; count++) {
       actions.record('hold', `${count} ${'€'.repeat(600)}`);
       if (count % 100 === 0) await actions.save();
@@ -108,6 +111,8 @@ test(
     ).toBeLessThan(8 * mebibyte);
     const counts = (await textsOf(actions)).map((text) => Number.parseInt(text, 10));
     expect([counts[0], counts.at(-1)]).toEqual([6001 - counts.length, 6000]);
+    expect(await problemSince(0)).toContain('begins at 2027-03-31T12:00');
+    expect(await problemSince(node.nowMs + minuteMs)).toBeUndefined();
   },
   5 * minuteMs,
 );
@@ -186,6 +191,11 @@ test(
           node.nowMs += minutes * minuteMs;
           const isPaused = node.nowMs < (pause.untilMs ?? 0);
           const isSpent = node.nowMs - (deletedAtMs.at(-3) ?? 0) < hourMs;
+          const faults = agent.actions.faults();
+          expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(
+            !isPaused && !isSpent,
+          );
+          expect(agent.actions.faults()).toEqual(faults);
           await agent.look(view);
           await agent.actions.save();
           expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);

@@ -128,12 +128,12 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
   if (state.pause !== null) await sharePause();
 
   const actions: Actions = {
-    permits: (name) => {
+    permits: (name, { isDue = true } = {}) => {
       const awaitsPeers = isFresh(clock.now() - awaitsPeersSinceMs, peersTimeoutMs);
       if (awaitsPeers && automaticActions[name].isPausable) return false;
       if (isPaused(name, state.pause, clock.now())) return false;
       if (!isOverBudget(name, state.taken, clock.now())) return true;
-      waiting.add(name);
+      if (isDue) waiting.add(name);
       return false;
     },
     record: (code, text) => {

@@ -12,7 +12,7 @@ const names: Partial<Record<Action['do'], ActionName>> = {
 };
 
 /** The loop's actions that a pause stops. Its table leaves them out, so that the others go on. */
-export const pausable = ['service-restart', 'catch-up', 'follow-peers'] as const;
+export const pausable = ['service-restart', 'catch-up'] as const;
 
 /** The event of an action of the loop; null for routine work, and for what a command has asked for. */
 export function eventOf(action: Action, view: View): readonly [ActionName, string] | null {

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
 import { newAttempts } from './attempts.ts';
+import { pausable } from './automatic.ts';
 import { nextAction } from './next-action.ts';
 import { failed, type Row, settled } from './testing/settled-node.ts';
 
@@ -20,6 +21,7 @@ const follow = { do: 'serve', container: follower } as const;
 const rows: readonly Row[] = [
   ['the volume stalls, as in a failover', lost(6000), { do: 'mount' }],
   ['the volume stays away', lost(8000), follow],
+  ['it stays away in a pause', { ...lost(8000), paused: pausable }, follow],
   ['serving.stayCurrent is off', { ...lost(8000), memory: settled.memory }, { do: 'mount' }],
   ['the follower runs', { ...lost(99_000), ...following }, { do: 'mount' }],
   ['the old krillsync hangs', lost(8000, failed('starting krillsync')), { do: 'mount' }],

@@ -26,7 +26,6 @@ export function followerOf({ memory, containers }: Pick<View, 'memory' | 'contai
 export function wantedContainers(view: View): readonly ContainerSpec[] {
   const { containers = [], follower } = view.memory.serving?.spec ?? {};
   if (follower === undefined || !view.lacksRepository) return containers;
-  if (view.paused?.includes('follow-peers') && !followerOf(view)) return containers;
   // A restarted agent does not know for how long, but finds the container.
   const isDue = (view.tried.repositoryLostMs ?? 0) >= followAfterMs || followerOf(view);
   return containers.map((each) => (isDue && each.name === follower.name ? follower : each));

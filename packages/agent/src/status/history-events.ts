@@ -11,6 +11,9 @@ export function eventsBetween(
   nowMs: number,
 ): readonly NewEvent[] {
   const known = [...(before?.events ?? [])];
+  const openCodes = new Set(
+    now?.events.filter(({ toMs }) => toMs === null).map(({ code }) => code),
+  );
   return (now?.events ?? []).flatMap((event): readonly NewEvent[] => {
     // Problems that differ only in a number have one key, so each is matched once.
     const at = known.findIndex(
@@ -19,6 +22,8 @@ export function eventsBetween(
     const [former] = at < 0 ? [] : known.splice(at, 1);
     if (former === undefined) return [{ ...beginOf(event), atMs: Math.round(event.fromMs) }];
     if (former.toMs === event.toMs) return [];
+    // Its wording may have changed.
+    if (event.toMs !== null && openCodes.has(event.code ?? '')) return [];
     const change = event.toMs === null ? beginOf(event) : endOf(event);
     return change === null ? [] : [{ ...change, atMs: nowMs }];
   });

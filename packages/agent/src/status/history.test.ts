@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
-import { minuteMs } from '@krillmanager/core';
+import { fault, minuteMs } from '@krillmanager/core';
 import type { SeenByHeartbeats } from '@krillmanager/tasks';
 import {
   first,
@@ -10,6 +10,7 @@ import {
   third,
 } from '../api/status-page/testing/example-cluster.ts';
 import { daySlots, type History, record, slotMs } from './history.ts';
+import { eventsBetween } from './history-events.ts';
 
 const seen = (seenMs: number) => ({
   seenMs,
@@ -121,4 +122,42 @@ test('another cluster begins a new history, and a server in none has none', () =
   expect([history.cluster, history.events]).toEqual(['c2', []]);
   const free = { status: statusOf(first, { cluster: null }), heartbeats: together };
   expect(record(history, { ...free, nowMs })).toBeNull();
+});
+
+/** The new events at each of these states of a node that was healthy. */
+function timelineOf(...states: readonly Partial<NodeStatus>[]) {
+  const historyAt = (count: number) =>
+    after({}, ...states.slice(0, count).map((status) => ({ status })));
+  return states.map((_, at) =>
+    eventsBetween(historyAt(at), historyAt(at + 1), nowMs)
+      .map(({ kind, code }) => `${kind} ${code}`)
+      .join(),
+  );
+}
+
+const stall = { ...fault('disk-stalls', 'it stalls', ''), about: [third] };
+const unreadable = fault('volume-unreadable', 'it is unreadable', '');
+
+test('a fault whose wording changes is not cleared', () => {
+  expect(
+    timelineOf({ faults: [stall] }, { faults: [{ ...stall, what: 'it is slow' }] }, {}),
+  ).toEqual(['fault disk-stalls', 'fault disk-stalls', 'cleared disk-stalls']);
+});
+
+test('a consequence is an event only without its cause, which does not clear it', () => {
+  const both = { faults: [stall, unreadable] };
+  expect(timelineOf(both, { faults: [unreadable] }, both)).toEqual([
+    'fault disk-stalls',
+    'cleared disk-stalls,fault volume-unreadable',
+    'fault disk-stalls',
+  ]);
+});
+
+test('a heal does not end while its state is unknown, or its node is degraded', () => {
+  const behind = {
+    storage: 'healing',
+    brick: { complete: true, aheadOf: [third] },
+  } as unknown as NodeStatus;
+  const lines = timelineOf(behind, { storage: 'down' }, { faults: [stall] }, behind, {});
+  expect(lines.map((line) => line.includes('heal'))).toEqual([true, false, false, false, true]);
 });

@@ -1,6 +1,7 @@
 import {
   faultsOf,
   field,
+  foldFaults,
   hasPart,
   type Ip,
   type NodeStatus,
@@ -130,9 +131,17 @@ function statesOf(
   const expected = krillRefusal?.waits === true ? refusalFault(krillRefusal).what : null;
   const krill = hasPart(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
+  const open = known.filter(({ toMs }) => toMs === null);
+  const faults = faultsOf(status).filter(({ what }) => what !== expected);
+  // A consequence that was seen before its cause has not ended.
+  const shown = [...foldFaults(faults.map((each) => ({ ...each, node: ip }))), ...open];
+  const stillBehind = open.filter(
+    ({ kind, node }) => kind === 'healing' && mayBeBehind(node, status),
+  );
+  const behind = new Set([...bricksBehind(ip, status), ...stillBehind.map(({ node }) => node)]);
   return [
-    ...faultsOf(status)
-      .filter(({ what }) => what !== expected)
+    ...faults
+      .filter(({ code }) => shown.some((each) => each.code === code))
       .map(
         ({ code, what }): State => ({
           ...state('problem', what),
@@ -141,7 +150,7 @@ function statesOf(
         }),
       ),
     ...(status.stopped === true ? [state('stopped')] : []),
-    ...bricksBehind(ip, status).map((node) => ({ ...state('healing'), node })),
+    ...[...behind].map((node) => ({ ...state('healing'), node })),
     ...(krill ? [startOfKrill(krill.startedAt)] : []),
     ...awayFrom(heartbeats, known).map(([node, awayMs]) => ({
       ...state('away', '', nowMs - awayMs),
@@ -155,6 +164,12 @@ function bricksBehind(self: Ip, { storage, brick }: NodeStatus): readonly Ip[] {
   if (storage !== 'healing') return [];
   return brick?.complete ? (brick.aheadOf ?? []) : [self];
 }
+
+/** While a node is degraded, the reports about its brick come and go. */
+const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
+  status.storage === 'down' ||
+  status.brick?.aheadOf === null ||
+  faultsOf(status).some(({ about }) => about?.includes(node));
 
 /** A node that is cut off from most others does not blame them. */
 function awayFrom({ majority, nodes }: SeenByHeartbeats, known: History['events']) {

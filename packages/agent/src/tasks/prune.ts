@@ -1,4 +1,4 @@
-import { allRoles, dayMs, hourMs, paths } from '@krillmanager/core';
+import { allRoles, dayMs, hourMs, paths, prunesCopies } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { keepEventsMs } from '@krillmanager/logs/events/event-log';
 import { damagedOf } from '@krillmanager/storage/brick/brick-layout';
@@ -6,10 +6,8 @@ import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Directories, with the time in the names of their files. */
-const kinds = [
-  [paths.logs, /^init-(\d{8}-\d{6})\.jsonl$/],
-  [damagedOf(paths.brick), /\.(\d{8}-\d{6})$/],
-] as const;
+const logs = [paths.logs, /^init-(\d{8}-\d{6})\.jsonl$/] as const;
+const copies = [damagedOf(paths.brick), /\.(\d{8}-\d{6})$/] as const;
 
 /** Removes old events, and with them the logs of plans and the corrupt files that they name. */
 export const pruneRecords = ({
@@ -28,6 +26,7 @@ export const pruneRecords = ({
     if (!link.sharesTime(view)) return;
     await actions.removeExpired();
     const limit = timeInName(new Date(clock.now() - keepEventsMs));
+    const kinds = prunesCopies(view.memory.settings ?? {}) ? [logs, copies] : [logs];
     for (const [directory, pattern] of kinds) {
       for (const name of await local.list(directory))
         if ((pattern.exec(name)?.[1] ?? limit) < limit) await local.remove(`${directory}/${name}`);

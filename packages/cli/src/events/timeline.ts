@@ -30,12 +30,14 @@ export function timeline(machine: CommandMachine, nodes: readonly (Ip | null)[],
 
   const readNode = async (node: Ip | null) => {
     const events: ClusterEvent[] = [];
+    let problem: string | undefined;
     for (;;) {
       const page = await readPage(node);
       events.push(...page.events.map((event) => ({ ...event, node })));
+      problem = page.problem ?? problem;
       const last = page.events.at(-1);
       if (last !== undefined) lastIds.set(node, last.id);
-      if (!page.hasMore || last === undefined) return { node, events, problem: page.problem };
+      if (!page.hasMore || last === undefined) return { node, events, problem };
     }
   };
 

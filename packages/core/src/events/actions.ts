@@ -7,10 +7,10 @@ import { isPauseOn, type Pause } from './pause.ts';
 /** For code that acts by itself. No call waits for a disk, or throws. */
 export interface Actions {
   /**
-   * False during a pause that stops this action, and past its budget. The latter raises a fault, so
-   * ask only if the action is due.
+   * False during a pause that stops this action, and past its budget. The latter raises a fault,
+   * unless `isDue` is false.
    */
-  readonly permits: (name: ActionName) => boolean;
+  readonly permits: (name: ActionName, options?: { readonly isDue?: boolean }) => boolean;
   /** Writes the log line and the event, and spends the budget. @param text what is done, and why */
   readonly record: (name: ActionName, text: string) => void;
 }

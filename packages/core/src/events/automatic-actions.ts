@@ -168,7 +168,6 @@ const table = {
     does: 'Copies the repository from the other nodes',
     trigger: 'the node cannot read the volume',
     limit: 'after 8 s',
-    isPausable: true,
   },
   'step-aside': {
     does: 'Refuses new clients',

@@ -17,6 +17,10 @@ export const comparesWithBgp = (settings: OfKrill): boolean =>
 export const isBgpOffByOldDefault = (settings: OfKrill): boolean =>
   comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);
 
+/** Whether the copies of replaced files and of former publishers' objects expire. */
+export const prunesCopies = ({ defaultsVersion = 1 }: Pick<OfKrill, 'defaultsVersion'>): boolean =>
+  defaultsVersion >= 5;
+
 export const removesRefusedObjects = ({ krill, defaultsVersion = 1 }: OfKrill): boolean =>
   krill.removeRefusedObjects ?? defaultsVersion >= 4;
 

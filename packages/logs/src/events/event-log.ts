@@ -60,15 +60,19 @@ export function eventLog(local: HostFiles, clock: Pick<Clock, 'now'>) {
     );
     const savedIds = usesDisk ? await listSaved() : [];
     const firstIds = [...new Set([...savedIds, ...inMemory.keys()])].toSorted((a, b) => a - b);
+    const beginMs = savedIds.length >= maxSegments ? (savedIds[0] ?? 0) : 0;
+    const gap = beginMs > Math.max(sinceMs, afterId) && {
+      problem: `its event log is full, and begins at ${new Date(beginMs).toISOString()}`,
+    };
     const events: NodeEvent[] = [];
     for (const firstId of firstIds.filter(
       (_, at) => (firstIds[at + 1] ?? Infinity) > Math.max(sinceMs, afterId),
     )) {
-      if (events.length >= pageSize) return { events, hasMore: true };
+      if (events.length >= pageSize) return { events, hasMore: true, ...gap };
       const text = inMemory.get(firstId)?.text ?? (await local.read(pathOf(firstId)));
       events.push(...eventsIn(text).filter(({ id, atMs }) => id > afterId && atMs >= sinceMs));
     }
-    return { events, hasMore: false };
+    return { events, hasMore: false, ...gap };
   };
 
   /** @param problem why the disk is not read */

@@ -25,7 +25,10 @@ async function lookForGfid(path: string): Promise<'found' | 'missing' | 'unknown
  * heal of its directory. A lookup would give it a GFID, and Krill would find an entry that it never made.
  * @returns their paths below the brick
  */
-export async function removeWithoutGfid(brick: string): Promise<readonly string[]> {
+export async function removeWithoutGfid(
+  brick: string,
+  isPermitted = (): boolean => true,
+): Promise<readonly string[]> {
   if ((await lookForGfid(brick)) !== 'found')
     throw new Error(`this process cannot see the GFIDs of ${brick}`);
   const search = [
@@ -45,6 +48,7 @@ export async function removeWithoutGfid(brick: string): Promise<readonly string[
     const found = await orWhenMissing(null, lstat(path));
     // A heal may have completed it meanwhile.
     if (found === null || Date.now() - found.ctimeMs < 15_000) continue;
+    if (!isPermitted()) break;
     await (found.isDirectory() ? rmdir(path) : unlink(path));
     removed.push(relative(brick, path));
   }

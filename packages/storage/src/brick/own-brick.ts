@@ -70,7 +70,8 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
       // In another process, because the volume may hang. 1: a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
-    removeWithoutGfid: (): Promise<readonly string[]> => removeWithoutGfid(brick),
+    removeWithoutGfid: (isPermitted: () => boolean): Promise<readonly string[]> =>
+      removeWithoutGfid(brick, isPermitted),
     findSplitBrains: async (): Promise<readonly string[]> =>
       refusedFiles(await listDirtyDirectories(brick)),
     markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),

@@ -15,7 +15,7 @@ type State = (typeof lagging)[number] | 'healthy' | 'corrupt';
 /** Three bricks with one file. The third has the next of these states after each question about it. */
 async function compare(
   states: readonly State[],
-  { isAutomatic = true, comesBack = true, isStuck = false, isPaused = false } = {},
+  { isAutomatic = true, comesBack = true, isStuck = false, isPaused = false, dryRun = false } = {},
 ) {
   const local = new FakeHostFiles();
   await localStore(local).remember({ id: 'c', epoch: 1 }, settings);
@@ -67,7 +67,7 @@ async function compare(
         if (comesBack) brick.own = brick.right;
       },
     },
-    { isAutomatic },
+    { isAutomatic, dryRun },
   ).catch(messageOf);
   return {
     result,
@@ -115,3 +115,8 @@ test('whenever a sound brick falls behind and is healed, it is not repaired', as
   );
   await fc.assert(holds, { seed: 1, numRuns: 2000 });
 }, 300_000);
+
+test('a dry run lists the files of a brick that is behind', async () => {
+  const { result } = await compare(['behind'], { isAutomatic: false, dryRun: true });
+  expect(result).toMatchObject({ repaired: [], differing: [{ path, odd: third }] });
+});

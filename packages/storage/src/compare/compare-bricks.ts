@@ -17,11 +17,11 @@ export interface Compared {
 /**
  * Reads every brick from its own disk, because GlusterFS does not notice wrong bytes. If one brick
  * differs from all others in a file, they replace that file. A split-brain is resolved, too.
- * @throws UserError if a brick differs that may only be behind
+ * @throws UserError if a brick differs that may only be behind, except in a dry run
  */
 export async function compareBricks(
   context: ComparisonContext,
-  { dryRun = false, daily = false, isAutomatic = false } = {},
+  { dryRun = false, daily = false, isAutomatic = false, mayRepair = true } = {},
 ): Promise<Compared> {
   const { machine, say } = context;
   const { settings } = await recallMembership(machine.local);
@@ -29,13 +29,17 @@ export async function compareBricks(
   // A file that differed has to be read again, or its fault would end without a repair.
   const isPartial = daily && !last?.awaitsHeal && !last?.differing?.length;
   const share = last?.nextShare ?? 0;
-  const { files, found, repairs, postponed, mayBeBehind } = await examineBricks(
+  const { files, all, found, repairs, postponed, mayBeBehind } = await examineBricks(
     machine,
     settings,
     say,
     { share: isPartial ? share : undefined, isAutomatic },
   );
-  const chosen = dryRun ? [] : repairs.slice(0, maxRepairs);
+  if (dryRun) {
+    if (postponed !== null) say(`Some files would not be repaired now, because ${postponed}.`);
+    return { files, repaired: [], differing: all };
+  }
+  const chosen = mayRepair ? repairs.slice(0, maxRepairs) : [];
   const { back, missing } = await repairBricks(context, settings, chosen, {
     isAutomatic,
     mayBeBehind,
@@ -44,7 +48,7 @@ export async function compareBricks(
   const has = (some: readonly Repair[], path: string) => some.some((each) => each.path === path);
   const differing = found.filter(({ path }) => !has(chosen, path) || has(missing, path));
   // A comparison that has only postponed files stays due.
-  if (!dryRun && (postponed === null || found.length > 0)) {
+  if (postponed === null || found.length > 0) {
     await recordComparison(machine.local, {
       atMs: machine.clock.now(),
       nextShare: isPartial ? (share + 1) % historyShares : 0,

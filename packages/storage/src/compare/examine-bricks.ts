@@ -38,6 +38,8 @@ export interface BrickPorts {
 
 interface Examined {
   readonly files: number;
+  /** With the postponed ones. */
+  readonly all: readonly Difference[];
   readonly found: readonly Difference[];
   readonly repairs: readonly Repair[];
   /** Why further differences are left out; null if none is. */
@@ -78,7 +80,8 @@ export async function examineBricks(
       ...findGfidMismatches(first, first),
     ]),
   ];
-  if (only.length === 0) return { files, found: [], repairs: [], postponed: null, mayBeBehind };
+  if (only.length === 0)
+    return { files, all: [], found: [], repairs: [], postponed: null, mayBeBehind };
   await clock.sleep(settlesMs);
   const second = await list(only.length > maxNamed ? scope : { only });
 
@@ -113,6 +116,7 @@ export async function examineBricks(
   return {
     files,
     mayBeBehind,
+    all: found,
     found: found.filter(({ path, odd }) => obstaclesOf(path, odd).length === 0),
     repairs: repairs.filter(({ path, node }) => obstaclesOf(path, node).length === 0),
     postponed: found.flatMap(({ path, odd }) => obstaclesOf(path, odd))[0] ?? null,

@@ -81,3 +81,10 @@ test('a repaired file is a note, and one without a majority is a fault', async (
     { code: 'copies-differ', what: expect.stringContaining('krill/data/b') },
   ]);
 });
+
+test('the bricks are compared in a pause, too', async () => {
+  const { keeper, comparedAfter, pass } = keeperOf();
+  keeper.actions.isPaused = true;
+  await pass(1.5 * dayMs, true, hourMs);
+  expect(comparedAfter).toEqual([dayMs]);
+});

@@ -46,6 +46,7 @@ export function comparisonTasks({
   'local' | 'clock' | 'jobs' | 'brick' | 'shared' | 'actions' | 'collectEvents'
 >): readonly Task[] {
   let last: Comparison | null = null;
+  let isRepairDue = false;
   const hasReplicas = (view: NodeView): boolean =>
     hasSettings(view) && (shared.storage.replicaCount ?? 0) > 1;
   const present = (): readonly FaultCode[] =>
@@ -60,10 +61,17 @@ export function comparisonTasks({
     (shared.storage.bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
 
   const compare = async (daily: boolean): Promise<undefined> => {
+    const mayRepair = actions.permits('file-replace', { isDue: false });
     // Its event spends the budget.
-    await jobs.run(compareBricksJob, { daily }).finally(collectEvents);
+    const { differing } = await jobs
+      .run(compareBricksJob, { daily, mayRepair })
+      .finally(collectEvents);
+    isRepairDue = !mayRepair && differing.some(({ odd }) => odd !== null);
     last = await readComparison(local);
   };
+  // The operator may have repaired the files since.
+  const awaitsPermit = (): boolean =>
+    isRepairDue && Boolean(last?.differing?.length) && !actions.permits('file-replace');
   // It fails while a brick is down, which is a fault of its own, or drained.
   const explain = failsAfter(7 * dayMs, 'comparison');
 
@@ -96,11 +104,7 @@ export function comparisonTasks({
       hasReplicas(view) && last !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
-    run: async () => {
-      if (!actions.permits('file-replace'))
-        throw new Error('it waits for the end of a pause, or for its budget');
-      await compare(true);
-    },
+    run: () => compare(true),
     explain,
   };
 
@@ -109,8 +113,7 @@ export function comparisonTasks({
     roles: membersOnly,
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     deadlineMs: 2 * hourMs,
-    isNeeded: (view) =>
-      hasReplicas(view) && hasSymptom() && !shared.isDegraded && actions.permits('file-replace'),
+    isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded && !awaitsPermit(),
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
     run: () => compare(false),

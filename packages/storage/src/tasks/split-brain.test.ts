@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
 import { watchSplitBrain } from './split-brain.ts';
 
@@ -24,4 +24,14 @@ test('a file that is refused while a link fails is no split-brain', async () => 
   watch.shared.isDegraded = true;
   await watch.after(0);
   expect((await watch.after(15_000)).faults).toEqual([]);
+});
+
+test('the budget is not asked while there is nothing to delete', async () => {
+  const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+  const watch = tryTasks(watchSplitBrain, { brick });
+  const permits = jest.spyOn(watch.actions, 'permits');
+  Object.assign(watch.shared.storage, { health: 'healing', allRun: true });
+  await watch.after(0);
+  expect((await watch.after(15_000)).faults).toHaveLength(1);
+  expect(permits).not.toHaveBeenCalled();
 });

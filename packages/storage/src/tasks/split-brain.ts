@@ -18,7 +18,7 @@ export const watchSplitBrain = ({
   everyMs: minuteMs / 4,
   deadlineMs: 15 * minuteMs,
   run: async () => {
-    const removed = actions.permits('entry-delete') ? await brick.removeWithoutGfid() : [];
+    const removed = await brick.removeWithoutGfid(() => actions.permits('entry-delete'));
     if (removed.length > 0)
       actions.record(
         'entry-delete',

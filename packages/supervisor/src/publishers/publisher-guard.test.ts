@@ -19,7 +19,7 @@ function put(path: string, text: string): void {
 }
 
 /** A Krill with one publisher, which may have an object that validators refuse. */
-function guardedKrill() {
+function guardedKrill(formedWith = defaultsVersion) {
   const places = placesBelow(temporaryDirectory());
   for (const path of [places.state, places.actions]) put(path, '');
   const krill = {
@@ -64,7 +64,7 @@ function guardedKrill() {
   });
   const settings = {
     ...usualSettings,
-    defaultsVersion,
+    defaultsVersion: formedWith,
     krill: { mode: 'own', ca: 'ca' },
   } as Guarded['settings'];
   const start = () =>
@@ -195,3 +195,12 @@ test(
   },
   10 * minuteMs,
 );
+
+test("an upgraded cluster keeps the copies of a former publisher's objects", async () => {
+  const { krill, places, publish, look } = guardedKrill(4);
+  publish(true);
+  await look(3);
+  krill.hasPublisher = false;
+  await look(1, 91 * dayMs);
+  expect(existsSync(join(places.removed, 'customer'))).toBe(true);
+});

@@ -7,6 +7,7 @@ import {
   isOverBudget,
   messageOf,
   minuteMs,
+  prunesCopies,
   removesRefusedObjects,
 } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
@@ -115,7 +116,8 @@ export class PublisherGuard {
     const outcome = await this.#deltas.drop(refused.map(({ publisher }) => publisher));
     this.#isSessionOverBudget = outcome === 'over-budget';
     this.#checked = { notification, atMs: performance.now() };
-    await dropFormerPublishers(places.removed, removals, stats.publishers);
+    if (prunesCopies(this.#given.settings))
+      await dropFormerPublishers(places.removed, removals, stats.publishers);
   }
 
   async #oversized({ publishers, serial }: RepositoryStats): Promise<Found['oversized']> {

@@ -122,6 +122,7 @@ test('a pause needs no volume, shows in status, and prevents repairs until it ex
   await world.pass(1.5 * dayMs);
   await world.settle();
   expect([restarts.mock.calls, corruptFiles.size]).toEqual([[], 1]);
+  expect((await krillmanager(world, h1, 'status --json')).stdout).toContain('copies-differ');
   await world.pass(dayMs);
   await world.settle();
   expect([restarts.mock.calls, corruptFiles.size]).toEqual([[['nginx']], 0]);
