@@ -15,9 +15,11 @@ const slowerTimes = 10;
  * @param remembered those of the last call. A node keeps its cause until it is proven healthy
  */
 export function findCauses(picture: HealthPicture, remembered: readonly Cause[]): readonly Cause[] {
-  const ofNodes = picture.nodes.flatMap(
-    (ip) => measuredCause(ip, picture) ?? rememberedCause(ip, picture, remembered) ?? [],
-  );
+  const ofNodes = picture.nodes.flatMap((ip) => {
+    const former = rememberedCause(ip, picture, remembered);
+    // A stalled disk makes its node unresponsive, too, but is what the operator has to repair.
+    return former?.kind === 'disk' ? former : (measuredCause(ip, picture) ?? former ?? []);
+  });
   return [...ofNodes, ...failingLinks(picture)];
 }
 

@@ -35,6 +35,7 @@ const ofWaitingVolume = [
   'krill-not-running',
   'krill-silent',
   'krill-unchecked',
+  'release-change-fails',
 ] as const;
 
 /** A node that is shut out has lost the volume and the Swarm, and takes the others for lost. */

@@ -12,6 +12,11 @@ for (const [at, word] of [lastFragment + 40, 1, 0, 2, dumpProgram, 1, pingProced
   ping.writeUInt32BE(word, at * 4);
 }
 
+const maxReplyBytes = 4096;
+const isWholeRecord = (bytes: Buffer): boolean =>
+  bytes.length >= 4 &&
+  bytes.length - 4 >= Math.min(bytes.readUInt32BE() % lastFragment, maxReplyBytes);
+
 /**
  * The port that this server's brick was started with.
  * @throws Error if it does not run
@@ -54,11 +59,17 @@ export function brickPinger(open: () => Promise<Socket>) {
       const asked = socket;
       if (asked === null) return false;
       return new Promise((resolve) => {
-        const end = (answer: unknown): void => {
-          asked.off('data', end).off('close', end);
-          resolve(Buffer.isBuffer(answer));
+        let reply = Buffer.alloc(0);
+        const end = (): void => {
+          asked.off('data', take).off('close', end);
+          resolve(isWholeRecord(reply));
         };
-        asked.on('data', end).on('close', end).write(ping);
+        // With TLS, a reply comes in pieces. A late piece must not pass for a quick reply to the next ping.
+        const take = (piece: Buffer): void => {
+          reply = Buffer.concat([reply, piece]);
+          if (isWholeRecord(reply)) end();
+        };
+        asked.on('data', take).on('close', end).write(ping);
         sent();
       });
     },

@@ -127,7 +127,9 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     // From the proposal on, so that the supervisor knows it before any lock is free.
     const begins = decision.proposal?.kind === 'node' && before?.shutOut?.kind !== 'node';
     if (begins) nodeShutOutAtMs = monotonicMs();
-    firewall.follow(decision);
+    // A node that is shut out sets no rules, and its view of the vote may come and go.
+    const isSubject = decision.shutOut?.kind === 'node' && decision.shutOut.nodes.includes(self);
+    firewall.follow(isSubject ? { ...decision, shutOut: null } : decision);
     handOver.tick();
     const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
     if (isNews) unfitChangedAtMs = monotonicMs();

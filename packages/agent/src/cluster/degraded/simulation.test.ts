@@ -110,6 +110,13 @@ test('a shut-out ends if a remaining brick fails while its agent restarts', asyn
   expect(inForce()).toEqual([]);
 });
 
+test('a stalled disk is still named when its node has become unresponsive', async () => {
+  const { pass, decisions } = await simulate(3);
+  await pass(15, { stalled: [0], isPaused: true });
+  await pass(30, { starved: [0], isPaused: true });
+  expect(decisions().flatMap(degradedFaults)[0]?.code).toBe('disk-stalls');
+});
+
 test('an outage is no proof of health', async () => {
   const { pass, isRejected } = await simulate(3);
   await pass(15, { stalled: [0] });
