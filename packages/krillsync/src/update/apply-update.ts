@@ -2,6 +2,7 @@ import { clearHeld } from '../checks/hold.ts';
 import { passGates } from '../checks/pass-gates.ts';
 import { refuse, SourceMoved } from '../krillsync-error.ts';
 import { type Offer, trimDeltas } from '../rrdp/notification.ts';
+import { findPathChange } from '../rrdp/path-changes.ts';
 import { chainFrom, type UpdatePlan } from '../rrdp/plan-update.ts';
 import { ignoreObjects } from '../rrdp/scan-objects.ts';
 import type { Setup } from '../setup.ts';
@@ -111,9 +112,11 @@ async function stageAll(setup: Setup, context: UpdateContext) {
   const tree = await dueTree(setup, context);
   const begun = tree instanceof TreeBuilder ? tree : undefined;
   try {
-    const { files: staged, lost } = await stageFiles(setup, context, (at) =>
+    const { files: staged, lost: invalid } = await stageFiles(setup, context, (at) =>
       begun?.onSnapshot(notification, at),
     );
+    const valid = invalid ? withoutLost(context, invalid) : context;
+    const lost = (await lostToPathChange(setup, valid, staged)) ?? invalid;
     const { offer, state } = lost ? withoutLost(context, lost) : context;
     const files = versionFiles(setup, offer.notification, staged);
     if (!tree) await checkSnapshot(context, files);
@@ -131,6 +134,19 @@ async function dueTree(setup: Setup, context: UpdateContext) {
   // A later tree would rely on the deltas. If they cannot be trusted, the tree is made now.
   const isLater = trustsDeltas && rsync && !isTreeDue(setup, rsync, offer.notification);
   return rsync && !isLater ? findOrBegin(setup, rsync, context) : undefined;
+}
+
+async function lostToPathChange(
+  setup: Setup,
+  { offer: { notification }, state }: Pick<UpdateContext, 'offer' | 'state'>,
+  staged: readonly StagedFile[],
+): Promise<LostDelta | undefined> {
+  const files = [...staged, ...notification.deltas.map(({ path }) => state.files.get(path))];
+  if (!files.some((file) => file?.hasUnusualPath)) return undefined;
+  return await findPathChange(
+    notification.deltas,
+    versionFiles(setup, notification, staged).scanDelta,
+  );
 }
 
 /** Leaves out an invalid delta and all older ones. Clients can use the snapshot. */
@@ -153,8 +169,14 @@ async function checkSnapshot({ served, trustsDeltas }: UpdateContext, files: Ver
 
 function withFiles(state: State, staged: readonly StagedFile[], arePlaced: boolean): State {
   const files = new Map(state.files);
-  for (const { path, hash, size, publishes } of staged) {
-    files.set(path, { hash: arePlaced ? hash : null, size, publishes, unreferencedSince: null });
+  for (const { path, hash, size, publishes, hasUnusualPath } of staged) {
+    files.set(path, {
+      hash: arePlaced ? hash : null,
+      size,
+      publishes,
+      hasUnusualPath,
+      unreferencedSince: null,
+    });
   }
   return { ...state, files };
 }

@@ -94,3 +94,40 @@ describe('a delta', () => {
     expectServes(node, repository);
   });
 });
+
+describe('a path that changes between a file and a directory', () => {
+  const base = 'rsync://repo.example.net/repo/';
+  const changes = [
+    ['x', 'x/a.roa'],
+    ['x.roa', 'x.roa/y/a.roa'],
+    ['x/a.roa', 'x'],
+    ['x.roa/a.roa', 'x.roa'],
+  ];
+
+  test.each(changes)('in one delta, %s to %s, is in no offered delta', async (from, to) => {
+    repository.publish(base + from, 'a').commit();
+    expect(await node.update()).toMatchObject({ deltas: 1 });
+    repository
+      .withdraw(base + from)
+      .publish(base + to, 'b')
+      .commit();
+    expect(await node.update()).toMatchObject({ serial: 3, deltas: 0 });
+    expectServes(node, repository);
+    expect(await node.update()).toMatchObject({ result: 'unchanged' });
+    repository.publish(base + to, 'c').commit();
+    expect(await node.update()).toMatchObject({ serial: 4, deltas: 1 });
+  });
+
+  test.each(changes)(
+    'over several, %s to %s, leaves those after the withdrawal',
+    async (from, to) => {
+      repository.publish(base + from, 'a').commit();
+      repository.withdraw(base + from).commit();
+      repository.publish(`${base}xy/a.roa`, 'b').commit();
+      expect(await node.update()).toMatchObject({ deltas: 3 });
+      repository.publish(base + to, 'b').commit();
+      expect(await node.update()).toMatchObject({ serial: 5, deltas: 2 });
+      expectServes(node, repository);
+    },
+  );
+});

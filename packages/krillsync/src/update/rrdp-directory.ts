@@ -41,6 +41,7 @@ export interface StagedFile extends FileReference {
   readonly size: number;
   /** The number of publish elements in it, including similar text in comments. */
   readonly publishes: number;
+  readonly hasUnusualPath?: true | undefined;
 }
 
 export type VersionFiles = ReturnType<typeof versionFiles>;

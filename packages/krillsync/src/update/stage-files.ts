@@ -5,8 +5,9 @@ import { refuse, SourceError, SourceMoved } from '../krillsync-error.ts';
 import { type SourceLimits, sourceLimits, timeAheadMaxSeconds } from '../limits.ts';
 import { objectTime } from '../objects/object-time.ts';
 import { type DeltaReference, type FileReference, filesOf } from '../rrdp/notification.ts';
+import { isUnusualPath } from '../rrdp/path-changes.ts';
 import { PublishFinder } from '../rrdp/publish-finder.ts';
-import { ignoreObjects, type ObjectSink } from '../rrdp/scan-objects.ts';
+import type { ObjectSink } from '../rrdp/scan-objects.ts';
 import { type RsyncUri, showUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import {
@@ -67,7 +68,7 @@ export async function stageFiles(
     return { file: { ...reference, ...fetched }, hasTime };
   };
   const snapshot = await stage(offered.snapshot);
-  const files = snapshot ? [snapshot.file] : [];
+  const files: StagedFile[] = snapshot ? [snapshot.file] : [];
   let lost: LostDelta | undefined;
   for (const delta of offered.deltas) {
     try {
@@ -76,9 +77,13 @@ export async function stageFiles(
       const { file, hasTime } = staged;
       const scan = (sink: ObjectSink) =>
         versionFiles(setup, offered, [file]).scanDelta(delta, sink);
-      if (hasTime) await scan(ignoreObjects);
-      else setTime(file, await newestTime(scan));
-      files.push(file);
+      let hasUnusualPath: true | undefined;
+      const check = (uri: RsyncUri) => {
+        if (isUnusualPath(uri)) hasUnusualPath = true;
+      };
+      await scan({ publish: check, withdraw: check });
+      if (!hasTime) setTime(file, await newestTime(scan));
+      files.push({ ...file, hasUnusualPath });
     } catch (error) {
       const mayReturn = error instanceof SourceMoved && !isLastTry;
       if (!(error instanceof SourceError) || mayReturn) throw error;
