@@ -29,7 +29,14 @@ const settings = settingsWith({});
 const krill = await startLocalKrill(settings, dir);
 try {
   const places = { ...placesBelow(dir), data: krill.data, removed: join(dir, 'removed') };
-  const given = { api: krill.api, say() {}, places, settings, delayMs: 0 };
+  const given = {
+    api: krill.api,
+    say() {},
+    places,
+    settings,
+    delayMs: 0,
+    can: { limitsObjects: false },
+  };
   const guard = new PublisherGuard(given, new AbortController().signal);
   const customer = await OutsidePublisher.add(krill.socket, 'customer');
   for (let step = 1; step <= 10; step += 1) {

@@ -100,7 +100,7 @@ older-data:
 publishers:
   needs: [root, krill]
   minutes: 3
-  proves: A publisher that is no Krill sends objects that validators refuse, or keeps growing. The objects are removed, and the publisher is named
+  proves: A publisher that is no Krill sends objects that validators refuse, or keeps growing. The objects are removed, Krill refuses the next ones, and the publisher is named
   paths:
     - packages/{supervisor/src/publishers,core/src/model/validator-limits,krill-data/src/snapshot-objects}
     - docker/{krill,images.lock.json}
@@ -133,6 +133,13 @@ roas:
   proves: "`roas export` and `roas apply` with a real Krill and krillsync's hold, up to 10,000 rows"
   paths:
     - packages/{cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
+silent-servers:
+  needs: [root, krill, unpatched]
+  minutes: 2
+  proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. An unpatched Krill takes over the queue, and publishes after one timeout
+  paths:
+    - packages/{supervisor/src/exchanges,supervisor/src/publication,krill-data/src/exchanges}
+    - docker/{krill,images.lock.json}
 suspended-child:
   needs: [root, krill, unpatched]
   minutes: 2

@@ -3,7 +3,7 @@
 import type { ResourceSet } from '@krillmanager/core';
 
 export interface CaInfo {
-  readonly repo_info: object | null;
+  readonly repo_info: { readonly sia_base: string } | null;
   readonly parents: readonly { readonly handle: string }[];
   readonly resources: ResourceSet;
   readonly resource_classes: Readonly<Record<string, ResourceClass>>;
@@ -92,7 +92,27 @@ export interface RepositoryStats {
   readonly last_update: string;
   readonly rsync_base: string;
   /** With the changes that wait for the next serial. Each object's size is rounded up to 3 bytes. */
-  readonly publishers: Readonly<
-    Record<string, { readonly objects: number; readonly size: number }>
-  >;
+  readonly publishers: Readonly<Record<string, PublisherStats>>;
+}
+
+interface PublisherStats {
+  readonly objects: number;
+  readonly size: number;
+  readonly manifests?: readonly { readonly next_update: string }[];
+}
+
+export interface ObjectLimits {
+  readonly publishers: readonly string[];
+  readonly min_bytes: number;
+  readonly max_bytes: number;
+  readonly max_uri_length: number;
+  readonly max_name_length: number;
+}
+
+export interface ObjectRefusal {
+  /** Its first 300 characters. */
+  readonly uri: string;
+  /** The end of a sentence. */
+  readonly reason: string;
+  readonly time: string;
 }

@@ -5,6 +5,8 @@ import type {
   ChildInfo,
   Exchanges,
   ExportedChild,
+  ObjectLimits,
+  ObjectRefusal,
   ParentContact,
   ParentStatus,
   RepositoryDetails,
@@ -26,6 +28,9 @@ export function krillApi(send: KrillTransport) {
     resetSession: () => post('pubd/session_reset'),
     /** Of any publisher. A URI with a slash at its end means all objects below it. */
     deleteObjects: (uri: string) => post('pubd/delete', { base_uri: uri }),
+    /** Only with the capability `limitsObjects`. @returns by publisher, why its last message was refused */
+    limitObjects: async (limits: ObjectLimits) =>
+      new Map(Object.entries<ObjectRefusal>(JSON.parse(String(await post('pubd/limits', limits))))),
 
     cas: async () =>
       (await get<{ cas: readonly { handle: string }[] }>('cas')).cas.map(({ handle }) => handle),

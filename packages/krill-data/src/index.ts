@@ -9,6 +9,7 @@ export {
 export { checkData } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { findDamage, findEmptyFiles } from './empty-files.ts';
+export { type Exchange, postponeTasks, readExchange, readRunning } from './exchanges.ts';
 export { changedFiles } from './export/changed-files.ts';
 export {
   type ExportList,
@@ -46,6 +47,7 @@ export {
   issuingTasks,
   publishedCa,
   readDumpFetch,
+  readPending,
   readPendingPublishing,
   readSchedulersTime,
 } from './tasks.ts';

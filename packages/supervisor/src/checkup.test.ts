@@ -19,7 +19,7 @@ let data: string;
 
 beforeEach(() => {
   data = temporaryDirectory();
-  for (const directory of ['repo/rrdp', 'tasks/pending']) {
+  for (const directory of ['repo/rrdp', 'tasks/pending', 'tasks/running']) {
     mkdirSync(join(data, directory), { recursive: true });
   }
   answers = new Map();
@@ -36,6 +36,8 @@ beforeEach(() => {
     publishes: true,
     places: { ...placesBelow(data), data },
     delayMs: 0,
+    can: { worksWhileWaiting: true },
+    serviceUri: 'https://krill.lab/',
   };
   look = checkup(options, startedMs);
 });
@@ -139,6 +141,28 @@ describe('lasting problems are reported', () => {
       'Krill\'s CA main has a problem with its parent up: silent; see "krillc issues"',
     ]);
     krill({ issues: {} });
+    expect(await looks(1)).toEqual([]);
+  });
+
+  test.each([
+    ['rir.lab', 'sync_repo', {}, 'its repository'],
+    ['rir.lab', 'unexpected_key', { rcn: '0' }, 'its parent up'],
+    ['rir.lab', 'resource_class_removed', { rcn: '1', parent: 'up' }, 'its parent up'],
+    ['krill.lab', 'sync_repo', {}, null],
+    ['rir.lab', 'suspend_children_if_needed', {}, null],
+  ])('a long wait, only for another server: %s, %s', async (host, type, more, whom) => {
+    const server_info = { service_uri: `https://${host}/x` };
+    const resource_classes = { 0: { parent_handle: 'up' } };
+    answers.set('/api/v1/cas/main', JSON.stringify({ resource_classes }));
+    answers.set('/api/v1/cas/main/repo', JSON.stringify({ contact: { server_info } }));
+    answers.set('/api/v1/cas/main/parents/up', JSON.stringify(server_info));
+    const task = join(data, 'tasks/running/1-task');
+    writeFileSync(task, JSON.stringify({ type, ca_handle: 'main', ...more }));
+    expect(await looks(lateLooks - 1)).toEqual([]);
+    expect(await looks(1)).toEqual(
+      whom ? [expect.stringContaining(`${whom}: rir.lab has not`)] : [],
+    );
+    rmSync(task);
     expect(await looks(1)).toEqual([]);
   });
 

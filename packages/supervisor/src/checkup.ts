@@ -1,7 +1,8 @@
-import { type Fault, fault } from '@krillmanager/core';
+import { type Fault, fault, type KrillCapabilities } from '@krillmanager/core';
 import type { Issue, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { actionsOf } from './actions.ts';
+import { type ExchangingKrill, type Wait, waitFinder } from './exchanges/find-waits.ts';
 import { leaveSession } from './leave-session.ts';
 import type { Places } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';
@@ -15,10 +16,11 @@ import {
 } from './publication.ts';
 import type { Supervision } from './supervision.ts';
 
-interface Asked extends Pick<Supervision, 'api' | 'say'> {
+interface Asked extends ExchangingKrill, Pick<Supervision, 'say'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
   readonly places: Pick<Places, 'data' | 'actions' | 'pause'>;
+  readonly can: Pick<KrillCapabilities, 'worksWhileWaiting'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
 }
@@ -29,21 +31,35 @@ interface Asked extends Pick<Supervision, 'api' | 'say'> {
  * @returns a function that gives the lasting faults; null if Krill does not answer. If
  *   Krill recorded a version without writing its files, it is told to publish again.
  */
-export function checkup({ api, say, publishes, places, delayMs }: Asked, startedMs: number) {
+export function checkup(krill: Asked, startedMs: number) {
+  const { api, say, publishes, places, delayMs, can } = krill;
+  const findWaits = waitFinder(krill);
+  /** A reported wait stays reported after its timeout, when it has become an issue with the same key. */
+  let reportedKeys: readonly string[] = [];
   /** For each finding, in how many consecutive looks it appeared. */
   let streaks: ReadonlyMap<string, number> = new Map();
   const streakOf = (key: string): number => streaks.get(key) ?? 0;
 
   return async (): Promise<readonly Fault[] | null> => {
+    // In this order, a request that times out meanwhile is in one of the two.
+    const waits = await findWaits();
     const issues = await readIssues(api);
+    const [blocker] = can.worksWhileWaiting ? [] : waits;
     const publication = publishes ? await readPublication(api, places) : null;
     const late = publication !== null && isUnwritten(publication) ? publication : null;
     const unpublished = new Map([
-      ...(publication === null ? [] : await waitingChanges(places, delayMs)),
+      ...(publication === null
+        ? []
+        : await waitingChanges(places, delayMs, blocker && blockedBy(blocker))),
       ...(late === null ? [] : [lateness(late)]),
     ]);
     const standstill = JSON.stringify(late);
-    const found = [...(issues?.keys() ?? []), ...unpublished.keys(), standstill];
+    const found = [
+      ...(issues?.keys() ?? []),
+      ...unpublished.keys(),
+      ...waits.map(({ task }) => task),
+      standstill,
+    ];
     streaks = new Map(found.map((key) => [key, streakOf(key) + 1]));
     if (late !== null && isLeft(late, streakOf(standstill), startedMs))
       await ifAnswered(publishAgain({ api, say, places }, late, startedMs));
@@ -52,9 +68,17 @@ export function checkup({ api, say, publishes, places, delayMs }: Asked, started
       // Krill repeats some failed exchanges only after hours.
       for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
     }
-    const lasting = (faults: ReadonlyMap<string, Fault>, looks: number): readonly Fault[] =>
-      [...faults].filter(([key]) => streakOf(key) >= looks).map(([, each]) => each);
-    return [...lasting(unpublished, lateLooks), ...lasting(issues, lastingLooks)];
+    // A wait is found at its second look.
+    const silent = new Map(
+      waits.filter(({ task }) => streakOf(task) + 1 >= lateLooks).map(unanswered),
+    );
+    const failed = [...issues].filter(
+      ([key]) => reportedKeys.includes(key) || streakOf(key) >= lastingLooks,
+    );
+    const exchanges = new Map([...failed, ...silent]);
+    reportedKeys = [...exchanges.keys()];
+    const overdue = [...unpublished].filter(([key]) => streakOf(key) >= lateLooks);
+    return [...overdue.map(([, each]) => each), ...exchanges.values()];
   };
 }
 
@@ -105,16 +129,33 @@ async function readIssues(api: KrillApi): Promise<ReadonlyMap<string, Fault> | n
   if (cas === null) return null;
   return new Map(
     Object.entries(cas).flatMap(([ca, { repo_issue: repository, parent_issues: parents }]) => [
-      ...(repository === null ? [] : [worded(ca, 'its repository', repository)]),
-      ...parents.map(({ parent, issue }) => worded(ca, `its parent ${parent}`, issue)),
+      ...(repository === null ? [] : [worded(ca, undefined, repository)]),
+      ...parents.map(({ parent, issue }) => worded(ca, parent, issue)),
     ]),
   );
 }
 
-const worded = (ca: string, whom: string, { msg }: Issue): [string, Fault] => {
-  const what = `Krill's CA ${ca} has a problem with ${whom}`;
-  return [
-    what,
-    fault('ca-exchange-fails', `${what}: ${msg.slice(0, longest)}`, 'see "krillc issues"'),
-  ];
-};
+const otherSide = (parent: string | undefined): string =>
+  parent === undefined ? 'its repository' : `its parent ${parent}`;
+
+function worded(
+  ca: string,
+  parent: string | undefined,
+  { msg }: Issue,
+  todo = 'see "krillc issues"',
+): [string, Fault] {
+  const what = `Krill's CA ${ca} has a problem with ${otherSide(parent)}`;
+  return [what, fault('ca-exchange-fails', `${what}: ${msg.slice(0, longest)}`, todo)];
+}
+
+const askOperator = 'check the firewall and the proxy, and ask the operator of that server';
+
+const unanswered = ({ ca, parent, host }: Wait) =>
+  worded(ca, parent, { msg: `${host} has not answered for over a minute` }, askOperator);
+
+const blockedBy = ({ ca, parent, host }: Wait): Fault =>
+  fault(
+    'krill-not-publishing',
+    `an unpatched Krill publishes nothing while its CA ${ca} waits for ${otherSide(parent)} at ${host}`,
+    askOperator,
+  );

@@ -27,10 +27,12 @@ interface Start {
   readonly secondsBetweenSerials: number;
 }
 
+export const serviceUriOf = ({ domains }: ClusterSettings): string => `https://${domains.krill}/`;
+
 /** The keys of krill.conf, without the addresses on which Krill listens. */
 export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
   const { places, adminToken, secrets, secondsBetweenSerials } = start;
-  const { domains, logLevel, messages } = settingsForKrill(settings);
+  const { logLevel, messages } = settingsForKrill(settings);
   const { api, publication, provisioning } = messageBytes(settings);
   const operators = withSecrets(settings.krill.settings ?? {}, secrets);
   return {
@@ -50,7 +52,7 @@ export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
     log_level: logLevel,
     pid_file: places.pid,
     unix_socket: places.socket,
-    service_uri: `https://${domains.krill}/`,
+    service_uri: serviceUriOf(settings),
     admin_token: adminToken,
     bgp_riswhois_enabled: comparesWithBgp(settings),
     ...(messages && {

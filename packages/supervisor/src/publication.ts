@@ -50,10 +50,12 @@ const soonMs = 2000;
  * Changes that Krill accepted and has not published yet, by the task that must publish them: failed
  * tasks, and the next task. If a task is still there at a later look, it is stuck.
  * @param delayMs how long Krill may collect changes for one serial
+ * @param blocked why no task can begin, if that is known
  */
 export async function waitingChanges(
   { data }: Pick<Places, 'data'>,
   delayMs: number,
+  blocked: Fault | undefined,
 ): Promise<ReadonlyMap<string, Fault>> {
   const tasks = (await readPendingPublishing(data)).map((task) => ({
     ...task,
@@ -65,7 +67,7 @@ export async function waitingChanges(
     ({ dueMs, ca }) => dueMs > now + soonMs + (ca === undefined ? delayMs : 0),
   );
   return new Map([
-    ...(next === undefined ? [] : [[next.name, worded(next.ca)] as const]),
+    ...(next === undefined ? [] : [[next.name, blocked ?? worded(next.ca)] as const]),
     ...failed.map(({ ca }) => [`failed ${ca}`, worded(ca)] as const),
   ]);
 }

@@ -242,7 +242,7 @@ describe('the comparison with BGP', () => {
     await asked;
     expect(await dumpWatch(data).notes()).toEqual([]);
     const later = dumpWatch(data, () => Date.now() + 2 * minuteMs);
-    expect(await later.notes()).toEqual([expect.stringContaining('publishes nothing meanwhile')]);
+    expect(await later.notes()).toEqual([expect.stringContaining('still waits for the dump')]);
   });
 });
 

@@ -14,7 +14,7 @@ import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
 import { krillCapabilities } from './krill-capabilities.ts';
-import { krillEnvironment } from './krill-configuration.ts';
+import { krillEnvironment, serviceUriOf } from './krill-configuration.ts';
 import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
 import type { LockKeeper } from './lock-keeper.ts';
 import { PublisherGuard } from './publishers/publisher-guard.ts';
@@ -24,6 +24,7 @@ import { reissueCas } from './reissue/reissue-cas.ts';
 import { Reissuer } from './reissue/reissuer.ts';
 import type { Supervision, Task } from './supervision.ts';
 import { StaleSuspensions } from './suspensions/stale-suspensions.ts';
+import { exchangePostponer } from './unpatched/postpone-exchanges.ts';
 import { StandIn } from './unpatched/stand-in.ts';
 import { watchCa } from './watch-ca.ts';
 import { dumpWatch } from './watch-dump.ts';
@@ -66,9 +67,13 @@ export async function runKrill(
   const mayWrite = AbortSignal.any([over, keeper.lost]);
   const reissue = reissueCas({ ...supervision, can, renewalMs }, mayWrite);
   const reissuer = new Reissuer({ ...supervision, publishes, reissue }, over);
-  const publishers = new PublisherGuard({ ...supervision, ...task }, over);
+  const publishers = new PublisherGuard({ ...supervision, ...task, can }, over);
   const suspensions = new StaleSuspensions({ ...supervision, can }, over);
   const standIn = new StandIn({ ...supervision, publishes, can, renewalMs }, mayWrite);
+  const postpone = exchangePostponer(
+    { ...supervision, serviceUri: serviceUriOf(task.settings) },
+    mayWrite,
+  );
   const watched = watchKrill(supervision, task, over, async () => {
     const found = [reissuer.findings, suspensions.findings, publishers.findings, standIn.findings];
     const notes = [...found.flatMap((each) => each.notes), ...(await dump.notes())];
@@ -87,6 +92,7 @@ export async function runKrill(
           publishers.run(everyMs / 4),
           repeat(over, everyMs, () => suspensions.look()),
           repeat(over, everyMs / 4, () => standIn.look()),
+          ...(can.worksWhileWaiting ? [] : [repeat(over, everyMs / 4, postpone)]),
         ]
       : [];
   const { code, how: exit } = await krill.ended;

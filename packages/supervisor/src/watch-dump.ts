@@ -1,5 +1,6 @@
 import { minuteMs } from '@krillmanager/core';
 import { readDumpFetch } from '@krillmanager/krill-data';
+import { krillCapabilities } from './krill-capabilities.ts';
 
 /** Krill tries again every 10 minutes, and logs nothing after a success. */
 const standsMs = 15 * minuteMs;
@@ -16,9 +17,12 @@ export function dumpWatch(data: string, now: () => number = Date.now) {
       if (why !== undefined) failure = { why: why.slice(0, longest), atMs: now() };
     },
     notes: async (): Promise<readonly string[]> => {
-      // Krill does one task at a time, and has no time limit for a server that says nothing.
+      // Krill has no time limit for a server that says nothing.
       if (now() - ((await readDumpFetch(data)) ?? now()) > minuteMs) {
-        const what = 'Krill still waits for the dump of BGP, and publishes nothing meanwhile';
+        const effect = krillCapabilities().worksWhileWaiting
+          ? ''
+          : ', and publishes nothing meanwhile';
+        const what = `Krill still waits for the dump of BGP${effect}`;
         return [`${what}. ${todo}. "krillmanager restart krill" ends the wait`];
       }
       if (now() - failure.atMs > standsMs) return [];

@@ -3,6 +3,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Fault, fault, messageOf } from '@krillmanager/core';
 import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
 import { checkup } from './checkup.ts';
+import { krillCapabilities } from './krill-capabilities.ts';
+import { serviceUriOf } from './krill-configuration.ts';
 import { failedLooks, steadyLooks, unansweredLooks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
 import type { Supervision, Task } from './supervision.ts';
@@ -15,7 +17,8 @@ export async function watchKrill(
   ofOthers: () => Promise<{ readonly faults: readonly Fault[]; readonly notes: readonly string[] }>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
-  const check = checkup({ api, say, publishes, places, delayMs }, Date.now());
+  const [can, serviceUri] = [krillCapabilities(), serviceUriOf(settings)];
+  const check = checkup({ api, say, publishes, places, delayMs, can, serviceUri }, Date.now());
   let answered = 0;
   let empty: readonly string[] = [];
   let halfDeleted: readonly string[] = [];

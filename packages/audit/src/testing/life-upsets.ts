@@ -42,7 +42,12 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
     renewalMs: manifestRenewalMs(ours.settings),
     say: () => undefined,
   };
-  const guard = new PublisherGuard({ ...supervision, settings: ours.settings, delayMs: 0 }, never);
+  // Each of the customer's objects has to reach the validators, not only its first.
+  const can = { limitsObjects: false };
+  const guard = new PublisherGuard(
+    { ...supervision, can, settings: ours.settings, delayMs: 0 },
+    never,
+  );
   let suspensions = new StaleSuspensions(supervision, never);
   const customer = await OutsidePublisher.add(ours.socket, 'customer');
 

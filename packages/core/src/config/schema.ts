@@ -41,7 +41,7 @@ const anyKrill = {
     .boolean()
     .optional()
     .describe(
-      "a publisher's object for which validators refuse the whole repository is removed; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed",
+      "a publisher's object for which validators refuse the whole repository is removed, and the patched Krill refuses its next ones; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed",
     ),
   settings: z
     .record(z.string(), z.unknown())

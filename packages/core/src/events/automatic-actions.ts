@@ -57,7 +57,7 @@ const table = {
     limit: 'once for each start',
   },
   'object-remove': {
-    does: "Removes a publisher's objects, and keeps a copy",
+    does: "Removes a publisher's objects, and keeps a copy. The patched Krill refuses its next such objects",
     trigger: 'validators would refuse the repository',
     budget: { count: 30, perMs: 10 * minuteMs },
     isPausable: true,
@@ -77,6 +77,11 @@ const table = {
     does: 'Lets Krill publish again',
     trigger: 'it has recorded a serial without writing its files',
     limit: 'every 12 min',
+  },
+  'task-postpone': {
+    does: "Postpones an unpatched Krill's further requests to a server",
+    trigger: 'Krill waits for that server, and other tasks are due',
+    limit: 'until 45 s after the wait',
   },
   'child-repair': {
     does: 'Imports or unsuspends a child again',

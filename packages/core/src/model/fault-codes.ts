@@ -502,7 +502,7 @@ const table = {
     ofCluster: true,
   },
   'object-removed': {
-    means: 'Such an object was removed within the last hour',
+    means: 'Such an object was removed, or Krill refused it, within the last hour',
     manual: 'host-a-customer.md#objects-that-validators-refuse',
   },
   'publisher-too-large': {

@@ -8,9 +8,11 @@ const patchFor = {
   replacesPostdated: 'reissue',
   datesManifests: 'manifest-dates',
   keepsUnsuspended: 'unsuspended-children',
+  worksWhileWaiting: 'silent-servers',
+  limitsObjects: 'object-limits',
 } as const;
 
-/** Those that keep data. The others only save time. */
+/** Those that keep data, or keep it published. The others only save time. */
 export const dataPatches: readonly string[] = Object.values(patchFor);
 
 export type KrillCapabilities = Readonly<Record<keyof typeof patchFor, boolean>>;

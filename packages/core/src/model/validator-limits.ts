@@ -5,10 +5,13 @@
 
 /** rpki-client before 9.3 takes 4,000,000 bytes, and counts the white space around the base64. */
 export const objectMaxBytes = 3_999_990;
-const objectMinBytes = 100;
-export const uriMaxLength = 2048;
+/** A manifest or CRL grows slowly, so its publisher can act from here on. */
+export const objectWarningBytes = 3_000_000;
+export const objectMinBytes = 100;
+/** A path has 1,023 bytes on OpenBSD, and rpki-client puts about 70 of its own first. */
+export const uriMaxLength = 950;
 /** rpki-client and FORT store each object as a file. */
-const nameMaxLength = 255;
+export const nameMaxLength = 255;
 
 /** Why validators refuse an object, as the end of a sentence. Undefined if they take it. */
 export function whyRefused(uri: string, bytes: number): string | undefined {

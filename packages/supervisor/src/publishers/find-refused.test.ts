@@ -18,6 +18,7 @@ const planFor = (...paths: readonly string[]) =>
     targets.map((uri) => uri.replace(base, '')),
     lost.length,
   ]);
+const deep = `a/${'d/'.repeat(470)}a.roa`;
 const many = (directory: string) => Array.from({ length: 21 }, (_, n) => `${directory}/.${n}`);
 
 test.each<[string, readonly string[], unknown]>([
@@ -28,6 +29,7 @@ test.each<[string, readonly string[], unknown]>([
   ['the directory that an object is named after', ['ab/0/'], [['ab', ['ab/0/'], 2]]],
   ['the directory of very many', many('a/b/1'), [['a/b', ['a/b/1/'], 21]]],
   ['the directory of a URI that is cut off', [`a/1/${'x'.repeat(9000)}`], [['a', ['a/1/'], 1]]],
+  ['a URI that is too long for OpenBSD', [deep], [['a', [deep], 1]]],
   ['another spelling', ['RSYNC://h/repo/ab/x'], [['ab', ['RSYNC://h/repo/ab/x'], 1]]],
   ['no URI that two publishers share', ['a/b/0/b.roa'], [['a/b', [], 0]]],
   ['no directory with another publisher', many('a'), [['a', many('a').slice(0, 20), 20]]],
@@ -56,6 +58,16 @@ test('a removal is a fault for an hour, and a note for a week', () => {
     return `${found.faults.length} ${found.notes.length}`;
   });
   expect(counted).toEqual(['1 0', '0 1', '0 1', '0 0']);
+});
+
+test('an old removal stays a fault while Krill refuses the publisher', () => {
+  const removals = [{ publisher: 'a', uri: 'u', why: 'w', atMs: 0, removed: 1, copy: 'c' }];
+  const refusal = { uri: 'u', reason: 'w', time: '2027-01-01T00:00:00Z' };
+  const restrictions = new Map([['a', { refusal, expiryMs: Infinity }]]);
+  const found = { refused: [], removals, oversized: [], restrictions };
+  expect(publisherFindings(found, Date.parse(refusal.time)).faults).toMatchObject([
+    { code: 'object-removed', todo: expect.stringContaining('It has no manifest') },
+  ]);
 });
 
 test('the work for each publisher does not grow with the objects of the others', () => {

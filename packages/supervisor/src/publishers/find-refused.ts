@@ -1,7 +1,8 @@
 import {
   clashTest,
   directoryOf,
-  uriMaxLength,
+  objectMaxBytes,
+  objectWarningBytes,
   whyRefused,
 } from '@krillmanager/core/validator-limits';
 import type { SnapshotObject } from '@krillmanager/krill-data';
@@ -24,6 +25,8 @@ export interface Refused {
 
 /** Krill writes its whole repository for each deletion. For more, their directory is deleted. */
 const targetsMaxCount = 20;
+/** The list of a snapshot's objects has at least this much of each URI. */
+const knownUriLength = 2048;
 
 /**
  * @param base the rsync URI of the repository
@@ -38,7 +41,7 @@ export function findRefused(
   const seen = new Set<string>();
   const repeated = new Set<string>();
   for (const { uri } of objects) {
-    if (uri.length <= uriMaxLength) (seen.has(uri) ? repeated : seen).add(uri);
+    if (uri.length <= knownUriLength) (seen.has(uri) ? repeated : seen).add(uri);
   }
   const reasonOf = ({ uri, bytes }: SnapshotObject): string | undefined => {
     if (repeated.has(uri)) return 'is also published by a publisher above it';
@@ -83,6 +86,25 @@ export function findRefused(
   });
 }
 
+export interface LargeObject extends Pick<SnapshotObject, 'uri' | 'bytes'> {
+  readonly publisher: string;
+}
+
+/** For each publisher, its largest object that is near the limit. The largest comes first. */
+export function findLarge(
+  objects: readonly SnapshotObject[],
+  base: string,
+  publishers: ReadonlySet<string>,
+): readonly LargeObject[] {
+  const large = objects
+    .filter(({ bytes }) => bytes >= objectWarningBytes && bytes <= objectMaxBytes)
+    .toSorted((a, b) => b.bytes - a.bytes)
+    .map(({ uri, bytes }) => ({ uri, bytes, publisher: publisherAt(uri, base, publishers) }));
+  return [...Map.groupBy(large, ({ publisher }) => publisher).values()].flatMap((all) =>
+    all.slice(0, 1),
+  );
+}
+
 /** A handle may contain slashes, so the longest one counts. A trust anchor publishes at the top. */
 function publisherAt(uri: string, base: string, publishers: ReadonlySet<string>): string {
   const path = uri.slice(base.length, base.length + 256);
@@ -97,7 +119,7 @@ const isDirectory = (uri: string): boolean => uri.endsWith('/');
 /** All objects in a hidden directory are refused. An overlong URI may be known only in part. */
 function targetOf(uri: string): string {
   const hidden = /^.*?\/\.[^/]*\//.exec(uri)?.[0] ?? uri;
-  return hidden.length > 2 * uriMaxLength ? directoryOf(hidden.slice(0, uriMaxLength)) : hidden;
+  return hidden.length > 2 * knownUriLength ? directoryOf(hidden.slice(0, knownUriLength)) : hidden;
 }
 
 const commonDirectory = (uris: readonly string[]): string =>

@@ -8,9 +8,11 @@ import {
   onVolume,
   paths,
 } from '@krillmanager/core';
+import { objectMaxBytes } from '@krillmanager/core/validator-limits';
 import type { Oversized } from './find-oversized.ts';
-import type { Refused } from './find-refused.ts';
+import type { LargeObject, Refused } from './find-refused.ts';
 import type { Removal } from './removed-objects.ts';
+import type { Restriction } from './restrict-publishers.ts';
 
 /** Why refused objects are still in the repository. */
 export type Obstacle =
@@ -26,6 +28,8 @@ export interface Found {
   readonly refused: readonly (Refused & { readonly obstacle: Obstacle })[];
   readonly removals: readonly Removal[];
   readonly oversized: readonly (Oversized & { readonly isOwn: boolean })[];
+  readonly large?: readonly LargeObject[];
+  readonly restrictions?: ReadonlyMap<string, Restriction>;
 }
 
 /** Long enough for an alert. After that it is a note, so that one slip does not hide other faults. */
@@ -34,8 +38,10 @@ const removalNoteMs = 7 * dayMs;
 const shownCount = 5;
 
 /** One fault of each kind, so that many publishers do not crowd out Krill's other problems. */
-export function publisherFindings({ refused, removals, oversized }: Found, nowMs: number) {
+export function publisherFindings(found: Found, nowMs: number) {
+  const { refused, removals, oversized, large = [], restrictions } = found;
   const done = removals
+    .map((removal) => lastIncident(removal, restrictions?.get(removal.publisher)))
     .filter(({ publisher }) => !refused.some((each) => each.publisher === publisher))
     .filter(({ atMs }) => nowMs - atMs < removalNoteMs)
     .toSorted((a, b) => b.atMs - a.atMs);
@@ -44,12 +50,16 @@ export function publisherFindings({ refused, removals, oversized }: Found, nowMs
   );
   const outside = oversized.filter(({ isOwn }) => !isOwn);
   const own = oversized.filter(({ isOwn }) => isOwn);
-  const notes = [...together(old, removedFault), ...together(own, oversizedFault)];
+  const notes = [
+    ...together(old, ({ finding }) => finding),
+    ...together(own, oversizedFault),
+    ...together(large, largeFault),
+  ];
   return {
     faults: [
       ...together(refused, refusedFault),
       ...together(outside, oversizedFault),
-      ...together(fresh, removedFault),
+      ...together(fresh, ({ finding }) => finding),
     ],
     notes: notes.map(({ what, todo }) => `${what}; ${todo}`),
   };
@@ -102,12 +112,46 @@ const remedies: Readonly<Record<Obstacle & string, (refused: Refused) => string>
   pending: () => "it is being removed, and is gone with one of Krill's next serials",
 };
 
-export function removedFault({ publisher, uri, why, atMs, removed, copy }: Removal): Fault {
-  const at = new Date(atMs).toISOString().replace(/\.\d+/, '');
+const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '');
+
+/** The removal, or Krill's refusal of a later message. */
+function lastIncident(removal: Removal, restriction: Restriction | undefined) {
+  const { publisher } = removal;
+  if (restriction?.refusal === undefined) {
+    return { publisher, atMs: removal.atMs, finding: removedFault(removal, restriction) };
+  }
+  const { uri, reason, time } = restriction.refusal;
+  const atMs = Date.parse(time);
+  const finding = fault(
+    'object-removed',
+    `Krill refused a whole message of the publisher ${publisher} at ${timeText(atMs)}, or validators would refuse RRDP for all CAs: ${uri} ${reason}`,
+    `tell the publisher to drop that object. ${renewalRisk(restriction)}`,
+  );
+  return { publisher, atMs, finding };
+}
+
+const renewalRisk = ({ expiryMs }: Restriction): string =>
+  Number.isFinite(expiryMs)
+    ? `Its renewals may be blocked, and its manifest expires at ${timeText(expiryMs)}`
+    : 'It has no manifest in the repository';
+
+const largeFault = ({ publisher, uri, bytes }: LargeObject): Fault =>
+  fault(
+    'publisher-too-large',
+    `the publisher ${publisher} has an object near the limit of ${objectMaxBytes} bytes: ${shortened(uri)} has ${bytes}`,
+    "let it spread its ROAs over more CAs, or roll its key if that is a CRL. Beyond the limit, older validators refuse RRDP, and krill.removeRefusedObjects removes a customer's object",
+  );
+
+export function removedFault(removal: Removal, restriction?: Restriction): Fault {
+  const { publisher, uri, why, atMs, removed, copy } = removal;
+  const at = timeText(atMs);
+  const outlook = restriction
+    ? `Krill now refuses its messages with such an object. ${renewalRisk(restriction)}`
+    : `If it goes on, run ${expel(publisher)}`;
   return fault(
     'object-removed',
     `${count(removed, 'object')} of the publisher ${publisher} had to be removed at ${at}, or validators would refuse RRDP for all CAs: ${shortened(uri)} ${why}`,
-    `tell the publisher, whose own ROAs may be invalid now. The copy is ${paths.volume}/${onVolume.krill}/removed/${copy}. If it goes on, run ${expel(publisher)}`,
+    `tell the publisher, whose own ROAs may be invalid now. The copy is ${paths.volume}/${onVolume.krill}/removed/${copy}. ${outlook}`,
   );
 }
 

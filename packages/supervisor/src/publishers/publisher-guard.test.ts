@@ -48,6 +48,8 @@ function guardedKrill(formedWith = defaultsVersion) {
     );
   };
   const api = apiWith(async (path) => {
+    // No removal may depend on this call.
+    if (path.endsWith('pubd/limits')) return null;
     if (path.endsWith('pubd/delete')) {
       krill.deletions += 1;
       publish(false);
@@ -69,7 +71,7 @@ function guardedKrill(formedWith = defaultsVersion) {
   } as Guarded['settings'];
   const start = () =>
     new PublisherGuard(
-      { api, places, settings, delayMs: 0, say() {} },
+      { api, places, settings, delayMs: 0, can: { limitsObjects: true }, say() {} },
       new AbortController().signal,
     );
   let guard = start();

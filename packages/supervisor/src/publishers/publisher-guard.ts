@@ -5,6 +5,7 @@ import {
   type ClusterSettings,
   type Fault,
   isOverBudget,
+  type KrillCapabilities,
   messageOf,
   minuteMs,
   prunesCopies,
@@ -17,7 +18,8 @@ import { actionsOf, lastActions } from '../actions.ts';
 import type { Places } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 import { findOversized } from './find-oversized.ts';
-import { findRefused, type Refused } from './find-refused.ts';
+import { findLarge, findRefused, type Refused } from './find-refused.ts';
+import { findOwnPublishers } from './own-publishers.ts';
 import {
   type Found,
   type Obstacle,
@@ -27,10 +29,12 @@ import {
 } from './publisher-faults.ts';
 import { refusedDeltas } from './refused-deltas.ts';
 import { dropFormerPublishers, keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
+import { restrictPublishers } from './restrict-publishers.ts';
 
 export interface Guarded extends Pick<Supervision, 'api' | 'say'> {
   readonly places: Pick<Places, 'data' | 'removed' | 'refusedDeltas' | 'actions' | 'pause'>;
   readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
+  readonly can: Pick<KrillCapabilities, 'limitsObjects'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
 }
@@ -44,7 +48,8 @@ const restMs = minuteMs;
 
 /**
  * Keeps one publisher from harming the others (ADR 37). It removes objects for which validators
- * refuse the whole repository, and names publishers that outgrow Krill's memory or the disk.
+ * refuse the whole repository, and lets Krill refuse that publisher's next ones. It names publishers
+ * that outgrow Krill's memory or the disk.
  */
 export class PublisherGuard {
   readonly #given: Guarded;
@@ -106,21 +111,45 @@ export class PublisherGuard {
     const isPending = this.#found.refused.some(({ obstacle }) => obstacle === 'pending');
     if (isChecked && !isPending && performance.now() - this.#checked.atMs < restMs) return;
     const isClean = isChecked && this.#found.refused.length === 0;
+    // A Krill that has just started knows no restrictions, and a large snapshot takes long to read.
+    if (this.#checked.notification === '') await this.#restrict(await api.repositoryStats());
     await using snapshot = isClean ? null : await openSnapshot(places.data, notification);
     const stats = await api.repositoryStats();
     const oversized = await this.#oversized(stats);
     this.#found = { ...this.#found, oversized };
     const refused = snapshot === null ? [] : await this.#removeAll(snapshot, stats, notification);
-    const removals = await readRemovals(places.removed).catch(() => this.#found.removals);
-    this.#found = { refused, oversized, removals };
+    this.#found = { ...this.#found, refused };
+    await this.#restrict(stats);
     const outcome = await this.#deltas.drop(refused.map(({ publisher }) => publisher));
     this.#isSessionOverBudget = outcome === 'over-budget';
     this.#checked = { notification, atMs: performance.now() };
     if (prunesCopies(this.#given.settings))
-      await dropFormerPublishers(places.removed, removals, stats.publishers);
+      await dropFormerPublishers(places.removed, this.#found.removals, stats.publishers);
   }
 
-  async #oversized({ publishers, serial }: RepositoryStats): Promise<Found['oversized']> {
+  /** A publisher is restricted as long as it has a recorded removal. A failure stops no removal. */
+  async #restrict(stats: RepositoryStats): Promise<void> {
+    const { api, can, places, settings, say } = this.#given;
+    const removals = await readRemovals(places.removed).catch(() => this.#found.removals);
+    this.#found = { ...this.#found, removals };
+    const known = this.#found.restrictions ?? new Map();
+    if (!can.limitsObjects || !removesRefusedObjects(settings)) return;
+    if (removals.length + known.size === 0) return;
+    try {
+      const customers: string[] = [];
+      for (const { publisher } of removals) {
+        if (known.has(publisher) || !(await this.#isOwn(publisher, stats)))
+          customers.push(publisher);
+      }
+      const restrictions = await restrictPublishers(api, customers, stats);
+      this.#found = { ...this.#found, restrictions };
+    } catch (error) {
+      say(`cannot tell Krill which objects to refuse, and will try again: ${messageOf(error)}`);
+    }
+  }
+
+  async #oversized(stats: RepositoryStats): Promise<Found['oversized']> {
+    const { publishers, serial } = stats;
     const { places, settings, say } = this.#given;
     const atMs = performance.now();
     const isRecent = (each: { atMs: number; serial: number }) =>
@@ -132,7 +161,7 @@ export class PublisherGuard {
     const found = [];
     for (const each of findOversized(publishers, room)) {
       const known = this.#found.oversized.find(({ publisher }) => publisher === each.publisher);
-      const named = { ...each, isOwn: known?.isOwn ?? (await this.#isOwn(each.publisher)) };
+      const named = { ...each, isOwn: known?.isOwn ?? (await this.#isOwn(each.publisher, stats)) };
       // The log still names it if the next message is too much for Krill.
       if (!known) say(oversizedFault(named).what);
       found.push(named);
@@ -143,6 +172,10 @@ export class PublisherGuard {
   async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
     const publishers = new Set(Object.keys(stats.publishers));
     const all = findRefused(snapshot.objects, stats.rsync_base, publishers);
+    this.#found = {
+      ...this.#found,
+      large: findLarge(snapshot.objects, stats.rsync_base, publishers),
+    };
     const names = all.map(({ publisher }) => publisher);
     for (const known of [this.#awaited, this.#removing])
       for (const publisher of known.keys()) if (!names.includes(publisher)) known.delete(publisher);
@@ -151,7 +184,7 @@ export class PublisherGuard {
     for (const refused of all) {
       const obstacle =
         (await this.#obstacle(refused, stats, notification)) ??
-        (await this.#remove(snapshot, refused, notification).catch((error: unknown) => ({
+        (await this.#remove(snapshot, refused, stats, notification).catch((error: unknown) => ({
           failure: messageOf(error).slice(0, 200),
         })));
       found.push({ ...refused, obstacle });
@@ -162,7 +195,7 @@ export class PublisherGuard {
   async #obstacle(refused: Refused, stats: RepositoryStats, notification: string) {
     const { settings, delayMs } = this.#given;
     const { publisher, targets, objects, size } = refused;
-    if (await this.#isOwn(publisher)) return 'own';
+    if (await this.#isOwn(publisher, stats)) return 'own';
     if (targets.length === 0) return 'shared';
     if (!removesRefusedObjects(settings)) return 'off';
     const now = stats.publishers[publisher];
@@ -176,7 +209,12 @@ export class PublisherGuard {
   }
 
   /** Shortly after a serial, Krill only stages a deletion. A later call makes the serial. */
-  async #remove(snapshot: OpenSnapshot, refused: Refused, notification: string): Promise<Obstacle> {
+  async #remove(
+    snapshot: OpenSnapshot,
+    refused: Refused,
+    stats: RepositoryStats,
+    notification: string,
+  ): Promise<Obstacle> {
     const { api, places } = this.#given;
     const actions = actionsOf(this.#given);
     const isBegun = this.#removing.get(refused.publisher) === notification;
@@ -186,6 +224,8 @@ export class PublisherGuard {
         : 'paused';
     const removal = await keepCopy(places.removed, snapshot, refused, this.#over);
     await recordRemoval(places.removed, removal, this.#over);
+    // Before the deletion, or the object may be back at once.
+    await this.#restrict(stats);
     this.#awaited.delete(refused.publisher);
     const failures: unknown[] = [];
     for (const target of refused.targets) {
@@ -200,7 +240,7 @@ export class PublisherGuard {
   }
 
   /** Without its manifest, a CA of the operator would lose its ROAs at all validators. */
-  async #isOwn(publisher: string): Promise<boolean> {
-    return publisher === 'ta' || (await this.#given.api.cas()).includes(publisher);
+  async #isOwn(publisher: string, stats: RepositoryStats): Promise<boolean> {
+    return publisher === 'ta' || (await findOwnPublishers(this.#given.api, stats)).has(publisher);
   }
 }

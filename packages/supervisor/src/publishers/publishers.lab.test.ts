@@ -7,12 +7,15 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, describeFault, minuteMs } from '@krillmanager/core';
-import { objectMaxBytes } from '@krillmanager/core/validator-limits';
+import { objectMaxBytes, uriMaxLength } from '@krillmanager/core/validator-limits';
 import { readNotification } from '@krillmanager/krill-data';
 import { krillsync } from '../../../krillsync/src/testing/run-command.ts';
+import { freePorts } from '../../../testkit/src/local/local-node.ts';
 import { OutsidePublisher, refusedObjects } from '../../../testkit/src/outside-publisher.ts';
 import { eventually } from '../../../testkit/src/proof/until.ts';
+import { krillCapabilities } from '../krill-capabilities.ts';
 import { placesBelow } from '../paths.ts';
+import { krillBuild } from '../testing/krill-build.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-krill.ts';
 import { type Guarded, PublisherGuard } from './publisher-guard.ts';
 
@@ -29,7 +32,7 @@ const roas = 3;
 const passesSoon = (check: () => Promise<void>) => eventually(check, () => true, minuteMs);
 
 /** A test bed with a customer, behind krillsync and a web server on loopback. */
-async function start(secondsBetweenSerials = 0) {
+async function start(secondsBetweenSerials = 0, port = 0) {
   const dir = fs.mkdtempSync('/tmp/publishers-');
   ends.defer(() => fs.rmSync(dir, { recursive: true, force: true }));
   // Started by root, rpki-client changes to another user.
@@ -50,6 +53,7 @@ async function start(secondsBetweenSerials = 0) {
   const settings = settingsWith({ cas: 1, roas, environment: { KRILL_TEST: 'true' } });
   const krill = await startLocalKrill(settings, at('krill'), {
     rrdp_delta_interval_min_seconds: secondsBetweenSerials,
+    port,
     testbed: {
       rrdp_base_uri: `${origin}/rrdp/`,
       rsync_jail: 'rsync://rsync.lab/repo/',
@@ -95,7 +99,8 @@ async function start(secondsBetweenSerials = 0) {
     const over = new AbortController();
     ends.defer(() => over.abort());
     const made = new PublisherGuard(
-      { ...given, settings: { ...settings, ...changes }, ...more },
+      // As with an unpatched Krill, so that one customer can show each removal.
+      { ...given, can: { limitsObjects: false }, settings: { ...settings, ...changes }, ...more },
       over.signal,
     );
     const told = () =>
@@ -105,7 +110,7 @@ async function start(secondsBetweenSerials = 0) {
         await made.look();
         expect(told()).toContain(text);
       });
-    return { look: () => made.look(), told, tells };
+    return { look: () => made.look(), told, tells, notes: () => made.findings.notes };
   };
   return { at, krill, settings, customer, validate, isPublished, guard };
 }
@@ -150,13 +155,119 @@ test('a validator whose cache is from before the object gets the next ROA', asyn
   await passesSoon(async () => expect(await validate()).toBe(roas + 1));
 });
 
+const withPatch = krillBuild().environment.KRILLMANAGER_KRILL_PATCHES === '' ? test.skip : test;
+
+withPatch(
+  'after a removal, Krill refuses such objects of that publisher, and says why',
+  async () => {
+    const { at, krill, customer, validate, isPublished, guard } = await start();
+    const can = krillCapabilities();
+    const [manifest = ''] = fs.globSync(at('state/rsync/current/benchmark-0/0/*.mft'));
+    await customer.publish({ '1/a.mft': fs.readFileSync(manifest) });
+    await isPublished(await customer.misbehave('hidden'));
+    const first = guard({}, { can });
+    await first.tells('object-removed');
+    const { session, publishers } = await krill.api.repositoryStats();
+
+    const others = [
+      ['1', 200],
+      ['1/a.mft/b.roa', 200],
+      ['1/a.mft', 99],
+      ["1/.a&b'", 200],
+      ['1/b.roa', objectMaxBytes + 1],
+      [`${customer.base.replace('rsync', 'RSYNC')}b.roa`, 200],
+    ] as const;
+    for (const [path, bytes] of [...Object.values(refusedObjects), ...others]) {
+      await expect(customer.publish({ '2/good.roa': 200, [path]: bytes })).rejects.toThrow(
+        /permission_failure.*relying parties would reject the repository: \S+customer/s,
+      );
+    }
+    await first.look();
+    expect([(await customer.list()).size, await validate()]).toEqual([1, roas]);
+    expect(await krill.api.repositoryStats()).toMatchObject({ session });
+    const second = guard({}, { can });
+    await second.tells('object-removed: Krill refused a whole message of the publisher customer');
+    expect(second.told()).toContain(
+      `expires at ${publishers['customer']?.manifests?.[0]?.next_update}`,
+    );
+
+    await customer.publish({ '1/a.mft': null, 1: 100, 'large.roa': objectMaxBytes });
+    await second.tells('had to be removed');
+    const other = await OutsidePublisher.add(krill.socket, 'other');
+    await other.publish({ [await other.misbehave('tiny')]: null });
+    fs.rmSync(at('removed/customer'), { recursive: true });
+    await customer.publish({ 'large.roa': null });
+    await isPublished(`${customer.base}large.roa`, false);
+    await second.look();
+    expect(await customer.misbehave('hidden')).toContain('.partial');
+  },
+);
+
+withPatch('the next Krill refuses them, too, unless the removal is switched off', async () => {
+  const { settings, customer, isPublished, guard } = await start();
+  const can = krillCapabilities();
+  await isPublished(await customer.misbehave('hidden'));
+  await guard().tells('object-removed');
+  await guard({ krill: { ...settings.krill, removeRefusedObjects: false } }, { can }).tells(
+    'If it goes on',
+  );
+  await customer.publish({ [await customer.misbehave('hidden')]: null });
+  await guard({}, { can }).tells('object-removed');
+  await expect(customer.misbehave('hidden')).rejects.toThrow('begins with a dot');
+});
+
+test('an own CA that publishes under another name is no customer', async () => {
+  const [port] = await freePorts(1);
+  const { at, krill, guard } = await start(0, port);
+  const run = (line: string) => {
+    const answer = krill.krillc(...line.split(' '));
+    fs.writeFileSync(
+      at('xml'),
+      answer.replace('//krill.lab/rfc8181', `//localhost:${port}/rfc8181`),
+    );
+  };
+  run('add --ca own');
+  run('repo request --ca own');
+  run(`pubserver publishers add --publisher alias --request ${at('xml')}`);
+  run(`repo configure --ca own --response ${at('xml')}`);
+  // A real CA needs very many ROAs for such an object. So another client takes over its directory.
+  run('pubserver publishers remove --publisher alias');
+  const alias = await OutsidePublisher.add(krill.socket, 'alias');
+  await alias.misbehave('large');
+  await guard({}, { can: krillCapabilities() }).tells('it belongs to a CA of this Krill');
+  expect((await alias.list()).size).toBe(1);
+});
+
+test('a validator with a cache follows a path between a file and a directory', async () => {
+  const { customer, validate, isPublished } = await start();
+  const publish = async (objects: Record<string, number | null>) => {
+    await customer.publish(objects);
+    for (const [path, bytes] of Object.entries(objects))
+      await isPublished(customer.base + path, bytes !== null);
+  };
+  // Krill lists no deltas that are larger than the snapshot.
+  await publish({ 'good.roa': 200_000, 'x.roa': 200 });
+  expect([await validate(), await validate('slow')]).toEqual([roas, roas]);
+  await publish({ 'x.roa': null });
+  expect(await validate()).toBe(roas);
+  await publish({ 'x.roa/a.roa': 200 });
+  expect([await validate(), await validate('slow')]).toEqual([roas, roas]);
+  await publish({ 'x.roa/a.roa': null, 'x.roa': 200 });
+  expect(await validate()).toBe(roas);
+  await publish({ 'x.roa/a.roa': 200, 'x.roa': null });
+  expect(await validate()).toBe(roas);
+});
+
 test('objects just within the limits stay, and rpki-client takes them', async () => {
   const { customer, validate, isPublished, guard } = await start();
-  const long = `${'d'.repeat(255)}/`.repeat(7).padEnd(2048 - customer.base.length, 'n');
+  const long = `${'d'.repeat(255)}/`.repeat(3).padEnd(uriMaxLength - customer.base.length, 'n');
   await customer.publish({ 'large.roa': objectMaxBytes, 'small.roa': 100, [long]: 2000 });
   await isPublished(`${customer.base}large.roa`);
-  const { look, told } = guard();
+  const { look, told, notes } = guard();
   await look();
+  expect(notes()).toEqual([
+    expect.stringMatching(/customer has an object near the limit.*large.roa/),
+  ]);
   expect([told(), (await customer.list()).size, await validate()]).toEqual(['', 3, roas]);
 });
 

@@ -13,6 +13,7 @@ import {
   outdateManifests,
   runTasksNow,
 } from '@krillmanager/krill-data';
+import { findOwnPublishers } from '../publishers/own-publishers.ts';
 import type { Supervision } from '../supervision.ts';
 import { followManifests } from './same-second.ts';
 
@@ -73,10 +74,13 @@ export class StandIn {
     const { api, places, say, renewalMs } = this.#krill;
     this.#repeated = this.#repeated.union(await this.#findRepeated());
     if (this.#repeated.size === 0) return;
-    const { rsync_base: base } = await api.repositoryStats();
-    const publishers = [...this.#repeated].map((uri) => uri.slice(base.length).split('/')[0]);
+    const stats = await api.repositoryStats();
+    const publishers = [...this.#repeated].map(
+      (uri) => uri.slice(stats.rsync_base.length).split('/')[0],
+    );
     const all = await api.cas();
-    const cas = all.filter((ca) => publishers.includes(ca));
+    const own = await findOwnPublishers(api, stats);
+    const cas = [...own].filter(([name]) => publishers.includes(name)).map(([, ca]) => ca);
     for (const ca of cas) {
       say(`CA ${ca} reissues its manifest, because it may have the date of the one before`);
       await outdateManifests(places.data, ca, { least: 0, renewalMs }, this.#over);

@@ -1,0 +1,47 @@
+import { readdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { orWhenMissing, readText } from '@krillmanager/host';
+import { layout } from './layout.ts';
+import { withStoreLock } from './store-lock.ts';
+import { parseTasks, type Task } from './tasks.ts';
+
+/** A task in which a CA calls its parent or its repository. */
+export interface Exchange {
+  readonly ca: string;
+  /** Neither is set for the repository. To revoke an unexpected key, Krill names only the class. */
+  readonly parent?: string;
+  readonly resourceClass?: string;
+}
+
+const types = ['sync_repo', 'sync_parent', 'resource_class_removed', 'unexpected_key'];
+
+/** Their `dueMs` is when they began. */
+export const readRunning = async (data: string): Promise<readonly Task[]> =>
+  parseTasks(await orWhenMissing([], readdir(join(data, layout.runningTasks))));
+
+/** Null for another kind of task, or one that has moved. Its name alone is ambiguous. */
+export async function readExchange(
+  data: string,
+  directory: 'pendingTasks' | 'runningTasks',
+  { name }: Task,
+): Promise<Exchange | null> {
+  const text = await orWhenMissing('', readText(join(data, layout[directory], name)));
+  const { type, ca_handle: ca, parent, rcn: resourceClass } = JSON.parse(text || '{}');
+  return types.includes(type) ? { ca, parent, resourceClass } : null;
+}
+
+/** Gives pending tasks a later time while Krill runs. They keep their order. */
+export function postponeTasks(
+  data: string,
+  tasks: readonly Task[],
+  untilMs: number,
+  wanted: AbortSignal,
+): Promise<void> {
+  const path = (name: string): string => join(data, layout.pendingTasks, name);
+  return withStoreLock(data, layout.tasks, wanted, async () => {
+    for (const [index, { name, kind }] of tasks.toSorted((a, b) => a.dueMs - b.dueMs).entries()) {
+      wanted.throwIfAborted();
+      await orWhenMissing(undefined, rename(path(name), path(`${untilMs + index}-${kind}`)));
+    }
+  });
+}

@@ -1,0 +1,62 @@
+import { ifAnswered, type KrillApi } from '@krillmanager/krill-api';
+import { type Exchange, readExchange, readRunning } from '@krillmanager/krill-data';
+import type { Places } from '../paths.ts';
+
+export interface ExchangingKrill {
+  readonly api: KrillApi;
+  readonly places: Pick<Places, 'data'>;
+  /** Krill makes no request for a parent or repository below this URI. */
+  readonly serviceUri: string;
+}
+
+/** The other side of an exchange. */
+export interface Remote {
+  readonly ca: string;
+  /** Undefined for the CA's repository. */
+  readonly parent: string | undefined;
+  readonly host: string;
+}
+
+export interface Wait extends Remote {
+  /** The name of the task's file, which is another one for each attempt. */
+  readonly task: string;
+}
+
+/** Null if it is this Krill, or if Krill does not tell. */
+export async function findRemote(
+  { api, serviceUri }: ExchangingKrill,
+  { ca, parent: named, resourceClass }: Exchange,
+): Promise<Remote | null> {
+  const lookUp = async (): Promise<Remote | null> => {
+    const parent =
+      named ??
+      (resourceClass && ((await api.ca(ca)).resource_classes[resourceClass]?.parent_handle ?? ''));
+    if (parent === '') return null;
+    const { service_uri: uri } =
+      parent === undefined
+        ? (await api.repository(ca)).contact.server_info
+        : await api.parent(ca, parent);
+    return uri.startsWith(serviceUri) ? null : { ca, parent, host: new URL(uri).host };
+  };
+  return await ifAnswered(lookUp());
+}
+
+/**
+ * Krill's API says nothing of a request until it has failed, but the task stays among the running ones.
+ * @returns a function that gives the requests that were already open at its last call
+ */
+export function waitFinder(krill: ExchangingKrill): () => Promise<readonly Wait[]> {
+  let lastNames = new Set<string>();
+  return async () => {
+    const running = await readRunning(krill.places.data);
+    const lasting = running.filter(({ name }) => lastNames.has(name));
+    lastNames = new Set(running.map(({ name }) => name));
+    const waits: Wait[] = [];
+    for (const task of lasting) {
+      const exchange = await readExchange(krill.places.data, 'runningTasks', task);
+      const remote = exchange && (await findRemote(krill, exchange));
+      if (remote) waits.push({ ...remote, task: task.name });
+    }
+    return waits;
+  };
+}

@@ -1,0 +1,20 @@
+import type { KrillApi, RepositoryStats } from '@krillmanager/krill-api';
+
+/**
+ * The CAs of this Krill, by their publishers in its repository. A CA's own name always counts: it may
+ * still have objects there while it migrates to another repository.
+ * @throws Error if Krill does not answer, so that no CA is taken for a customer
+ */
+export async function findOwnPublishers(
+  api: KrillApi,
+  { publishers, rsync_base: base }: RepositoryStats,
+): Promise<ReadonlyMap<string, string>> {
+  const cas = await api.cas();
+  const own = new Map(cas.map((ca) => [ca, ca]));
+  // Asking only these saves a call for each CA of a large Krill.
+  for (const ca of cas.filter((each) => !publishers[each]?.objects)) {
+    const directory = (await api.ca(ca)).repo_info?.sia_base;
+    if (directory?.startsWith(base)) own.set(directory.slice(base.length, -1), ca);
+  }
+  return own;
+}
