@@ -39,7 +39,8 @@ export async function askOverRsync(
       signal: stop,
       timeout: 2 * rsyncSeconds * 1000,
       killSignal: 'SIGKILL',
-      env: { ...process.env, LC_ALL: 'C' },
+      // RSYNC_PROXY, RSYNC_CONNECT_PROG or ~/.popt would lead it elsewhere than to this address.
+      env: { PATH: process.env['PATH'], LC_ALL: 'C' },
     });
     const total = Math.round(performance.now() - began);
     const problem = sample && compare(manifestTimes(await readFile(file)), sample);

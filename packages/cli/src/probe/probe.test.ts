@@ -323,6 +323,17 @@ describe('over rsync', () => {
     expect(probeText(result)).toMatch(/✓ {2}127\.0\.0\.1 {2}rsync .* all \d+ ms\n/);
   });
 
+  test.each([
+    ['RSYNC_PROXY', () => `${first}:${rsyncPort}`],
+    ['RSYNC_CONNECT_PROG', () => 'false'],
+  ])('it connects directly, whatever %s says', async (variable, value) => {
+    publishManifest(fresh);
+    writeFileSync(join(dir, 'a.mft'), fresh);
+    process.env[variable] = value();
+    const result = await run().finally(() => delete process.env[variable]);
+    expect(rsyncProblems(result)).toEqual([[]]);
+  });
+
   test('an older manifest, none, and a silent address are problems', async () => {
     publishManifest(fresh);
     writeFileSync(join(dir, 'a.mft'), older);
