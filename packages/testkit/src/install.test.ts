@@ -63,6 +63,15 @@ function install(calls: string) {
   return runProgram('bash', [join(dir, 'install')], { env, deadlineMs: 20_000 });
 }
 
+test('its last hint has the commands of the manual, with the join secret', async () => {
+  const { stdout } = await install('say_what_next');
+  const manual = readFileSync(new URL('../../../docs/install.md', import.meta.url), 'utf8');
+  const commands = stdout.match(/(openssl|krillmanager --slave).*/g) ?? [];
+  expect(commands).toEqual(Array(3).fill(expect.stringContaining(paths.joinSecret)));
+  for (const command of commands)
+    expect(manual).toContain(command.replace('<address>,<address>', '10.0.0.2,10.0.0.3'));
+});
+
 test('an installation removes older releases with their images, but for what is in use', async () => {
   const { code, stdout } = await install('release=new\nremove_older previous');
   expect(code).toBe(0);
