@@ -1,9 +1,11 @@
 import { addAbortSignal, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { OnceStreams } from '@krillmanager/core';
+import { UserError } from '@krillmanager/core';
 import type Dockerode from 'dockerode';
 import type { Container } from 'dockerode';
 import { type DockerSocket, dockerFailure, Engine, statusOf } from './engine.ts';
+import { linesAfter } from './log-files.ts';
 
 /** A piece of a container's output. Docker starts a new frame with each line. */
 export interface Frame {
@@ -13,8 +15,12 @@ export interface Frame {
 }
 
 const headBytes = 8;
+/** The stream on which dockerd reports its own failure to read a log. */
+const failureStream = 3;
 /** Docker's own frames have at most 32 kB. */
 const largestFrame = 1024 * 1024;
+
+class UnreadableLog extends UserError {}
 
 /** Splits the stream of both outputs, without copies. @throws Error if it has no whole frames */
 export async function* framesOf(
@@ -38,9 +44,12 @@ function wholeFrames(bytes: Buffer): { readonly frames: readonly Frame[]; readon
   let end = 0;
   while (bytes.length >= end + headBytes) {
     const length = bytes.readUInt32BE(end + 4);
-    if ((bytes[end] ?? 0) > 2 || length > largestFrame) throw new Error('Docker sends no frames');
+    if ((bytes[end] ?? 0) > failureStream || length > largestFrame)
+      throw new Error('Docker sends no frames');
     const from = end + headBytes;
     if (bytes.length < from + length) break;
+    if (bytes[end] === failureStream)
+      throw new UnreadableLog(`Docker says: ${bytes.subarray(from, from + length)}`.trim());
     frames.push({ error: bytes[end] === 2, bytes: bytes.subarray(from, from + length) });
     end = from + length;
   }
@@ -66,14 +75,46 @@ export function containerLogs(socket: DockerSocket): ReadContainerLog {
   return async function* read(id, request) {
     const what = `reading the log of ${id.slice(0, 12)}`;
     try {
+      const path = await logPath(engine, id);
       const stream = await engine.attend(what, (docker) => openLog(docker, id, request));
-      yield* framesOf(addAbortSignal(request.gone, stream));
+      const frames = framesOf(addAbortSignal(request.gone, stream));
+      yield* path === null ? frames : completeFromFiles(frames, path, request);
     } catch (error) {
       // 404: removed after it was found. 409: being removed. So is its log.
       if (request.gone.aborted || statusOf(error) === 404 || statusOf(error) === 409) return;
       throw dockerFailure(what, engine.socketPath, error);
     }
   };
+}
+
+/** Null with another log driver. A failure shows when the log is opened. */
+async function logPath(engine: Engine, id: string): Promise<string | null> {
+  const container = await engine
+    .ask('looking for the log', (docker) => docker.getContainer(id).inspect())
+    .catch(() => null);
+  return container?.HostConfig?.LogConfig?.Type === 'json-file' ? container.LogPath || null : null;
+}
+
+/** dockerd's answer, and then the lines that it has left out. There may be more than `tail`. */
+async function* completeFromFiles(
+  answer: AsyncIterable<readonly Frame[]>,
+  path: string,
+  { since }: LogRequest,
+): AsyncGenerator<readonly Frame[]> {
+  let latest = since ?? '';
+  try {
+    for await (const frames of answer) {
+      for (const { bytes } of frames) {
+        const at = bytes.toString('latin1', 0, bytes.indexOf(0x20));
+        if (at > latest) latest = at;
+      }
+      yield frames;
+    }
+  } catch (error) {
+    if (!(error instanceof UnreadableLog)) throw error;
+  }
+  for await (const { at, error, text } of linesAfter(path, latest))
+    yield [{ error, bytes: Buffer.from(`${at} ${text}`) }];
 }
 
 /** dockerode's own `logs` collects the whole log in memory unless `follow` is set. */
