@@ -1,6 +1,7 @@
 import { styleText } from 'node:util';
 import { input, select } from '@inquirer/prompts';
 import { UserError } from '@krillmanager/core';
+import { hangUp, noteHangUp } from './hang-up.ts';
 import { fitTerminal } from './render/fit-terminal.ts';
 
 /** The operator pressed Esc, to see the question before again. */
@@ -92,8 +93,10 @@ interface Context {
 
 /** On standard error, because data goes to standard output. */
 async function ask<T>(start: (context: Context) => Promise<T>): Promise<T> {
+  if (hangUp.aborted) throw new Stopped();
   const back = new AbortController();
-  const context = { output: process.stderr, signal: back.signal, clearPromptOnDone: false };
+  const signal = AbortSignal.any([back.signal, hangUp]);
+  const context = { output: process.stderr, signal, clearPromptOnDone: false };
   const onKey = (_text: string, { name }: { readonly name?: string }): void => {
     if (name !== 'escape') return;
     // A question without an answer would only confuse.
@@ -102,8 +105,12 @@ async function ask<T>(start: (context: Context) => Promise<T>): Promise<T> {
   };
   process.stdin.on('keypress', onKey);
   try {
-    return await start(context);
+    const answer = start(context);
+    // readline's listener would end the process at a closed terminal, before it has removed unpacked keys.
+    process.stdin.removeAllListeners('error').on('error', noteHangUp);
+    return await answer;
   } catch (error) {
+    if (hangUp.aborted) throw new Stopped();
     if (back.signal.aborted) throw new WentBack();
     if (error instanceof Error && error.name === 'ExitPromptError') throw new Stopped();
     throw error;

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { endProcess } from '@krillmanager/krillsync/end-process';
+import { onClosedOutput, outliveTerminal } from './hang-up.ts';
 
 const output = {
   stdout: (text: string) => void process.stdout.write(text),
@@ -25,6 +26,7 @@ async function main(name: string, argv: readonly string[]): Promise<number> {
 const openMachine = async () => (await import('./run/machine.ts')).openCommandMachine();
 
 async function krillmanager(argv: readonly string[]): Promise<number> {
+  if (!isOnlyShowing) outliveTerminal();
   // Node reads this before its first access to a file. With its four threads, the copy mostly waits.
   if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
@@ -84,6 +86,7 @@ async function krillRehearsal(argv: readonly string[]): Promise<number> {
 
 /** `upgrade` starts this process of the new release. Earlier releases rely on its output. */
 async function tryKrillOnCopy(): Promise<number> {
+  outliveTerminal();
   const { tryNewKrill } = await import('./upgrade/try-new-krill.ts');
   const { contextOf } = await import('./run/context.ts');
   const failure = await tryNewKrill(contextOf(await openMachine(), { json: true }));
@@ -148,17 +151,12 @@ async function failed(error: unknown, argv: readonly string[]): Promise<number> 
 }
 
 const onlyShow = ['status', 'probe', 'logs', 'events', 'config', 'version', 'help'];
+const isOnlyShowing = process.argv.some((word) => onlyShow.includes(word));
 
-/**
- * The reader has closed the pipe (`| head`). A command that only shows something ends. A command
- * that changes something continues.
- */
-function onClosedPipe(error: NodeJS.ErrnoException): void {
-  if (error.code !== 'EPIPE') throw error;
-  if (process.argv.some((word) => onlyShow.includes(word))) process.exit(0);
-}
-process.stdout.on('error', onClosedPipe);
-process.stderr.on('error', onClosedPipe);
+// A command that changes something continues.
+onClosedOutput(() => {
+  if (isOnlyShowing) process.exit(0);
+});
 
 const argv = process.argv.slice(2);
 const endFailed = async (error: unknown): Promise<never> => endProcess(await failed(error, argv));

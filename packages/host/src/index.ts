@@ -58,6 +58,7 @@ export {
   resolveName,
 } from './network/network.ts';
 export { tcpAnswers, tcpReaches } from './network/tcp-answers.ts';
+export { detachChildren, interruptChildren } from './programs/child-sessions.ts';
 export { ourselves } from './programs/ourselves.ts';
 export { below, isEncrypted, lastWords, rclone } from './programs/rclone.ts';
 export { runContainer } from './programs/run-container.ts';

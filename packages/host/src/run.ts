@@ -1,5 +1,6 @@
 import { UserError } from '@krillmanager/core';
 import { execa } from 'execa';
+import { childSession, trackChild } from './programs/child-sessions.ts';
 
 /** A program's name and its arguments. No shell interprets them. */
 export type Argv = readonly [program: string, ...rest: string[]];
@@ -43,6 +44,7 @@ export async function runCommand(
   { deadlineMs = commandDeadlineMs, accept = [], ...options }: RunOptions = {},
 ) {
   const running = start(argv, options);
+  trackChild(running.nodeChildProcess);
   const result = await within(deadlineMs, running);
   if (result === null) throw abandon(argv, deadlineMs, running);
   if (result.failed && !accept.includes(result.exitCode ?? -1)) throw failure(argv, result);
@@ -55,6 +57,7 @@ function start([program, ...rest]: Argv, { input = '', stdin, environment, isola
     ...(isolated && { extendEnv: false, cwd: '/' }),
     // execa accepts any descriptor, but its types allow only the first ten.
     ...(stdin === undefined ? { input } : { stdin: stdin as 3 }),
+    ...childSession(),
     reject: false,
     stripFinalNewline: false,
   });

@@ -63,6 +63,7 @@ import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
 import { rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
+import { onInterrupt } from './on-interrupt.ts';
 
 /** Standard output or standard error. Only a terminal has columns. */
 export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -207,15 +208,6 @@ async function login(): Promise<string> {
       () => '',
     );
   return process.env['SUDO_USER'] || (await askKernel()) || 'root';
-}
-
-/** A second signal ends the process at once. @returns a function that ends the listening */
-function onInterrupt(listener: () => void): () => void {
-  const signals = ['SIGINT', 'SIGTERM'] as const;
-  for (const signal of signals) process.once(signal, listener);
-  return () => {
-    for (const signal of signals) process.off(signal, listener);
-  };
 }
 
 /** One file for each plan, e.g. init-20261121-153012.jsonl. Plans and events contain no secrets. */

@@ -7,11 +7,13 @@
  * mount table, and a crash leaves nothing. Its path is /proc/PID/fd/N/, which `realpath` must not get.
  * The directory's own path is trusted. File systems that are mounted below it are not in the view.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { UserError } from '@krillmanager/core';
+import { childSession } from '../programs/child-sessions.ts';
 import { within } from '../run.ts';
 import { O_PATH } from './confined-files.ts';
 import { errorCode } from './read-text.ts';
@@ -62,6 +64,7 @@ async function openView(directory: string): Promise<number | null> {
   if (!mayMount()) return null;
   const child = spawn('unshare', ['--mount', 'sh', '-c', mountView, 'sh', directory], {
     env: { ...process.env, LC_ALL: 'C' },
+    ...childSession(),
   });
   try {
     const ready = once(child.stdout, 'data').then(() => true as const);

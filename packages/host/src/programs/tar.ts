@@ -4,6 +4,7 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { UserError } from '@krillmanager/core';
+import { childSession, trackChild } from './child-sessions.ts';
 
 interface TarOptions {
   /** Becomes its standard input. If this stream fails, tar's result is not complete. */
@@ -28,10 +29,12 @@ export async function runTar(
   const late = deadlineMs === undefined ? undefined : AbortSignal.timeout(deadlineMs);
   const tar = spawn('tar', argv, {
     cwd: '/',
+    ...childSession(),
     env: { ...process.env, LC_ALL: 'C' },
     killSignal: 'SIGKILL',
     ...(late && { signal: late }),
   });
+  trackChild(tar);
   const given = input === undefined ? tar.stdin.end() : pipeline(input, tar.stdin);
   const [said, [code], unsent] = await Promise.all([
     text(tar.stderr),
