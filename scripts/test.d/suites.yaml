@@ -31,6 +31,13 @@ audit:
   paths:
     - packages/{audit,krillsync/src/objects,core/src/model/audit,core/src/model/ca-audit}
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
+audit-remedies:
+  needs: [krill]
+  minutes: 4
+  proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
+  paths:
+    - packages/{audit/src/compare-ca,audit/src/follow-key,core/src/model/audit-faults}
+    - docker/{krill,images.lock.json}
 ca-life:
   needs: [krill, routinator]
   minutes: 4

@@ -5,6 +5,7 @@ import {
   describeAudit,
   differencesIn,
   isSound,
+  knownRemedy,
 } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
 import { noteOwnAddresses } from '../roas/own-addresses.ts';
@@ -30,11 +31,16 @@ export async function auditCommand(context: Context): Promise<number> {
   return ok ? 0 : 1;
 }
 
-const differenceLines = ({ ca, why, missing, extra }: AuditDifference): string[] => [
-  `✗ CA ${ca.handle}: ${why}`,
-  ...missing.map((payload) => `    missing  ${payload}`),
-  ...extra.map((payload) => `    extra    ${payload}`),
-];
+function differenceLines(difference: AuditDifference): string[] {
+  const { ca, why, missing, extra } = difference;
+  const remedy = knownRemedy(difference);
+  return [
+    `✗ CA ${ca.handle}: ${why}`,
+    ...missing.map((payload) => `    missing  ${payload}`),
+    ...extra.map((payload) => `    extra    ${payload}`),
+    ...(remedy === null ? [] : [`  ${remedy}`]),
+  ];
+}
 
 function caLines(ca: CaAudit): string[] {
   const { handle, cannotSign, unchecked } = ca;

@@ -76,11 +76,16 @@ function describeDifference({ noun, reason, missing, extra, why }: AuditDifferen
     : `relying parties reject what it publishes: ${why}`;
 }
 
-function remedyFor({ ca, noun, reason, missing, extra }: AuditDifference): string {
+const remedyFor = (difference: AuditDifference): string =>
+  knownRemedy(difference) ?? `"krillmanager audit" names each ${difference.noun}`;
+
+/** Null if it depends on more than the reason, or if the reason's text has it. */
+export function knownRemedy({ ca, noun, reason, missing, extra }: AuditDifference): string | null {
   if (reason === 'revoked' || reason === 'withdrawn') {
-    return 'ask the parent, which may have suspended the CA. If Krill has got older data back, remove the parent from the CA and add it again';
+    const parent = `--ca ${ca.handle} --parent PARENT`;
+    return `ask the parent, which may have suspended the CA. If it has enrolled the CA again, or Krill has got older data back, run "krillc parents remove ${parent}", then "krillc parents add ${parent} --response FILE". Its own children then need "krillc parents refresh"`;
   }
-  if (reason !== 'interrupted' || noun !== 'ROA') return `"krillmanager audit" names each ${noun}`;
+  if (reason !== 'interrupted' || noun !== 'ROA') return null;
   const change = missing.length > 0 ? `--remove '${missing[0]}'` : `--add '${extra[0]}'`;
   return `finish it with "krillc roas update --ca ${ca.handle} ${change}", then undo it if it is not wanted`;
 }

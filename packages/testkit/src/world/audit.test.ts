@@ -27,6 +27,12 @@ test.each<[string, Partial<CaAudit>]>([
   expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([0, last]);
 });
 
+test('it names the remedy for a revoked certificate', async () => {
+  const replace = () => ({ auditCas: async () => result(lackingCa('ca', 'revoked', 'x')) });
+  const { stdout } = await krillmanager(await formedWorld(1), ip, 'audit', { replace });
+  expect(stdout).toContain('"krillc parents remove --ca ca --parent PARENT"');
+});
+
 test('the regular audit takes answers of ten minutes, except to confirm a new problem', async () => {
   const { machine, close } = simulatedMachine(await formedWorld(1), ip, {}, async () => 0);
   // The simulated agent would run audits of its own if its time passed.
