@@ -316,6 +316,14 @@ broken-release:
   paths:
     - packages/{agent/src/tasks/release,cli/src/upgrade,core/src/plan/steps/release,docker/src/load-images,host/src/release}
     - scripts/release
+changed-servers:
+  needs: [hosts]
+  minutes: 14
+  proves: "`status` reports a former resolver, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
+  paths:
+    - packages/agent/src/{machine/resolvers,tasks/images,tasks/server-checks,tasks/serving-ports}
+    - packages/{core/src/model/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
+    - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
 clients:
   needs: [hosts, routinator]
   minutes: 8

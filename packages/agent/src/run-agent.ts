@@ -21,6 +21,7 @@ import { askPlain } from '@krillmanager/peers/plain-port';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
 import { seeLog } from '@krillmanager/tasks';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
+import { krillImagePath, krillImageRoute } from '@krillmanager/trial/try-image';
 import type { Logger } from 'pino';
 import { admitKnown } from './api/admit-known.ts';
 import { agentRoutes, decisiveRoutes } from './api/agent-routes.ts';
@@ -119,11 +120,18 @@ export async function runAgent(
         '/serving': async () => ({ status: 200, body: await freshness.report() }),
       }),
       ...reverts.routes,
+      [krillImagePath]: krillImageRoute(
+        () => probes.tryImage('krill'),
+        () => {
+          shared.images.isSuspect = true;
+          wakeUp.request();
+        },
+      ),
     },
     log,
     () => wakeUp.request(),
   );
-  const probes = openProbes(machine, reverts.check);
+  const probes = openProbes(machine, release, reverts.check);
   const serving = servingWatch(machine, keptContext());
   const freshness = watchFreshness({
     ...machine,
@@ -277,6 +285,7 @@ const agentPorts = (
   withKrillPortTaken,
   isKrillPortTaken: () => shared.isKrillPortTaken,
   lag: () => shared.peers.lag,
+  imageRepair: () => shared.images,
   volume: machine.files,
   nginxStatus: nginxHealth,
   images: Object.values(release.images),

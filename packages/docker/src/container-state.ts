@@ -5,7 +5,7 @@ import {
   specHashLabel,
   successor,
 } from '@krillmanager/core';
-import type { ContainerInspectInfo } from 'dockerode';
+import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
 import { retiredName, successorName } from './create-options.ts';
 
 const healths = ['healthy', 'unhealthy', 'starting'] as const;
@@ -46,3 +46,13 @@ export function listedState(found: ContainerInspectInfo): ContainerState {
 
 /** Docker's names begin with a slash. */
 const isNamed = (found: ContainerInspectInfo, name: string): boolean => found.Name === `/${name}`;
+
+/** The fields that this file reads, as far as a listing has them. It lacks the time of the start. */
+export const fromListing = ({ Id, Names, Labels, State }: ContainerInfo): ContainerInspectInfo =>
+  ({
+    Id,
+    Name: Names[0],
+    Config: { Labels },
+    State: { Running: State === 'running', Restarting: false, StartedAt: '' },
+    RestartCount: 0,
+  }) as ContainerInspectInfo;

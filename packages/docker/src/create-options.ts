@@ -15,6 +15,9 @@ import { logMaxFiles, logMaxSize } from './policy.ts';
 /** Marks a container that can share its ports with its replacement. */
 export const handoverLabel = 'net.krillmanager.hands-over';
 
+/** The label that Docker sets on the container of a task. */
+export const swarmServiceLabel = 'com.docker.swarm.service.name';
+
 export const containerName = (part: string): string => `krillmanager-${part}`;
 /** The name of a replacement until it takes over from the old container. */
 export const successorName = (name: string): string => containerName(successor(name));

@@ -6,26 +6,31 @@ import {
   specHash,
   UserError,
 } from '@krillmanager/core';
+import type { ContainerInfo } from 'dockerode';
 import { runAttached } from './container-output.ts';
-import { containerState, listedState } from './container-state.ts';
-import { containerName, onceOptions } from './create-options.ts';
+import { containerState, fromListing, listedState } from './container-state.ts';
+import { containerName, onceOptions, swarmServiceLabel } from './create-options.ts';
+import { discardImages } from './discard-images.ts';
 import { type DockerSocket, Engine, statusOf } from './engine.ts';
 import { namedContainers, replaceContainer, succeedsIn } from './named-containers.ts';
 import { loadDeadlineMs, settleDeadlineMs } from './policy.ts';
 
-/** The label that Docker sets on the container of a task. */
-const swarmServiceLabel = 'com.docker.swarm.service.name';
+const crashLoopRestarts = 5;
 
 export function dockerContainers(socket: DockerSocket): Containers {
   const engine = new Engine(socket);
   const containers = namedContainers(engine);
   const list = (what: string, filters: { label: string[] }, all = true) =>
     engine.ask(what, (docker) => docker.listContainers({ all, filters }));
+  /** dockerd lists a container whose layers are gone, but fails to inspect it. */
+  const inspect = (listed: ContainerInfo) =>
+    containers.inspect(listed.Id).catch((error: unknown) => {
+      if (statusOf(error) !== 500) throw error;
+      return fromListing(listed);
+    });
   /** Leaves out containers that were removed meanwhile. */
-  const inspectAll = async (found: readonly { readonly Id: string }[]) =>
-    (await Promise.all(found.map(({ Id }) => containers.inspect(Id)))).filter(
-      (each) => each !== null,
-    );
+  const inspectAll = async (found: readonly ContainerInfo[]) =>
+    (await Promise.all(found.map(inspect))).filter((each) => each !== null);
 
   return {
     info: () =>
@@ -59,10 +64,18 @@ export function dockerContainers(socket: DockerSocket): Containers {
     },
     apply: async (spec) => {
       const name = containerName(spec.name);
-      const current = await containers.inspect(name);
+      const current = await containers.inspect(name).catch(async (error: unknown) => {
+        if (statusOf(error) !== 500) throw error;
+        // Its own layer is gone. Without "force", Docker removes no container that runs.
+        await engine.ask(`removing ${name}`, (docker) => docker.getContainer(name).remove());
+        return null;
+      });
       if (!current || containerState(current).specHash !== specHash(spec)) {
         return replaceContainer(spec, current, containers);
       }
+      // As a success, the agent would repeat this without a pause, and do nothing else.
+      if (current.State.Restarting && current.RestartCount >= crashLoopRestarts)
+        throw new UserError(`it keeps exiting, and "krillmanager logs ${spec.name}" says why`);
       if (current.State.Running) return;
       await containers.start(name).catch((error: unknown) => {
         if (statusOf(error) === null) throw error;
@@ -114,6 +127,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
         if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error;
       });
     },
+    discardImages: (refs, keep) => discardImages(engine, refs, keep),
     runOnce: async (spec, streams) => {
       const { id } = await engine.ask(`creating ${spec.name}`, (docker) =>
         docker.createContainer(onceOptions(spec, streams.stdin !== null)),

@@ -20,6 +20,14 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
   const led = ledEngine(engine);
   return {
     ...ownMembership(engine),
+    hasAutolock: async () => {
+      const { Spec } = await engine.ask<SwarmObject>(
+        'looking at the Swarm',
+        (docker) => docker.swarmInspect(),
+        leaderDeadlineMs,
+      );
+      return Spec.EncryptionConfig?.AutoLockManagers === true;
+    },
     ...joinTokens(led),
     ...swarmNodes(led),
     ...swarmServices(led),
@@ -101,7 +109,7 @@ function joinTokens(engine: LedEngine): Pick<Swarm, 'joinToken' | 'rotateToken'>
 /** The fields of GET /swarm that we read. */
 interface SwarmObject {
   readonly Version: { readonly Index: number };
-  readonly Spec: object;
+  readonly Spec: { readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean } };
   readonly JoinTokens: { readonly Worker: string };
 }
 

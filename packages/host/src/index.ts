@@ -4,6 +4,7 @@ export {
   allListeningPorts,
   countConnections,
   listenerUids,
+  ownIpv4Routes,
   unacknowledgedPeers,
 } from './facts/net-tables.ts';
 export { countRetransmissions, type TcpCounters } from './facts/retransmissions.ts';

@@ -7,6 +7,7 @@ import {
   paths,
   type RecruitFacts,
   recruitText,
+  roleOf,
   servedPorts,
   swarmPorts,
   usualSettings,
@@ -14,6 +15,7 @@ import {
 import { localStore } from '@krillmanager/host';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { type RecruitTerms, readTerms } from './recruitment.ts';
+import { findFormerResolvers } from './resolvers.ts';
 
 /** Facts that only the operating system knows. */
 type MachineFacts = Omit<
@@ -58,6 +60,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...(memory.cluster === null ? [] : [clusterPort]),
   ];
   const silent = gluster === null ? await silentGluster(ports, memory.settings !== null) : {};
+  const risks = await readRisks(ports, docker, memory.settings, membership?.leader);
   const storageTls = await ports.storageTls.facts();
   // Read last, because the caller compares this clock with its own.
   const machine = { ...(await sources.machine()), ...(storageTls && { storageTls }) };
@@ -67,6 +70,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...docker,
     gluster,
     ...silent,
+    ...risks,
     ...(storageTls === null && { hasOwnGlusterTls: true }),
     swarm: { clusterId: membership?.clusterId ?? null, state },
     cluster: memory.cluster,
@@ -75,6 +79,25 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...(terms !== null && { recruit: recruitFacts(terms, machine, ports) }),
     // While Docker does not answer, the listening programs may be the product's own.
     takenPorts: running === null ? [] : listening.filter((port) => !ours.includes(port)),
+  };
+}
+
+/** `init` only warns of these, so a failure to read them must not stop it. */
+async function readRisks(
+  ports: FactPorts,
+  { docker }: DockerSetup,
+  settings: typeof usualSettings | null,
+  isLeader = false,
+): Promise<Pick<NodeFacts, 'formerResolvers' | 'hasAutolock'>> {
+  if (docker === null) return {};
+  const role = roleOf(settings ?? usualSettings);
+  const [formerResolvers, hasAutolock] = await Promise.all([
+    findFormerResolvers(ports, docker.rootDir, role).catch(() => []),
+    isLeader && ports.swarm.hasAutolock().catch(() => false),
+  ]);
+  return {
+    ...(formerResolvers.length > 0 && { formerResolvers }),
+    ...(hasAutolock && { hasAutolock }),
   };
 }
 
@@ -90,14 +113,18 @@ async function runningParts(containers: Containers): Promise<readonly string[]> 
 }
 
 /** The ports on which these services listen in the host's network. */
-function portsOf(parts: readonly string[], settings: typeof usualSettings): readonly number[] {
+export function portsOf(
+  parts: readonly string[],
+  settings: typeof usualSettings,
+): readonly number[] {
   const { rsync, ...nginx } = servedPorts(settings);
   const used: Readonly<Record<string, readonly number[]>> = {
     nginx: [...Object.values(nginx), nginxHealthPort],
     rsyncd: [rsync],
     krill: [krillPortOf(settings)],
   };
-  return parts.flatMap((part) => used[part] ?? []);
+  // While one container takes over from another, their names have a suffix.
+  return parts.flatMap((part) => used[part.replace(/\..*/, '')] ?? []);
 }
 
 async function glusterFacts({ pool, glusterd }: FactPorts): Promise<NodeFacts['gluster']> {

@@ -18,7 +18,7 @@ import {
   type StorageTrust,
   volumeName,
 } from '@krillmanager/core';
-import { loadImages } from '@krillmanager/docker';
+import { imagesToLoad, loadImages } from '@krillmanager/docker';
 import type { FormerCluster, LocalStore } from '@krillmanager/host';
 import { makeAccessLog } from '@krillmanager/logs/log-rotation';
 import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
@@ -31,6 +31,7 @@ export type Action =
   | { readonly do: 'wait'; readonly for: string }
   | { readonly do: 'refuse'; readonly because: string }
   | { readonly do: 'loadImages'; readonly missing: readonly string[] }
+  | { readonly do: 'reloadImages'; readonly keep: readonly string[] }
   | { readonly do: 'writeFiles'; readonly changes: readonly FileChange[] }
   | { readonly do: 'serve'; readonly container: ContainerSpec }
   | { readonly do: 'restart'; readonly name: string; readonly because: string }
@@ -74,6 +75,19 @@ const handlers: {
   loadImages: {
     says: ({ missing }) => `loading ${missing.length} images`,
     does: async ({ missing }, ports) => loadImages(await ports.imageArchive(), missing, ports),
+  },
+  reloadImages: {
+    says: () => 'loading the images again, because one is damaged',
+    does: async ({ keep }, ports) => {
+      try {
+        // Nothing is removed unless the archive is intact.
+        const archive = await ports.imageArchive();
+        await ports.containers.discardImages(ports.images, keep);
+        await loadImages(archive, await imagesToLoad(ports.images, ports), ports);
+      } finally {
+        ports.imageRepair().reload = null;
+      }
+    },
   },
   writeFiles: {
     says: ({ changes }) => `writing ${changes.map(({ path }) => path).join(', ')}`,

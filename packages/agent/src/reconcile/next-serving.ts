@@ -16,6 +16,7 @@ import type { View } from './view.ts';
 export function nextServing(view: View): Action | null {
   const { containers, missingImages, tried } = view;
   if (containers === null) return null;
+  if (view.imageReload) return { do: 'reloadImages', keep: view.imageReload.keep };
   // Krill's image is included, because Swarm may want to run Krill here once this node is a member.
   const load: Action = { do: 'loadImages', missing: missingImages };
   if (missingImages.length > 0 && !hasFailed(load, tried)) return load;

@@ -2,6 +2,7 @@ import type { Actions, Agents, Ip, IpFamily, VolumeFiles } from '@krillmanager/c
 import type { Machine } from '../machine/machine.ts';
 import type { Lag } from './lag.ts';
 import type { MembershipWatch } from './membership-watch.ts';
+import type { ImageReload } from './view.ts';
 
 /** Everything that the agent's actions use. */
 export interface NodePorts
@@ -20,6 +21,8 @@ export interface NodePorts
   readonly lag: () => Lag | null;
   /** The address family over which a master called to add this server; null if none did. */
   readonly recruitedOver: () => IpFamily | null;
+  /** Where the task "images" asks for a reload. */
+  readonly imageRepair: () => { reload: ImageReload | null };
   /** The image references of the installed package. */
   readonly images: readonly string[];
   /** The image archive of the installed package, checked against its digest. */

@@ -28,6 +28,7 @@ const ports = {
   clock: { now: () => 1 },
   recruitedOver: () => null,
   lag: () => null,
+  imageRepair: () => ({ reload: null }),
   hasIpv6: () => true,
   membership: { look: async () => ({ is: 'unchanged' }) },
   withKrillPortTaken: () => [],

@@ -110,6 +110,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     swarm,
     containers,
     missingImages: missingImages ?? [],
+    imageReload: ports.imageRepair().reload,
     files,
     lag,
     lacksRepository,

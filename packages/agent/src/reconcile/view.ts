@@ -71,6 +71,12 @@ export interface PoolView {
   readonly volumeStarted: boolean;
 }
 
+/** The request to load the images again, because one is damaged. */
+export interface ImageReload {
+  /** The services whose running containers stay, and with them their images. */
+  readonly keep: readonly string[];
+}
+
 export interface FailedAction {
   readonly what: string;
   readonly error: string;
@@ -114,6 +120,7 @@ export interface View extends NodeView {
   /** Krill's RRDP files cannot be read on the volume. Not checked if the node cannot follow. */
   readonly lacksRepository?: boolean;
   readonly missingImages: readonly string[];
+  readonly imageReload?: ImageReload | null;
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */
   readonly lag: LagView | null;

@@ -139,7 +139,7 @@ export const isReached = ({ content }: Serving): boolean =>
 export const isReady = (sources: ReadySources): boolean =>
   isReached(sources) &&
   sources.foreign !== true &&
-  !sources.faults?.some(({ code }) => code === 'node-aside') &&
+  !sources.faults?.some(({ code }) => code === 'node-aside' || code === 'serving-port-taken') &&
   (!sources.ageing?.expired || isWayToKrill(sources));
 
 /** If content has expired everywhere, publishers still need a node through which they can renew it. */

@@ -28,10 +28,11 @@ import { checkAddress } from './address.ts';
 import { checkClock, doubtClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { checkDisks } from './disks.ts';
-import { checkDocker, checkKrillService } from './docker.ts';
+import { checkKrillService } from './docker.ts';
 import { keepEvents } from './events.ts';
 import { keepFirewall } from './firewall.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
+import { checkImages } from './images.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
 import { checkKrillPort } from './krill-port.ts';
@@ -44,6 +45,8 @@ import { pruneRecords } from './prune.ts';
 import { followRelease, readInstallation } from './release.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
+import { checkDocker, checkSwarmLock } from './server-checks.ts';
+import { checkServingPorts } from './serving-ports.ts';
 import { checkSettings } from './settings.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -53,6 +56,9 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkAddress,
   checkClock,
   checkDocker,
+  checkSwarmLock,
+  checkImages,
+  checkServingPorts,
   repairSwarmState,
   recordKrillSeen,
   checkKrillService,

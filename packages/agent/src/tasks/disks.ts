@@ -1,11 +1,8 @@
-import { allRoles, type Fault, fault, minuteMs, paths } from '@krillmanager/core';
-import type { DiskRoom } from '@krillmanager/host';
+import { allRoles, minuteMs, paths } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
+import { checkFacts } from './server-checks.ts';
 import type { TaskPorts } from './task-ports.ts';
-
-/** Below 5 %, krillsync frees space itself. At 1 %, GlusterFS refuses writes. */
-const leastPercent = 3;
 
 /** Reports disks that are nearly full, before services fail because of them. */
 export function checkDisks({
@@ -19,11 +16,11 @@ export function checkDisks({
     roles: allRoles,
     everyMs: 30_000,
     deadlineMs: 5 * minuteMs,
-    run: async () => {
+    run: async (view) => {
       docker ??= (await containers.info().catch(() => null))?.rootDir;
       const ours = [paths.state, paths.publish, paths.brick, paths.accessLogs];
       shared.disks = await diskFacts(docker === undefined ? ours : [...ours, docker]);
-      return { faults: shared.disks.flatMap(shortages) };
+      return checkFacts(view, { disks: shared.disks });
     },
     explain: (failure) => {
       shared.disks = [];
@@ -34,19 +31,4 @@ export function checkDisks({
       )(failure);
     },
   };
-}
-
-function shortages(disk: DiskRoom): readonly Fault[] {
-  const { path, freeBytes, totalBytes, freeInodes, totalInodes } = disk;
-  const kinds = [
-    ['bytes', freeBytes, totalBytes],
-    ['inodes', freeInodes, totalInodes],
-  ] as const;
-  return kinds
-    .filter(([, free, total]) => free * 100 < total * leastPercent)
-    .map(([what, free, total]) => {
-      const percent = Math.floor((free * 100) / total);
-      const full = `the disk of ${path} is nearly full, ${percent} % of its ${what} are free`;
-      return fault('disk-full', full, 'free disk space there');
-    });
 }

@@ -1,6 +1,7 @@
-import { fault, krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
+import { krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { selfOf, settingsOf } from '@krillmanager/tasks';
+import { checkFacts } from './server-checks.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Finds another program on Krill's port. The heartbeats tell the other nodes, which then avoid this one. */
@@ -23,9 +24,12 @@ export const checkKrillPort = ({
     // By the account, because a Krill that has just started is not in the view yet.
     shared.isKrillPortTaken = uids.length > 0 && !uids.includes(krillUid);
     if (!shared.isKrillPortTaken) return {};
-    const what = `another program listens on port ${port}: Krill cannot fail over to this node`;
+    const { faults } = checkFacts(view, { takenPorts: [port] });
     return {
-      faults: [fault('port-taken', what, freePort(port))],
+      faults: faults.map((each) => ({
+        ...each,
+        what: `${each.what}: Krill cannot fail over to this node`,
+      })),
       status: { krillPortTaken: true },
     };
   },

@@ -1,8 +1,10 @@
 import { join } from 'node:path';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
+import type { Release, ServiceName } from '@krillmanager/core';
 import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
+  allListeningPorts,
   applyClusterPorts,
   countConnections,
   diskFacts,
@@ -10,6 +12,7 @@ import {
   installationOf,
   installedRelease,
   listenerUids,
+  ownIpv4Routes,
   planClusterPorts,
   readTimeSync,
   resolveName,
@@ -25,15 +28,23 @@ import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-opti
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
+import { tryImage } from '@krillmanager/trial/try-image';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 import { raftState } from './raft-state.ts';
 
 /** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
-export const openProbes = (machine: Machine, checkReverts: () => Promise<unknown>) => ({
+export const openProbes = (
+  machine: Machine,
+  release: Release,
+  checkReverts: () => Promise<unknown>,
+) => ({
   askPeer: machine.peers.report,
   listenerUids,
+  listening: allListeningPorts,
+  routes: ownIpv4Routes,
+  tryImage: (service: ServiceName) => tryImage(machine.containers, service, release),
   resolve: resolveName,
   reaches: tcpReaches,
   answers: tcpAnswers,

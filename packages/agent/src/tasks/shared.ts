@@ -2,6 +2,7 @@ import type { Installation } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import { newShared as sharedBySubjects } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
+import type { ImageReload } from '../reconcile/view.ts';
 import type { History, Hostnames } from '../status/history.ts';
 
 /** What the agent's own tasks add for the loop and the routes. Each field has one writer. */
@@ -19,6 +20,13 @@ export const newShared = () => ({
   hostnames: {} as Hostnames,
   isKrillPortTaken: false,
   hasSeenKrill: false,
+  /** Two requests, each reset by its reader. */
+  images: {
+    /** To the task: a check for `drain` has failed. */
+    isSuspect: false,
+    /** To the loop. */
+    reload: null as ImageReload | null,
+  },
   /** The names of their markers at the barrier, by address. */
   barrierNames: {} as Readonly<Record<string, string | undefined>>,
   disks: [] as readonly DiskRoom[],

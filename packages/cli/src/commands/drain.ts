@@ -18,6 +18,7 @@ import {
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import { changeCluster } from '../run/change-cluster.ts';
+import { requireKrillImages } from '../run/check-failover.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
 import type { CommandMachine } from '../run/machine.ts';
@@ -28,6 +29,7 @@ export async function drainCommand(context: Context, name?: string): Promise<num
   machine.requireRoot('krillmanager drain');
   const node = await chosenNode(context, name);
   let lost: readonly string[] = [];
+  let imageCheck: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'drain',
     scope: drainOnly(node),
@@ -40,6 +42,8 @@ export async function drainCommand(context: Context, name?: string): Promise<num
         : await requireSpare(machine, node, { ...desired, settings: { drained } });
       lost = losses.map((loss) => `${loss} while ${node} is off`);
       if (options.dryRun) for (const line of lost) say(`! ${line}`);
+      imageCheck ??= requireKrillImages(context, node, desired);
+      await imageCheck;
       return desired;
     },
     before: () => awaitSwarm(machine),

@@ -61,9 +61,13 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     role === given.machine.role ? given : { ...given, machine: given.machine.inRole(role) };
   const { machine, options, say } = context;
   for (const warning of unlocked.certificate?.warnings ?? []) say(`! ${warning}`);
+  const check = (observed: Observed, desired: Desired): void => {
+    refuse(scope.check(observed, desired));
+    for (const warning of scope.warnings?.(observed, desired) ?? []) say(`! ${warning}`);
+  };
   if (options.dryRun) {
     const observed = await lookAt(context, unlocked, scope);
-    refuse(scope.check(observed, unlocked));
+    check(observed, unlocked);
     const plan = scope.plan(observed, unlocked);
     context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
     return 0;
@@ -79,7 +83,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
       scope,
       desired,
       look,
-      check: (observed) => refuse(scope.check(observed, desired)),
+      check: (observed) => check(observed, desired),
       run: async (plan) => {
         if (!options.json) machine.stderr.write(planText(plan, machine.stderr));
         confirmed ??= command.confirm?.();

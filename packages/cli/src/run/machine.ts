@@ -54,6 +54,7 @@ import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
+import { askForKrillImage } from '@krillmanager/trial/try-image';
 import { tryServing } from '@krillmanager/trial/try-serving';
 import { pino } from 'pino';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
@@ -182,6 +183,7 @@ function openParts(machine: Machine) {
       getPublicCertificate(machine, { say }).then(() => null, messageOf),
     tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) =>
       tryServing(service, desired, machine),
+    tryKrillImage: (node: Ip) => askForKrillImage(machine, node),
     tryKrill: (node: Ip, self: Ip) => askForTrial(machine, node, self),
 
     /** The release that is installed here, or the one in a directory. */

@@ -163,6 +163,13 @@ const table = {
     limit: 'every 10 min',
     isPausable: true,
   },
+  'image-reload': {
+    does: 'Removes the images with their containers, and loads them again',
+    trigger: 'an image is damaged',
+    limit: 'hourly if in vain; stops no service of a node that serves, unless it is drained',
+    budget: { count: 4, perMs: hourMs },
+    isPausable: true,
+  },
   'catch-up': {
     does: 'Restarts krillsync, and then remounts the volume',
     trigger: 'the node stays behind the others',

@@ -175,6 +175,16 @@ export function serviceFaults(
 }
 
 function missingKrill(answers: Answers, mayRunKrill: readonly Ip[]): Fault {
+  const standings = [...answers.values()].map(({ swarm }) => swarm);
+  const mayHaveManager =
+    mayRunKrill.length > 0 || standings.includes('manager') || standings.includes('down');
+  if (standings.includes('absent') && !mayHaveManager) {
+    return fault(
+      'krill-not-running',
+      "Krill runs on no node, because no Swarm manager is left, as after a reset of Docker's data",
+      'unless a command still runs, run "krillmanager init"',
+    );
+  }
   const [starting] = [...answers].find(([, { krillStart }]) => krillStart !== undefined) ?? [];
   if (starting === undefined && [...answers.values()].some((each) => each.lacksKrillService)) {
     return fault(

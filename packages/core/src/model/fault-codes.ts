@@ -205,6 +205,11 @@ const table = {
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
     explains: ['service-missing'],
   },
+  'image-damaged': {
+    means: 'Docker has an image of the release, but its programs do not run',
+    manual: 'troubleshooting.md#dockers-files-were-deleted',
+    explains: ['nginx-fails', 'rsyncd-fails', 'service-missing'],
+  },
   'cluster-port-fails': {
     means: 'The agent cannot open its connections to the other agents',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
@@ -216,6 +221,11 @@ const table = {
   'port-taken': {
     means: "Another program listens on Krill's port or on the agent's",
     manual: 'troubleshooting.md#another-program-has-a-port',
+  },
+  'serving-port-taken': {
+    means: 'Another program listens on a port of NGINX or rsyncd',
+    manual: 'troubleshooting.md#another-program-has-a-port',
+    explains: ['nginx-fails', 'rsyncd-fails', 'service-missing', 'not-served', 'action-fails'],
   },
   'port-closed': {
     means: 'A firewall closes a port of another node',
@@ -284,6 +294,11 @@ const table = {
   'swarm-fails': {
     means: 'Docker reports another error of the Swarm',
     manual: 'troubleshooting.md#no-swarm-manager-can-be-reached',
+  },
+  'swarm-locked': {
+    means: 'Docker has restarted with autolock, and waits for the unlock key',
+    manual: 'troubleshooting.md#the-swarm-is-locked',
+    explains: ['swarm-fails', 'krill-not-running'],
   },
   'swarm-expired': {
     means: "A node's certificate for Docker Swarm has expired",

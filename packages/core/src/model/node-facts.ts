@@ -25,6 +25,13 @@ export interface NodeFacts {
   /** glusterd has failed, and the agent is starting it. */
   readonly glusterStarts?: true;
   readonly swarm: { readonly clusterId: string | null; readonly state: string };
+  /** Managers need a key after each start of dockerd. Only the Swarm's leader reports it. */
+  readonly hasAutolock?: boolean;
+  /** DNS resolvers that a running service has, and the server has not. */
+  readonly formerResolvers?: readonly {
+    readonly service: string;
+    readonly addresses: readonly string[];
+  }[];
   /** The cluster that this node remembers. */
   readonly cluster: { readonly id: string; readonly epoch: number } | null;
   /** The node was removed from its cluster, and waits until the storage pool removes it. */
@@ -66,6 +73,9 @@ export interface DiskFacts {
   readonly path: string;
   readonly freeBytes: number;
   readonly totalBytes: number;
+  readonly freeInodes?: number;
+  /** 0 if the file system has no fixed number. */
+  readonly totalInodes?: number;
 }
 
 export interface DockerFacts {

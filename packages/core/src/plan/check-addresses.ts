@@ -1,7 +1,6 @@
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
-import { smallestWith } from '../model/prefixes.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { isPeer } from '../ports/storage-pool.ts';
 import { leavingNodes } from './plan-members.ts';
@@ -115,20 +114,4 @@ function copiesBy({ name, of, renew }: Identity, observed: Observed, nodes: read
       hint: `give ${ip} a new one; run there: ${renew}`,
     });
   });
-}
-
-const isDockers = (device: string): boolean => /^(docker|br-[0-9a-f]{12}$)/.test(device);
-
-/** A server cannot reach another one whose address is in a network of its own Docker. */
-export function checkRoutes({ facts }: Observed, { nodes }: Desired): readonly UserError[] {
-  return nodes.flatMap((ip) =>
-    nodes.flatMap((other) => {
-      const route = smallestWith(facts.get(ip)?.routes ?? [], other);
-      if (ip === other || route === undefined || !isDockers(route.device)) return [];
-      const { network, device } = route;
-      const what = `${ip} cannot reach ${other}: Docker's network ${network} (${device}) has the same addresses`;
-      const hint = `give Docker on ${ip} other addresses: "bip" and "default-address-pools" in /etc/docker/daemon.json, then restart it`;
-      return finding(what, { hint });
-    }),
-  );
 }

@@ -1,18 +1,12 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
-import type { DiskFacts, GlusterFacts } from '../model/node-facts.ts';
+import type { GlusterFacts, NodeFacts } from '../model/node-facts.ts';
 import { roleOf } from '../model/role.ts';
+import { type CheckedServer, checkForInit } from '../model/server-checks.ts';
 import { dockerFaults } from '../model/server-faults.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
-import {
-  clusterPort,
-  krillPortOf,
-  nginxHealthPort,
-  servedPorts,
-  swarmPorts,
-} from '../port-numbers.ts';
 import { type CheckNode, checkBelonging, checkFounder, tellsPool } from './check-membership.ts';
 import { copyMoves, idleCopies } from './copies.ts';
 
@@ -22,16 +16,14 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   // Another release may report other facts than those checked here.
   if (release.length > 0) return release;
   const checks: readonly CheckNode[] = [
-    checkDocker,
+    checkServer,
     checkGluster,
     checkBelonging,
     checkRecruitment,
     checkFounder,
     checkBrick,
-    checkDisks,
     checkMemory,
     checkClock,
-    checkPorts,
   ];
   return checks.flatMap((check) => check(ip, facts, observed, desired));
 };
@@ -43,12 +35,47 @@ export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
   });
 };
 
-export const checkDocker: CheckNode = (ip, facts, _observed, { settings }) => {
-  const found = dockerFaults(ip, facts, roleOf(settings));
-  if (found.length > 0 || facts.docker !== null)
-    return found.flatMap(({ what, todo }) => finding(what, { hint: todo }));
-  return finding(`Docker does not answer on ${ip}`, { hint: `run "systemctl start docker" there` });
+function serverOf(ip: Ip, facts: NodeFacts, observed: Observed, desired: Desired): CheckedServer {
+  const { settings, nodes } = desired;
+  const getsData = (path: string): boolean => {
+    // An arbiter keeps only the names of the files, not their contents.
+    if (path === paths.brick && settings.storage.arbiter === ip) return false;
+    return facts.cluster === null || getsCopy(ip, observed, desired);
+  };
+  return { name: ip, facts, settings, peers: nodes.filter((node) => node !== ip), getsData };
+}
+
+/** The checks that the agent makes, too. */
+export const checkServer: CheckNode = (ip, facts, observed, desired) => {
+  const isExplained = dockerFaults(ip, facts, roleOf(desired.settings)).length > 0;
+  return [
+    ...(facts.docker !== null || isExplained
+      ? []
+      : finding(`Docker does not answer on ${ip}`, { hint: 'run "systemctl start docker" there' })),
+    ...checkForInit(serverOf(ip, facts, observed, desired), 'refuses').flatMap(({ what, todo }) =>
+      finding(what, { hint: todo }),
+    ),
+  ];
 };
+
+/** For `recover`, which is urgent, and replaces even a locked Swarm. */
+export const checkDocker: CheckNode = (ip, facts, observed, desired) => {
+  const swarm = { ...facts.swarm, state: 'unknown' };
+  return checkServer(
+    ip,
+    { ...facts, swarm, disks: [], routes: [], takenPorts: [] },
+    observed,
+    desired,
+  );
+};
+
+/** What does not prevent a plan. */
+export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] =>
+  [...observed.facts].flatMap(([ip, facts]) =>
+    checkForInit(serverOf(ip, facts, observed, desired), 'warns').map(
+      ({ what, todo }) => `${ip}: ${what}; ${todo}`,
+    ),
+  );
 
 export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
   if (gluster === null) {
@@ -69,25 +96,6 @@ export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, 
 /** A pool keeps the op-version of its first server, e.g. 100000 of GlusterFS 10, until it is raised. */
 const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
   opVersion === undefined ? majorOf(version) : Math.floor(opVersion / 10_000);
-
-export const checkPorts: CheckNode = (ip, { takenPorts }, _observed, { settings }) => {
-  const ours = Object.values(settings.ports);
-  const needed = [
-    ...Object.values(servedPorts(settings)),
-    krillPortOf(settings),
-    nginxHealthPort,
-    clusterPort,
-    ...swarmPorts,
-  ];
-  const taken = takenPorts.filter((port) => needed.includes(port));
-  if (taken.length === 0) return [];
-  const another = ours.some((port) => taken.includes(port))
-    ? ', or choose another: "ports" in the configuration'
-    : '';
-  return finding(`another program listens on port ${taken.join(', ')} of ${ip}`, {
-    hint: `find it with "ss -ltnp" there and stop it${another}`,
-  });
-};
 
 const majorOf = (version: string): number => Number.parseInt(version, 10);
 
@@ -146,23 +154,6 @@ function getsCopy(ip: Ip, observed: Observed, desired: Desired): boolean {
 }
 
 const clockSkewMs = 2000;
-/** The free space that a server needs if it gets new data, and if it stays as it is. */
-const leastFreeMiB = { comes: 2048, stays: 256 } as const;
-
-const checkDisks: CheckNode = (ip, { cluster, disks }, observed, desired) => {
-  const isFilled = cluster === null || getsCopy(ip, observed, desired);
-  // An arbiter keeps only the names of the files, not their contents.
-  const isSmall = ({ path }: DiskFacts): boolean =>
-    path === paths.brick && desired.settings.storage.arbiter === ip;
-  return disks.flatMap((disk) => {
-    const least = leastFreeMiB[isFilled && !isSmall(disk) ? 'comes' : 'stays'];
-    const free = Math.round(disk.freeBytes / mebibyte);
-    if (disk.freeBytes >= least * mebibyte) return [];
-    return finding(`${ip} has only ${free} MiB free for ${disk.path}`, {
-      hint: `free at least ${least} MiB on that file system`,
-    });
-  });
-};
 
 /** A machine that is sold with 2 GB reports slightly less. */
 const mostOfMemory = 0.85;

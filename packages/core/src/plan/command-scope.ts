@@ -3,7 +3,7 @@ import type { Ip } from '../model/ip.ts';
 import { isShutOut, shutOutIn } from '../model/node-status.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { canonicalJson } from '../services/container-spec.ts';
-import { checkRelease } from './check-node.ts';
+import { checkRelease, serverWarnings } from './check-node.ts';
 import { planInit } from './plan-init.ts';
 import { isKrillDead, planKrillAsItIs } from './plan-krill.ts';
 import { planLabels, planVacating } from './plan-members.ts';
@@ -16,6 +16,7 @@ import type { Plan, Step } from './step.ts';
 export interface CommandScope {
   readonly plan: (observed: Observed, desired: Desired) => Plan;
   readonly check: (observed: Observed, desired: Desired) => readonly UserError[];
+  readonly warnings?: (observed: Observed, desired: Desired) => readonly string[];
   /** The daemons of this server that must answer. Without them the plan would be wrong. */
   readonly asks: readonly ('docker' | 'gluster')[];
   /** The agents of all nodes must answer, too. */
@@ -29,6 +30,7 @@ export interface CommandScope {
 export const everything: CommandScope = {
   plan: planInit,
   check: preflight,
+  warnings: serverWarnings,
   asks: ['docker', 'gluster'],
 };
 
@@ -84,7 +86,7 @@ function checkHere(observed: Observed): readonly UserError[] {
     const hint = 'run "systemctl start docker" here, or the command on another manager';
     return finding(`Docker does not answer on ${self}`, { hint });
   }
-  if (swarm.state === 'active') return checkManager(observed);
+  if (swarm.state === 'active' || swarm.state === 'locked') return checkManager(observed);
   const hint = 'run the command on another manager; "krillmanager init" here says what is missing';
   return finding(`this server, ${self}, is not in its Docker Swarm`, { hint });
 }

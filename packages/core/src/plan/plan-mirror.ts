@@ -1,6 +1,6 @@
 import { finding } from '../model/user-error.ts';
 import { paths, volumeName } from '../paths.ts';
-import { checkDocker, checkPorts } from './check-node.ts';
+import { checkServer, serverWarnings } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
 import { planCluster } from './plan-init.ts';
 import { planServingTrial } from './plan-own-settings.ts';
@@ -35,9 +35,10 @@ export const mirrorOnly: CommandScope = {
         hint: 'a mirror has no keys of a cluster: choose another server, or run "krillmanager leave" first',
       });
     }
-    return [checkDocker, checkPorts].flatMap((check) =>
-      own ? check(self, own, observed, desired) : [],
-    );
+    // A mirror has no Swarm, and may have a small disk.
+    const swarm = { clusterId: null, state: 'inactive' };
+    return own ? checkServer(self, { ...own, swarm, disks: [] }, observed, desired) : [];
   },
+  warnings: serverWarnings,
   asks: ['docker'],
 };

@@ -138,7 +138,7 @@ describe('start, stop and restart are blocked by', () => {
     [
       'a Swarm that this server is not in',
       stopped,
-      { swarm: { ...formed.swarm, state: 'locked' } },
+      { swarm: { ...formed.swarm, state: 'error' } },
       ['this server, 10.55.0.1, is not in its Docker Swarm'],
     ],
     [

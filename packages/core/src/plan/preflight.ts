@@ -1,13 +1,8 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, ipOfHost } from '../model/ip.ts';
+import { swarmLocked } from '../model/server-checks.ts';
 import { finding, UserError } from '../model/user-error.ts';
-import {
-  checkAddresses,
-  checkClones,
-  checkRenamed,
-  checkRoutes,
-  checkTranslated,
-} from './check-addresses.ts';
+import { checkAddresses, checkClones, checkRenamed, checkTranslated } from './check-addresses.ts';
 import { checkKnown, checkMembership, checkUnfinished } from './check-membership.ts';
 import { checkNode } from './check-node.ts';
 import { checkPermanent } from './check-permanent.ts';
@@ -29,7 +24,6 @@ export const preflight: Check = (observed, desired) => {
     checkAddresses,
     checkTranslated,
     checkClones,
-    checkRoutes,
     checkArbiter,
     checkRemoval,
     checkUnfinished,
@@ -53,7 +47,7 @@ export const preflightHere: Check = (observed, desired) => {
   const { self } = desired;
   const facts = observed.facts.get(self);
   return [
-    ...[checkSettings, checkAddresses, checkRoutes].flatMap((check) => check(observed, desired)),
+    ...[checkSettings, checkAddresses].flatMap((check) => check(observed, desired)),
     ...(facts === undefined ? [] : checkNode(self, facts, observed, desired)),
   ];
 };
@@ -105,8 +99,12 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
   );
 }
 
-/** Docker tells a worker nothing about its Swarm, so any plan there would be wrong. */
+/** Docker tells a worker or a locked manager nothing about its Swarm, so any plan there would be wrong. */
 export function checkManager({ self, swarm }: Observed): UserError[] {
+  if (swarm.state === 'locked') {
+    const { what, todo } = swarmLocked(self);
+    return finding(what, { hint: todo });
+  }
   if (swarm.state !== 'active' || swarm.manager) return [];
   return finding(`this server, ${self}, is a worker of its Docker Swarm`, {
     hint: 'run the command on a manager: "krillmanager status" names them',

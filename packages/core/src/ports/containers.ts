@@ -39,6 +39,11 @@ export interface Containers {
   loadImages(archivePath: string): Promise<void>;
   /** Does nothing if the image is missing, or if a container has it. */
   removeImage(ref: string): Promise<void>;
+  /**
+   * Removes these images with all other tags of their repositories, and their containers.
+   * @param keep the services whose running containers stay, and with them their images
+   */
+  discardImages(refs: readonly string[], keep: readonly string[]): Promise<void>;
   /** Runs the container to its end with these streams, and removes it. Returns the exit code. */
   runOnce(spec: ContainerSpec, streams: OnceStreams): Promise<number>;
 }

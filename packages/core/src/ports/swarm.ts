@@ -60,6 +60,8 @@ export interface Swarm {
   join(managers: readonly Ip[], token: Secret, advertise: Ip): Promise<void>;
   /** Also works for a manager, and if no other manager can be reached. No-op if inactive. */
   leave(): Promise<void>;
+  /** Whether managers need a key after each start of dockerd. */
+  hasAutolock(): Promise<boolean>;
   joinToken(): Promise<Secret>;
   /** Makes every earlier worker token invalid. */
   rotateToken(): Promise<void>;

@@ -48,6 +48,7 @@ export const factsSchema = recordOf<NodeFacts>(() => ({
   disks: list({ path: text, freeBytes: number }),
   memoryBytes: number,
   takenPorts: number.array(),
+  formerResolvers: list({ service: text, addresses: texts }).optional(),
   named: texts,
 }));
 

@@ -36,6 +36,8 @@ export const hostOf = (pid: number, cgroup: string): LabHost | undefined =>
 
 /** Such a Krill has a copy of the data, or none, and is not the cluster's. */
 export function isOnTrial(pid: number): boolean {
+  // The agent's check of the image. Its command line is empty while it exits.
+  if (/^$|\0--version\0/.test(read(`/proc/${pid}/cmdline`))) return true;
   const [, parent] = /^PPid:\s+(\d+)/m.exec(read(`/proc/${pid}/status`)) ?? [];
   return /\0krill-(?:rehearsal|trial)\0/.test(read(`/proc/${parent}/cmdline`));
 }

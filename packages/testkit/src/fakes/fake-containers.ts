@@ -42,6 +42,8 @@ export class FakeContainers implements Containers {
   readonly programs = new Map<string, FakeProgram>();
   /** Names of containers whose health check fails. */
   readonly unhealthy = new Set<string>();
+  /** Images whose files are gone. Loading them does not help while Docker has them. */
+  readonly damagedImages = new Set<string>();
   readonly #tasks: FakeTasks;
   #made = 0;
 
@@ -121,6 +123,7 @@ export class FakeContainers implements Containers {
     const what = `creating ${name}`;
     this.#host.answer(what);
     if (!this.#host.images.has(image)) throw new UserError(`${what}: No such image: ${image}`);
+    if (this.damagedImages.has(image)) throw new UserError(`${what}: no such file or directory`);
     const missing = mounts.find((mount) => mount.type === 'bind' && !this.#exists(mount.source));
     if (missing) throw new UserError(`${what}: a bind source does not exist`);
   }
@@ -165,6 +168,14 @@ export class FakeContainers implements Containers {
     this.#host.answer('removing an image');
     const isUsed = [...this.#running.values()].some(({ spec }) => spec.image === ref);
     if (!isUsed) this.#host.images.delete(ref);
+  }
+
+  async discardImages(refs: readonly string[], keep: readonly string[]): Promise<void> {
+    for (const name of this.#running.keys()) if (!keep.includes(name)) await this.remove(name);
+    for (const ref of refs) {
+      await this.removeImage(ref);
+      if (!this.#host.images.has(ref)) this.damagedImages.delete(ref);
+    }
   }
 
   async runOnce(spec: ContainerSpec, streams: OnceStreams): Promise<number> {

@@ -60,6 +60,11 @@ export class FakeSwarm implements Swarm {
     if (found) found.node.left = true;
   }
 
+  async hasAutolock(): Promise<boolean> {
+    this.#managed('looking at the Swarm');
+    return false;
+  }
+
   async joinToken(): Promise<Secret> {
     return new Secret(this.#managed('looking at the Swarm').token);
   }

@@ -25,6 +25,6 @@ const acrossOne = (name: string, port: object, crossing: Crossing): object =>
 
 /** Calls that only read, by the last part of their name. All others may change something. */
 const looks =
-  /\.(membership|nodes|services|joinToken|version|peers|volume|onlineBricks|healPending|state|read|list|named|isActive|facts|status|plainFacts|plainStatus|inspect|isSignedBy|sleep|info|singletons|history|missingImages|copies|family|uuid|isPooled|volumes|trust)$/;
+  /\.(membership|nodes|services|joinToken|hasAutolock|version|peers|volume|onlineBricks|healPending|state|read|list|named|isActive|facts|status|plainFacts|plainStatus|inspect|isSignedBy|sleep|info|singletons|history|missingImages|copies|family|uuid|isPooled|volumes|trust)$/;
 
 export const changes = (call: string): boolean => !looks.test(call);

@@ -168,6 +168,7 @@ export function simulatedMachine(
       };
     },
     tryServing: async () => null,
+    tryKrillImage: (spare) => world.at(spare).tryImage('krill'),
     tryKrill: async () => null,
     tryKrillOffline: async () => null,
 

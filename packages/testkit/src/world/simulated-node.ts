@@ -95,6 +95,9 @@ export class SimulatedNode {
   addresses: readonly Ip[];
   /** The files that have wrong bytes in this server's brick. */
   readonly corruptFiles = new Set<string>();
+  /** The ports of other programs. */
+  foreignPorts: readonly number[] = [];
+  routes: NonNullable<NodeFacts['routes']> = [];
   freeBytes = 20 * 2 ** 30;
   readonly installation: FakeInstallation;
   readonly #releases: Surroundings['releases'];
@@ -166,6 +169,7 @@ export class SimulatedNode {
       agents,
       brick: this.brick,
       lag: () => this.#shared.peers.lag,
+      imageRepair: () => this.#shared.images,
       nginxStatus: async () =>
         this.refusesFiles ? 'ok' : ((await this.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
       images: Object.values(release.images),
@@ -314,6 +318,9 @@ export class SimulatedNode {
           ...{ actions, local, glusterd, brick, storageTls },
           clock: machine.host.clock,
           served: this.served,
+          listening: async () => this.foreignPorts,
+          routes: async () => this.routes,
+          tryImage: (service) => this.tryImage(service),
           brickSeed: this.brickSeed,
           shared: this.#shared,
           status: () => this.status(),
@@ -324,6 +331,11 @@ export class SimulatedNode {
       }),
     );
   }
+
+  readonly tryImage: TaskPorts['tryImage'] = async (service) =>
+    this.machine.containers.damagedImages.has(this.installation.present.images[service])
+      ? `${service}: not found`
+      : null;
 
   get #disk() {
     return { path: paths.state, freeBytes: this.freeBytes, totalBytes: 40 * 2 ** 30 };
@@ -441,13 +453,14 @@ export class SimulatedNode {
     return nodeFacts({
       ports: this.#ports,
       release: this.installation.present.release,
-      listening: async () => [],
+      listening: async () => this.foreignPorts,
       machine: async () => ({
         hostname: `host-${ip}`,
         addresses: [ip],
         clockMs: host.clock.now(),
         brick: this.#brick(),
         disks: [this.#disk],
+        routes: this.routes,
         memoryBytes: 8 * 2 ** 30,
         named: await this.names.named(),
       }),

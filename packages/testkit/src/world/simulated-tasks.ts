@@ -30,6 +30,9 @@ export interface TaskHost {
     | 'served'
     | 'brickSeed'
     | 'jobs'
+    | 'listening'
+    | 'routes'
+    | 'tryImage'
   >;
   /** The agent's log. */
   readonly log: string[];

@@ -32,6 +32,8 @@ test.each<[string, (node: SimulatedNode) => Promise<void>]>([
     async ({ machine: { containers } }) => {
       const info = await containers.info();
       containers.info = async () => ({ ...info, usernsRemap: true });
+      // The setting takes a restart of dockerd, and so of its containers.
+      await containers.restart('nginx');
     },
   ],
   [

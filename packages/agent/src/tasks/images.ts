@@ -1,0 +1,133 @@
+/*
+ * Docker never checks its layers, so a damaged image would show only at a failover or a reboot.
+ *
+ * The repair must not cause an outage, even if the check is wrong. So it keeps a Krill that listens, and the
+ * serving stack of a node that serves. Their layers are replaced only while the node is drained or stopped.
+ * The loop does the repair, because it would otherwise start containers in the middle of it.
+ */
+import type { ServiceName } from '@krillmanager/core';
+import {
+  allRoles,
+  dayMs,
+  fault,
+  hourMs,
+  krillPortOf,
+  minuteMs,
+  serviceNames,
+  servingNames,
+} from '@krillmanager/core';
+import type { Findings, Task } from '@krillmanager/tasks';
+import { backOff, failsAfter, hasSettings, isDrained, settingsOf } from '@krillmanager/tasks';
+import type { View } from '../reconcile/view.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+type ImagePorts = Pick<
+  TaskPorts,
+  'tryImage' | 'containers' | 'answers' | 'shared' | 'monotonicMs' | 'actions'
+>;
+
+/** Also the time until the first check, because a node that has just started has other work. */
+const recheckMs = 5 * minuteMs;
+/** Longer than the start of a service. */
+const downAfterMs = 10_000;
+
+export function checkImages(ports: ImagePorts): Task<View> {
+  const {
+    shared: { images },
+    monotonicMs,
+  } = ports;
+  const hasTrouble = troubleWatch(ports);
+  let damage: ReadonlyMap<ServiceName, string> = new Map();
+  let dueAtMs = monotonicMs() + recheckMs;
+  /** By the services that were kept, because a reload that keeps fewer may succeed. */
+  const reloadedAtMs = new Map<string, number>();
+  const mayReload = (keep: readonly string[]): boolean =>
+    monotonicMs() - (reloadedAtMs.get(String(keep)) ?? -hourMs) >= hourMs &&
+    ports.actions.permits('image-reload');
+
+  const check = async (view: View): Promise<void> => {
+    const mayRepair = damage.size > 0 && mayReload(await servicesToKeep(view, ports));
+    if (images.isSuspect || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
+    if (monotonicMs() < dueAtMs) return;
+    images.isSuspect = false;
+    damage = await findDamage(view, ports);
+    dueAtMs = monotonicMs() + (damage.size === 0 ? dayMs : recheckMs);
+    if (damage.size > 0) await requestReload(view);
+  };
+
+  const requestReload = async (view: View): Promise<void> => {
+    const keep = await servicesToKeep(view, ports);
+    if (!mayReload(keep)) return;
+    reloadedAtMs.set(String(keep), monotonicMs());
+    ports.actions.record('image-reload', describeDamage(damage));
+    images.reload = { keep };
+    dueAtMs = 0;
+  };
+
+  return {
+    name: 'images',
+    roles: allRoles,
+    everyMs: 1000,
+    deadlineMs: 15 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers !== null,
+    retryMs: backOff(10_000, recheckMs),
+    run: async (view) => {
+      if (images.reload === null && view.missingImages.length === 0) await check(view);
+      return report(damage, view);
+    },
+    explain: failsAfter(15 * minuteMs, 'images'),
+  };
+}
+
+async function findDamage({ role }: View, { tryImage }: ImagePorts) {
+  const damage = new Map<ServiceName, string>();
+  for (const service of role === 'member' ? serviceNames : servingNames(true)) {
+    const reason = await tryImage(service);
+    if (reason !== null) damage.set(service, reason);
+  }
+  return damage;
+}
+
+const runs = (service: string, { containers }: View): boolean =>
+  containers?.some(({ name, running }) => name === service && running) === true;
+
+async function servicesToKeep(view: View, { answers }: ImagePorts): Promise<readonly string[]> {
+  const serves = (runs('nginx', view) || runs('rsyncd', view)) && !isDrained(view);
+  const hasKrill = await answers('127.0.0.1', krillPortOf(settingsOf(view)));
+  return [...(hasKrill ? ['krill'] : []), ...(serves ? servingNames(true) : [])];
+}
+
+/** Finds reasons for an early check: a service stays down, or Krill has exited here. */
+function troubleWatch({ containers, monotonicMs }: ImagePorts) {
+  let downAtMs: number | null = null;
+  let historyAtMs = monotonicMs() + recheckMs;
+  let lastExited: string | undefined;
+  return async (view: View): Promise<boolean> => {
+    const nowMs = monotonicMs();
+    // Without the volume, krillsync is down for that reason.
+    const isDown = view.memory.serving?.spec.containers.some(
+      ({ name }) => !runs(name, view) && (name !== 'krillsync' || view.mount.answering),
+    );
+    downAtMs = isDown ? (downAtMs ?? nowMs + downAfterMs) : null;
+    if (downAtMs !== null && nowMs >= downAtMs) {
+      downAtMs = nowMs + recheckMs;
+      return true;
+    }
+    if (nowMs < historyAtMs) return false;
+    historyAtMs = nowMs + recheckMs;
+    const before = lastExited;
+    lastExited = (await containers.history('krill')).findLast(({ running }) => !running)?.id;
+    return lastExited !== before;
+  };
+}
+
+const describeDamage = (damage: ReadonlyMap<ServiceName, string>): string =>
+  `Docker's image of ${[...damage.keys()].join(', ')} is damaged: ${[...damage.values()][0]}`;
+
+function report(damage: ReadonlyMap<ServiceName, string>, view: View): Findings {
+  if (damage.size === 0) return {};
+  const [release, resume] =
+    settingsOf(view).nodes.length > 1 ? ['drain', 'undrain'] : ['stop', 'start'];
+  const todo = `the agent loads it again, except during a pause. If this stays, running services hold its files: run "krillmanager ${release}" on this server, and "krillmanager ${resume}" once the fault is gone`;
+  return { faults: [fault('image-damaged', describeDamage(damage), todo)] };
+}
