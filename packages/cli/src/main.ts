@@ -151,7 +151,14 @@ async function failed(error: unknown, argv: readonly string[]): Promise<number> 
 }
 
 const onlyShow = ['status', 'probe', 'logs', 'events', 'config', 'version', 'help'];
-const isOnlyShowing = process.argv.some((word) => onlyShow.includes(word));
+/** A later word, or one after these options, may be a file or a CA with the name of a command. */
+const commandName = process.argv
+  .slice(2)
+  .find(
+    (word, at, words) =>
+      !word.startsWith('-') && !/^--(config|slave|slave-ips)$/.test(words[at - 1] ?? ''),
+  );
+const isOnlyShowing = onlyShow.includes(commandName ?? '');
 
 // A command that changes something continues.
 onClosedOutput(() => {

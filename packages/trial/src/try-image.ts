@@ -66,7 +66,9 @@ export const krillImagePath = '/krill-image';
 export const krillImageRoute =
   (tryKrillImage: () => Promise<string | null>, onFailure: () => void): Route =>
   async (_query, response) => {
-    const failure = await tryKrillImage().catch(messageOf);
+    const failure = await tryKrillImage().catch(() => undefined);
+    // A busy Docker says nothing about the image.
+    if (failure === undefined) return void response.writeHead(503).end();
     if (failure !== null) onFailure();
     response.end(JSON.stringify(failure));
   };

@@ -1,7 +1,7 @@
 /*
  * Docker never checks its layers, so a damaged image would show only at a failover or a reboot.
  *
- * The repair must not cause an outage, even if the check is wrong. So it keeps a Krill that listens, and the
+ * The repair must not cause an outage, even if the check is wrong. So it keeps a running Krill, and the
  * serving stack of a node that serves. Their layers are replaced only while the node is drained or stopped.
  * The loop does the repair, because it would otherwise start containers in the middle of it.
  */
@@ -12,6 +12,7 @@ import {
   fault,
   hourMs,
   krillPortOf,
+  mebibyte,
   minuteMs,
   serviceNames,
   servingNames,
@@ -23,13 +24,15 @@ import type { TaskPorts } from './task-ports.ts';
 
 type ImagePorts = Pick<
   TaskPorts,
-  'tryImage' | 'containers' | 'answers' | 'shared' | 'monotonicMs' | 'actions'
+  'tryImage' | 'containers' | 'answers' | 'shared' | 'monotonicMs' | 'actions' | 'release'
 >;
 
 /** Also the time until the first check, because a node that has just started has other work. */
 const recheckMs = 5 * minuteMs;
 /** Longer than the start of a service. */
 const downAfterMs = 10_000;
+/** Docker unpacks the whole archive before it loads it. */
+const minFreeBytes = 1024 * mebibyte;
 
 export function checkImages(ports: ImagePorts): Task<View> {
   const {
@@ -41,12 +44,15 @@ export function checkImages(ports: ImagePorts): Task<View> {
   let dueAtMs = monotonicMs() + recheckMs;
   /** By the services that were kept, because a reload that keeps fewer may succeed. */
   const reloadedAtMs = new Map<string, number>();
-  const mayReload = (keep: readonly string[]): boolean =>
+  const mayReload = (view: View, keep: readonly string[]): boolean =>
+    // During an upgrade, it would remove the former release's images for good.
+    (settingsOf(view).release ?? ports.release()) === ports.release() &&
+    ports.shared.disks.every(({ freeBytes }) => freeBytes >= minFreeBytes) &&
     monotonicMs() - (reloadedAtMs.get(String(keep)) ?? -hourMs) >= hourMs &&
     ports.actions.permits('image-reload');
 
   const check = async (view: View): Promise<void> => {
-    const mayRepair = damage.size > 0 && mayReload(await servicesToKeep(view, ports));
+    const mayRepair = damage.size > 0 && mayReload(view, await servicesToKeep(view, damage, ports));
     if (images.isSuspect || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
     if (monotonicMs() < dueAtMs) return;
     images.isSuspect = false;
@@ -56,8 +62,8 @@ export function checkImages(ports: ImagePorts): Task<View> {
   };
 
   const requestReload = async (view: View): Promise<void> => {
-    const keep = await servicesToKeep(view, ports);
-    if (!mayReload(keep)) return;
+    const keep = await servicesToKeep(view, damage, ports);
+    if (!mayReload(view, keep)) return;
     reloadedAtMs.set(String(keep), monotonicMs());
     ports.actions.record('image-reload', describeDamage(damage));
     images.reload = { keep };
@@ -91,10 +97,16 @@ async function findDamage({ role }: View, { tryImage }: ImagePorts) {
 const runs = (service: string, { containers }: View): boolean =>
   containers?.some(({ name, running }) => name === service && running) === true;
 
-async function servicesToKeep(view: View, { answers }: ImagePorts): Promise<readonly string[]> {
+async function servicesToKeep(
+  view: View,
+  damage: ReadonlyMap<ServiceName, string>,
+  { answers }: ImagePorts,
+): Promise<readonly string[]> {
   const serves = (runs('nginx', view) || runs('rsyncd', view)) && !isDrained(view);
-  const hasKrill = await answers('127.0.0.1', krillPortOf(settingsOf(view)));
-  return [...(hasKrill ? ['krill'] : []), ...(serves ? servingNames(true) : [])];
+  // A Krill that is still starting does not listen. One that fails at each start holds its image.
+  const keepsKrill =
+    !damage.has('krill') || (await answers('127.0.0.1', krillPortOf(settingsOf(view))));
+  return [...(keepsKrill ? ['krill'] : []), ...(serves ? servingNames(true) : [])];
 }
 
 /** Finds reasons for an early check: a service stays down, or Krill has exited here. */
@@ -128,6 +140,6 @@ function report(damage: ReadonlyMap<ServiceName, string>, view: View): Findings 
   if (damage.size === 0) return {};
   const [release, resume] =
     settingsOf(view).nodes.length > 1 ? ['drain', 'undrain'] : ['stop', 'start'];
-  const todo = `the agent loads it again, except during a pause. If this stays, running services hold its files: run "krillmanager ${release}" on this server, and "krillmanager ${resume}" once the fault is gone`;
+  const todo = `the agent loads it again, except during a pause or an upgrade, or with less than 1 GiB free. If this stays, running services hold its files: run "krillmanager ${release}" on this server, and "krillmanager ${resume}" once the fault is gone`;
   return { faults: [fault('image-damaged', describeDamage(damage), todo)] };
 }

@@ -134,6 +134,13 @@ describe('a damaged image', () => {
     expect((await statusAfter(world)).faults).toEqual([]);
   });
 
+  test('of another service never ends a Krill that is still starting', async () => {
+    const { world, containers } = await damaged('nginx');
+    const discard = jest.spyOn(containers, 'discardImages');
+    await statusAfter(world, dayMs);
+    expect(discard).toHaveBeenCalledWith(expect.anything(), expect.arrayContaining(['krill']));
+  });
+
   test('of a running service is a fault, and is replaced only after drain', async () => {
     const { world, spare, containers, before } = await damaged('nginx');
     const discard = jest.spyOn(containers, 'discardImages');
