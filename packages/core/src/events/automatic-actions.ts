@@ -57,7 +57,7 @@ const table = {
     limit: 'once for each start',
   },
   'object-remove': {
-    does: "Removes a publisher's objects, and keeps a copy. The patched Krill refuses its next such objects",
+    does: "Removes a publisher's objects, and keeps a copy. The patched Krill then refuses its next such objects, even in a pause or past the budget",
     trigger: 'validators would refuse the repository',
     budget: { count: 30, perMs: 10 * minuteMs },
     isPausable: true,

@@ -10,12 +10,19 @@ export const objectWarningBytes = 3_000_000;
 export const objectMinBytes = 100;
 /** A path has 1,023 bytes on OpenBSD, and rpki-client puts about 70 of its own first. */
 export const uriMaxLength = 950;
+/** An upgrade must delete nothing more, so an older cluster keeps rpki-client's limit on Linux. */
+export const uriMaxLengthFor = (defaultsVersion = 1): number =>
+  defaultsVersion >= 5 ? uriMaxLength : 2048;
 /** rpki-client and FORT store each object as a file. */
 export const nameMaxLength = 255;
 
 /** Why validators refuse an object, as the end of a sentence. Undefined if they take it. */
-export function whyRefused(uri: string, bytes: number): string | undefined {
-  if (uri.length > uriMaxLength) return `has a URI of more than ${uriMaxLength} characters`;
+export function whyRefused(
+  uri: string,
+  bytes: number,
+  maxUriLength = uriMaxLength,
+): string | undefined {
+  if (uri.length > maxUriLength) return `has a URI of more than ${maxUriLength} characters`;
   if (!uri.startsWith('rsync://')) return 'does not begin with "rsync://" in lower case';
   if (uri.includes('/.')) return 'has a name that begins with a dot';
   if (uri.endsWith('/')) return 'has no file name';

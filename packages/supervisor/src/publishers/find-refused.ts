@@ -36,6 +36,7 @@ export function findRefused(
   objects: readonly SnapshotObject[],
   base: string,
   publishers: ReadonlySet<string>,
+  maxUriLength?: number,
 ): readonly Refused[] {
   const isInTheWay = clashTest(objects.map(({ uri }) => directoryOf(uri)));
   const seen = new Set<string>();
@@ -45,7 +46,7 @@ export function findRefused(
   }
   const reasonOf = ({ uri, bytes }: SnapshotObject): string | undefined => {
     if (repeated.has(uri)) return 'is also published by a publisher above it';
-    const why = whyRefused(uri, bytes);
+    const why = whyRefused(uri, bytes, maxUriLength);
     return why ?? (isInTheWay(uri) ? 'has the name of a directory' : undefined);
   };
   const refused = objects.filter((object) => reasonOf(object) !== undefined);
@@ -55,7 +56,7 @@ export function findRefused(
   const owned = Map.groupBy(objects, ownerOf);
   const nested = [...publishers].filter((handle) => handle.includes('/'));
   // If the repository's own URI is refused, no removal helps.
-  const isHopeless = whyRefused(`${base}a.roa`, 1000) !== undefined;
+  const isHopeless = whyRefused(`${base}a.roa`, 1000, maxUriLength) !== undefined;
   return [...Map.groupBy(refused, ownerOf)].map(([publisher, bad]): Refused => {
     const all = owned.get(publisher) ?? [];
     const below = (target: string) =>

@@ -32,6 +32,7 @@ function guardedKrill(formedWith = defaultsVersion) {
     isSlow: false,
     resetsAtMs: [] as number[],
     deletions: 0,
+    uri: `${base}customer/0/.a.roa`,
   };
   jest.spyOn(Date, 'now').mockImplementation(() => krill.nowMs);
   jest.spyOn(performance, 'now').mockImplementation(() => krill.nowMs);
@@ -40,7 +41,9 @@ function guardedKrill(formedWith = defaultsVersion) {
     krill.hasRefusedDelta ||= hasObject;
     Object.assign(krill, { hasObject, serial: krill.serial + 1 });
     const snapshot = `${session()}/${krill.serial}/0123456789abcdef/snapshot.xml`;
-    const object = hasObject ? `<publish uri="${base}customer/0/.a.roa">\nAAAA\n</publish>\n` : '';
+    const object = hasObject
+      ? `<publish uri="${krill.uri}">\n${'AAAA'.repeat(40)}\n</publish>\n`
+      : '';
     put(join(places.data, 'repo/rrdp', snapshot), `<snapshot version="1">\n${object}</snapshot>`);
     put(
       join(places.data, 'repo/rrdp/notification.xml'),
@@ -60,7 +63,7 @@ function guardedKrill(formedWith = defaultsVersion) {
       publish(krill.hasObject);
       if (krill.isSlow) return null;
     }
-    const publishers = krill.hasPublisher ? { customer: { objects: 1, size: 3 } } : {};
+    const publishers = krill.hasPublisher ? { customer: { objects: 1, size: 120 } } : {};
     const stats = { session: session(), serial: krill.serial, rsync_base: base, publishers };
     return Buffer.from(JSON.stringify({ ...stats, cas: [] }));
   });
@@ -93,6 +96,22 @@ function guardedKrill(formedWith = defaultsVersion) {
   };
   return { krill, places, publish, look, pauseFor, restart };
 }
+
+test.each([
+  [4, 2048, 0],
+  [4, 2049, 1],
+  [5, 950, 0],
+  [5, 951, 1],
+])(
+  'with defaults %i, a URI of %i characters causes %i deletions',
+  async (version, length, deletions) => {
+    const { krill, publish, look } = guardedKrill(version);
+    krill.uri = `${`${base}customer/`.padEnd(length - 1, 'd/')}a`;
+    publish(true);
+    await look(2);
+    expect(krill.deletions).toBe(deletions);
+  },
+);
 
 test('a session reset whose answer comes too late is not repeated', async () => {
   const { krill, publish, look } = guardedKrill();

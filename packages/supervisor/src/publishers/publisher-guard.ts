@@ -11,6 +11,7 @@ import {
   prunesCopies,
   removesRefusedObjects,
 } from '@krillmanager/core';
+import { uriMaxLengthFor } from '@krillmanager/core/validator-limits';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
 import { unless } from '../abortable.ts';
@@ -141,7 +142,8 @@ export class PublisherGuard {
         if (known.has(publisher) || !(await this.#isOwn(publisher, stats)))
           customers.push(publisher);
       }
-      const restrictions = await restrictPublishers(api, customers, stats);
+      const maxUriLength = uriMaxLengthFor(settings.defaultsVersion);
+      const restrictions = await restrictPublishers(api, customers, stats, maxUriLength);
       this.#found = { ...this.#found, restrictions };
     } catch (error) {
       say(`cannot tell Krill which objects to refuse, and will try again: ${messageOf(error)}`);
@@ -171,7 +173,8 @@ export class PublisherGuard {
 
   async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
     const publishers = new Set(Object.keys(stats.publishers));
-    const all = findRefused(snapshot.objects, stats.rsync_base, publishers);
+    const maxUriLength = uriMaxLengthFor(this.#given.settings.defaultsVersion);
+    const all = findRefused(snapshot.objects, stats.rsync_base, publishers, maxUriLength);
     this.#found = {
       ...this.#found,
       large: findLarge(snapshot.objects, stats.rsync_base, publishers),

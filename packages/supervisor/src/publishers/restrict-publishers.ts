@@ -1,9 +1,4 @@
-import {
-  nameMaxLength,
-  objectMaxBytes,
-  objectMinBytes,
-  uriMaxLength,
-} from '@krillmanager/core/validator-limits';
+import { nameMaxLength, objectMaxBytes, objectMinBytes } from '@krillmanager/core/validator-limits';
 import type { KrillApi, ObjectRefusal, RepositoryStats } from '@krillmanager/krill-api';
 
 /** Krill refuses each message of this publisher that has an object beyond the limits. */
@@ -19,12 +14,13 @@ export async function restrictPublishers(
   api: KrillApi,
   publishers: readonly string[],
   stats: RepositoryStats,
+  maxUriLength: number,
 ): Promise<ReadonlyMap<string, Restriction>> {
   const refusals = await api.limitObjects({
     publishers,
     min_bytes: objectMinBytes,
     max_bytes: objectMaxBytes,
-    max_uri_length: uriMaxLength,
+    max_uri_length: maxUriLength,
     max_name_length: nameMaxLength,
   });
   return new Map(
