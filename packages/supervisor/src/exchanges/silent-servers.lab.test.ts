@@ -74,6 +74,7 @@ async function startRelay(socketPath: string) {
     },
     /** For Krill, the same as its timeout. */
     drop: () => release('drop'),
+    close: () => server.close().closeAllConnections(),
     answer: () => {
       isSilent = false;
       release('pass');
@@ -102,6 +103,7 @@ async function start() {
     const env = { ...process.env, KRILL_CLI_SERVER: `unix://${socket}` };
     const { stdout } = await promisify(execFile)('krillc', line.split(' '), { env });
     writeFileSync(xml, host ? stdout.replace('https://krill.lab', `http://${host}`) : stdout);
+    return stdout;
   };
   const publishes = (cas: readonly string[], end: string) =>
     passesSoon(async () => {
@@ -120,6 +122,7 @@ async function start() {
     data,
     socket,
     run,
+    xml,
     publishes,
     supervised,
     addCas: async (cas: readonly string[], hosts: { parent?: string; repository?: string }) => {
@@ -142,6 +145,8 @@ async function start() {
       for (const ca of cas) await run(`roas update --ca ${ca} --add 10.0.0.0/24-24=>${asn}`);
       return `${Buffer.from(`10.0.0.0/24-24 => ${asn}`).toString('hex')}.roa`;
     },
+    keyState: async (ca: string) =>
+      /"keys": \{\s*"(\w+)"/.exec(await run(`--format json show --ca ${ca}`))?.[1],
     /** Only a request to the parent brings it. */
     haveAsn: (cas: readonly string[]) =>
       passesSoon(async () => {
@@ -229,6 +234,39 @@ test('a silent repository delays only its CAs, and a crash or a late answer lose
   await repository.holdsOne();
   repository.answer();
   await krill.publishes(cas, last);
+});
+
+test('an old key is revoked only after its CA has published, unless it leaves a dead repository', async () => {
+  const krill = await start();
+  const repository = await startRelay(krill.socket);
+  const reaches = (state: string) =>
+    passesSoon(async () => expect(await krill.keyState('member')).toBe(state));
+  await krill.addCas(['member'], { repository: repository.host });
+  await krill.run('keyroll init --ca member');
+  await reaches('roll_new');
+  repository.silence();
+  await krill.run('keyroll activate --ca member');
+  for (const asn of [64500, 64501]) {
+    await repository.holdsOne();
+    // Tasks run in their order, so the one for the parent has had its turn after this.
+    await krill.publishes(['benchmark-0'], await krill.addRoas(['benchmark-0'], asn));
+    expect(await krill.keyState('member')).toBe('roll_old');
+    repository.drop();
+  }
+  await repository.holdsOne();
+  expect(await krill.keyState('member')).toBe('roll_old');
+  repository.answer();
+  await reaches('active');
+
+  repository.close();
+  await krill.run('repo request --ca member');
+  const { host } = await startRelay(krill.socket);
+  await krill.run(`pubserver publishers add --publisher moved --request ${krill.xml}`, host);
+  await krill.run(`repo configure --ca member --response ${krill.xml}`);
+  await reaches('roll_new');
+  await krill.run('keyroll activate --ca member');
+  await reaches('active');
+  await krill.publishes(['moved'], await krill.addRoas(['member'], 64500));
 });
 
 test('an unpatched Krill takes over the queue, and publishes after one timeout', async () => {
