@@ -6,7 +6,8 @@ import { temporaryDirectory } from './temporary-directory.ts';
 import { makeZombie } from './zombie.ts';
 
 function holdsInBash(script: string): boolean {
-  const argv = ['-euc', `. scripts/lab.d/settings.sh; ${script}`];
+  // Node's pipes are sockets. At a low SHLVL, bash then takes itself for a remote shell, and reads bashrc.
+  const argv = ['--norc', '-euc', `. scripts/lab.d/settings.sh; ${script}`];
   const { status, stderr } = spawnSync('bash', argv, { encoding: 'utf8' });
   expect(stderr).toBe('');
   return status === 0;

@@ -39,7 +39,11 @@ async function restore(option: string, { isFull = false } = {}) {
   const replace = (): Partial<CommandMachine> => ({ presentData: async () => data });
   const { file } = (await krillmanager(world, ip, `backup --json ${temporaryDirectory()}`)).json;
   const { local } = world.at(ip);
-  if (isFull) jest.spyOn(local, 'write').mockRejectedValueOnce(new Error('disk full'));
+  const write = local.write.bind(local);
+  jest.spyOn(local, 'write').mockImplementation(async (path, ...rest) => {
+    if (isFull && path.startsWith(paths.backups)) throw new Error('disk full');
+    return write(path, ...rest);
+  });
   const { code, stderr } = await krillmanager(world, ip, `restore ${option} ${file}`, { replace });
   expect(code).toBe(0);
   return { stderr, local };
