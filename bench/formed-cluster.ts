@@ -25,7 +25,7 @@ export const percentile = (values: readonly number[], p: number): number =>
 
 /** Restarts Krill. @returns the seconds from the start of its process to its first answer */
 export async function krillsStart(lab: Lab): Promise<number> {
-  const deadlineMs = 600_000;
+  const timeoutMs = 600_000;
   const starts = async (): Promise<readonly string[]> => {
     // The command fails if a node's log is missing for a moment. The other logs are there.
     const argv = ['docker', 'service', 'logs', '--raw', '--timestamps', 'krillmanager-krill'];
@@ -37,7 +37,7 @@ export async function krillsStart(lab: Lab): Promise<number> {
       .toSorted();
   };
   const before = (await starts()).at(-1) ?? '';
-  await lab.exec('h1', ['krillmanager', 'restart', 'krill'], { deadlineMs });
-  const all = await eventually(starts, (lines) => (lines.at(-1) ?? '') > before, deadlineMs);
+  await lab.exec('h1', ['krillmanager', 'restart', 'krill'], { timeoutMs });
+  const all = await eventually(starts, (lines) => (lines.at(-1) ?? '') > before, timeoutMs);
   return Number(/after ([\d.]+) s/.exec(all.at(-1) ?? '')?.[1]);
 }

@@ -27,7 +27,7 @@ import { timeOfRoa } from './time-of-roa.ts';
 
 const calls = 5;
 const minuteMs = 60_000;
-const patienceMs = 5 * minuteMs;
+const timeoutMs = 5 * minuteMs;
 /** The larger the repository, the longer Krill collects changes for one serial. */
 const collectedMsPerObject = 1.5;
 
@@ -81,7 +81,7 @@ async function medianOfRoas(size: RegistrySize): Promise<string> {
   const times: number[] = [];
   for (let call = 0; call < calls; call += 1) {
     await sleep(5000 + collectedMsPerObject * objectsOf(size));
-    const asked = { ips, fetcher, publisher, patienceMs };
+    const asked = { ips, fetcher, publisher, timeoutMs };
     times.push((await timeOfRoa(asked, call % 2 === 0)).servedMs);
   }
   await publisher.withdraw();
@@ -109,7 +109,7 @@ async function hostsDeath(): Promise<string> {
     new NodeFetcher(living, ca),
     new Publisher({ ips: living, ca, token }),
   ];
-  await timeOfRoa({ ips: living, fetcher, publisher, patienceMs }, true);
+  await timeOfRoa({ ips: living, fetcher, publisher, timeoutMs }, true);
   const publishes = performance.now() - began;
   await publisher.withdraw();
   publisher.close();

@@ -14,7 +14,7 @@ import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
 import { formedCluster, percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 const quietMs = 2000;
 
 const { ips, ca, token } = await formedCluster();
@@ -32,7 +32,7 @@ print();
 
 async function measure(isThere: boolean): Promise<void> {
   await sleep(quietMs);
-  const asked = { ips, fetcher, publisher, patienceMs };
+  const asked = { ips, fetcher, publisher, timeoutMs };
   const { answeredMs, servedMs } = await timeOfRoa(asked, isThere);
   answers.push(answeredMs);
   latencies.push(servedMs);

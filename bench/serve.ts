@@ -47,7 +47,7 @@ path = /publish/rsync/current/
 
 async function start(): Promise<void> {
   // Checked first, because the lab takes a minute to start.
-  await runProgram('wrk', ['--version'], { env: process.env, deadlineMs: 5000 }).catch(() => {
+  await runProgram('wrk', ['--version'], { env: process.env, timeoutMs: 5000 }).catch(() => {
     throw new Error('wrk cannot be run: apt-get install wrk');
   });
   await lab.up(1);
@@ -100,7 +100,7 @@ async function load(port: number, path: string, connections: number): Promise<Ra
   ];
   const { stdout, stderr } = await runProgram('wrk', argv, {
     env: process.env,
-    deadlineMs: 60_000,
+    timeoutMs: 60_000,
   });
   const requests = /Requests\/sec:\s+([\d.]+)/.exec(stdout)?.[1];
   const [, amount, unit = ''] = /Transfer\/sec:\s+([\d.]+)([KMG])B/.exec(stdout) ?? [];

@@ -9,7 +9,7 @@ interface Asked {
   readonly ips: readonly string[];
   readonly fetcher: NodeFetcher;
   readonly publisher: Publisher;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
 }
 
 /**
@@ -17,7 +17,7 @@ interface Asked {
  * @returns the milliseconds until Krill answered, and until the last node served the change
  */
 export async function timeOfRoa(
-  { ips, fetcher, publisher, patienceMs }: Asked,
+  { ips, fetcher, publisher, timeoutMs }: Asked,
   isThere: boolean,
 ): Promise<{ readonly answeredMs: number; readonly servedMs: number }> {
   const notification = async (ip: string): Promise<Buffer> =>
@@ -30,7 +30,7 @@ export async function timeOfRoa(
       const shown = await notification(ip);
       if (serialOf(shown) > last && (await changes(fetcher, ip, shown))) return;
       last = Math.max(last, serialOf(shown));
-      if (passedMs() > patienceMs) throw new Error(`${ip} stays at serial ${last}`);
+      if (passedMs() > timeoutMs) throw new Error(`${ip} stays at serial ${last}`);
     }
   };
   const answered = publisher.publish(isThere).then(passedMs);

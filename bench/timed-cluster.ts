@@ -22,7 +22,7 @@ export interface Case extends RegistrySize {
 }
 
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const patient = { deadlineMs: 30 * minuteMs };
+const patient = { timeoutMs: 30 * minuteMs };
 /** Krill makes a test bed of this size within a minute. A larger one is put in its place. */
 const mostMade = 500;
 const cluster = new Cluster({
@@ -46,7 +46,7 @@ export async function form(size: Case): Promise<void> {
   await cluster.prepare(hosts, JSON.stringify(configuration));
   await cluster.init();
   if (isLarge) await putRegistry(lab, size);
-  await cluster.awaitHealthy('h1', patient.deadlineMs);
+  await cluster.awaitHealthy('h1', patient.timeoutMs);
   await cluster.trust('h1');
   // A round trip passes the links of two hosts.
   for (const host of hosts) await lab.delay(host, size.roundTripMs / 2);
@@ -55,7 +55,7 @@ export async function form(size: Case): Promise<void> {
 export async function medianOfRoas(size: Case): Promise<number> {
   const [ips, ca] = [hosts.map((host) => cluster.ip(host)), readFileSync(cluster.authority)];
   const publisher = new Publisher({ ips, ca, token: await cluster.adminToken() });
-  const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, patienceMs: 5 * minuteMs };
+  const asked = { ips, fetcher: new NodeFetcher(ips, ca), publisher, timeoutMs: 5 * minuteMs };
   const times: number[] = [];
   for (const isThere of [true, false, true, false, true]) {
     await Promise.all([sleep(pauseMs(size)), script('await-rest', size)]);
@@ -74,7 +74,7 @@ export async function timeOfBackup(): Promise<number> {
     return lab.exec('h1', ['krillmanager', 'backup', '--yes', '/root/backup.tar.gz'], patient);
   };
   // The cluster's first daily backup may be under way.
-  await eventually(backUp, Boolean, patient.deadlineMs);
+  await eventually(backUp, Boolean, patient.timeoutMs);
   return (performance.now() - beganMs) / 1000;
 }
 
@@ -118,7 +118,7 @@ export const awaitWhole = (): Promise<StatusJson> =>
   eventually(
     () => cluster.status('h1'),
     ({ ok, copiesWhole }) => ok && copiesWhole,
-    patient.deadlineMs,
+    patient.timeoutMs,
   );
 
 const krillsHost = async (): Promise<LabHost> =>
@@ -148,7 +148,7 @@ export async function timeOfFailover(): Promise<number> {
   await lab.kill(dead);
   const seconds = await secondsOf(async () => {
     const asking = setInterval(ask, 500);
-    await once(over.signal, 'abort', { signal: AbortSignal.timeout(patient.deadlineMs) });
+    await once(over.signal, 'abort', { signal: AbortSignal.timeout(patient.timeoutMs) });
     clearInterval(asking);
   });
   await lab.boot(dead);
@@ -184,6 +184,6 @@ export async function awaitAgentsJobs(): Promise<void> {
     await eventually(
       () => lab.tryExec(host, ['sh', '-c', rests]),
       ({ code }) => code === 0,
-      patient.deadlineMs,
+      patient.timeoutMs,
     );
 }

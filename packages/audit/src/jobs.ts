@@ -7,7 +7,7 @@ import type { AuditContext } from './run-audit.ts';
 /** The regular audit. It records its result on the volume, and also a failure. */
 export const auditJob: Job<undefined, { readonly failure: string | null }, AuditContext> = {
   name: 'audit',
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   isBackground: true,
   run: async (_, context) => {
     const { runAudit } = await import('./run-audit.ts');
@@ -18,7 +18,7 @@ export const auditJob: Job<undefined, { readonly failure: string | null }, Audit
 /** Compares what this node serves with the update that it holds. */
 export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, AuditContext> = {
   name: 'review-hold',
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async ({ asksParents }, { machine }) =>
     machine.reviewHeld(await recallSettings(machine.local), asksParents),
 };
@@ -27,6 +27,6 @@ export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, A
 export const probeSelfJob: Job<undefined, Omit<Following, 'objects'>, AuditContext> = {
   name: 'probe-self',
   // rpki-client gives a repository 15 minutes.
-  deadlineMs: 20 * minuteMs,
+  timeoutMs: 20 * minuteMs,
   run: async (_, { machine }) => machine.probeSelf(await recallSettings(machine.local)),
 };

@@ -6,7 +6,7 @@ import type { BackupContext } from './back-up.ts';
 export const backupJob: Job<{ readonly directory: string }, 'made' | 'busy', BackupContext> = {
   name: 'backup',
   // For a large registry on a slow volume.
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   run: async ({ directory }, context) =>
     (await import('./back-up.ts')).backUpIn(directory, context),
 };

@@ -2,7 +2,7 @@ import { dayMs } from './model/units.ts';
 export const agentUnit = 'krillmanager-agent.service';
 
 /** How long a step waits before it fails; milliseconds. */
-export const patienceMs = {
+export const timeoutsMs = {
   agentStart: 30_000,
   names: 60_000,
   drained: 60_000,

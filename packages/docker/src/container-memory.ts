@@ -5,7 +5,7 @@ export type ContainerMemory = (
 ) => Promise<{ readonly usedBytes: number; readonly limitBytes: number } | null>;
 
 /** Docker may need longer if it is busy, and then the answer does not matter. */
-const deadlineMs = 3000;
+const timeoutMs = 3000;
 
 /** Memory of a running container, as `docker stats` shows it; null if there is none. */
 export function containerMemory(socket: DockerSocket): ContainerMemory {
@@ -14,7 +14,7 @@ export function containerMemory(socket: DockerSocket): ContainerMemory {
     const { memory_stats: memory } = await engine.ask(
       'asking Docker for the memory of a container',
       (docker) => docker.getContainer(id).stats({ stream: false, 'one-shot': true }),
-      deadlineMs,
+      timeoutMs,
     );
     if (!memory?.usage) return null;
     // The kernel frees these pages if memory is short. The name differs between cgroup versions.

@@ -13,7 +13,7 @@ import { containerName, onceOptions, swarmServiceLabel } from './create-options.
 import { discardImages } from './discard-images.ts';
 import { type DockerSocket, Engine, statusOf } from './engine.ts';
 import { namedContainers, replaceContainer, succeedsIn } from './named-containers.ts';
-import { loadDeadlineMs, settleDeadlineMs } from './policy.ts';
+import { loadTimeoutMs, settleTimeoutMs } from './policy.ts';
 
 const crashLoopRestarts = 5;
 
@@ -97,7 +97,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
       const what = `sending ${signal} to ${name}`;
       const argv = ['sh', '-c', `kill -s ${signal.replace('SIG', '')} 1`];
       const isSent = await engine.ask(what, (docker) =>
-        succeedsIn(docker.getContainer(containerName(name)), argv, settleDeadlineMs),
+        succeedsIn(docker.getContainer(containerName(name)), argv, settleTimeoutMs),
       );
       if (!isSent) throw new UserError(`${what} failed`);
     },
@@ -117,7 +117,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
       await engine.ask(
         what,
         async (docker) => loaded(what, await docker.loadImage(archivePath, { quiet: true })),
-        loadDeadlineMs,
+        loadTimeoutMs,
       );
     },
     removeImage: async (ref) => {

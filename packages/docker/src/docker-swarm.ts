@@ -5,9 +5,9 @@ import { type DockerSocket, Engine } from './engine.ts';
 import { askMembership, type LedEngine, ledEngine } from './led-engine.ts';
 import {
   heartbeatSeconds,
-  leaderDeadlineMs,
-  membershipDeadlineMs,
+  leaderTimeoutMs,
   membershipQuestionMs,
+  membershipTimeoutMs,
   swarmPort,
   taskHistory,
 } from './policy.ts';
@@ -24,7 +24,7 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
       const { Spec } = await engine.ask<SwarmObject>(
         'looking at the Swarm',
         (docker) => docker.swarmInspect(),
-        leaderDeadlineMs,
+        leaderTimeoutMs,
       );
       return Spec.EncryptionConfig?.AutoLockManagers === true;
     },
@@ -37,20 +37,20 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
 export function ownMembership(
   engine: Engine,
 ): Pick<Swarm, 'membership' | 'init' | 'join' | 'leave'> {
-  const local = (withinMs = membershipQuestionMs) => askMembership(engine, withinMs);
+  const local = (timeoutMs = membershipQuestionMs) => askMembership(engine, timeoutMs);
   /** Without a quorum there is no leader, and dockerd takes long to answer. Null: it is no reachable manager. */
   const leads = async (nodeId: string): Promise<boolean | null> => {
     const self = await engine.ask<NodeObject>(
       'asking who leads the Swarm',
       (docker) => docker.getNode(nodeId).inspect(),
-      leaderDeadlineMs,
+      leaderTimeoutMs,
     );
     return self.ManagerStatus?.Reachability === 'reachable'
       ? self.ManagerStatus.Leader === true
       : null;
   };
   const change = async (what: string, request: (docker: Dockerode) => Promise<unknown>) =>
-    void (await engine.ask(what, request, membershipDeadlineMs));
+    void (await engine.ask(what, request, membershipTimeoutMs));
   const leave = async () => {
     if ((await local()).state === 'inactive') return;
     await change('leaving the Swarm', (docker) => docker.swarmLeave({ force: true }));
@@ -59,14 +59,14 @@ export function ownMembership(
   let asManager: Awaited<ReturnType<typeof local>> | null = null;
   return {
     leave,
-    membership: async (withinMs) => {
+    membership: async (timeoutMs) => {
       // For GET /info, dockerd starts several programs. Only a manager of the same Swarm, with a
       // leader, can inspect its node. So that answer confirms the last one.
-      const known = withinMs === undefined ? asManager : null;
+      const known = timeoutMs === undefined ? asManager : null;
       const stillLeads = known?.nodeId ? await leads(known.nodeId).catch(() => null) : null;
       if (known !== null && stillLeads !== null) return { ...known, leader: stillLeads };
       asManager = null;
-      const seen = await local(withinMs);
+      const seen = await local(timeoutMs);
       const mayLead = seen.manager && seen.problem === null && seen.nodeId !== null;
       const leader = mayLead ? await leads(seen.nodeId).catch(() => null) : null;
       if (leader !== null && seen.state === 'active') asManager = seen;

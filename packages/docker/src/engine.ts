@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, UserError } from '@krillmanager/core';
 import Dockerode from 'dockerode';
-import { newestApi, pollMs, requestDeadlineMs } from './policy.ts';
+import { newestApi, pollMs, requestTimeoutMs } from './policy.ts';
 
 export interface DockerSocket {
   readonly socketPath: string;
@@ -30,18 +30,18 @@ export class Engine {
   async ask<T>(
     what: string,
     request: (docker: Dockerode) => Promise<T>,
-    deadlineMs = requestDeadlineMs,
+    timeoutMs = requestTimeoutMs,
   ): Promise<T> {
     const late = Promise.withResolvers<never>();
     const giveUp = () =>
       late.reject(
-        new UserError(`${what}: Docker gave no answer within ${deadlineMs / 1000} s`, {
+        new UserError(`${what}: Docker gave no answer within ${timeoutMs / 1000} s`, {
           hint: 'look at "journalctl -u docker"',
         }),
       );
-    const timer = setTimeout(giveUp, deadlineMs);
+    const timer = setTimeout(giveUp, timeoutMs);
     try {
-      const answer = this.#inAgreedVersion(request, deadlineMs + closeAfterMs);
+      const answer = this.#inAgreedVersion(request, timeoutMs + closeAfterMs);
       return await Promise.race([answer, late.promise]);
     } catch (error) {
       const status = statusOf(error);
@@ -55,7 +55,7 @@ export class Engine {
 
   /** Like {@link ask}, but in the daemon's own API version. It hides newer fields in ours. */
   askUnversioned<T>(what: string, request: (docker: Dockerode) => Promise<T>): Promise<T> {
-    const options = { socketPath: this.socketPath, timeout: requestDeadlineMs + closeAfterMs };
+    const options = { socketPath: this.socketPath, timeout: requestTimeoutMs + closeAfterMs };
     return this.ask(what, () => request(new Dockerode(options)));
   }
 

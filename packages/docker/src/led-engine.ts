@@ -1,6 +1,6 @@
 import { type Ip, isIp, parseIp, type SwarmMembership } from '@krillmanager/core';
 import { type Engine, statusOf, until } from './engine.ts';
-import { electionDeadlineMs } from './policy.ts';
+import { electionTimeoutMs } from './policy.ts';
 
 export type LedEngine = Pick<Engine, 'ask' | 'find'>;
 
@@ -9,7 +9,7 @@ export type LedEngine = Pick<Engine, 'ask' | 'find'>;
  * server is cut off or comes back. An election may take some ten seconds and several attempts. This
  * waits for it and repeats the request once.
  */
-export function ledEngine(engine: Engine, patienceMs = electionDeadlineMs): LedEngine {
+export function ledEngine(engine: Engine, timeoutMs = electionTimeoutMs): LedEngine {
   /** Waiting does not help if this node is no manager. */
   const isLed = async (): Promise<boolean> => {
     const { manager, problem } = await askMembership(engine);
@@ -20,7 +20,7 @@ export function ledEngine(engine: Engine, patienceMs = electionDeadlineMs): LedE
       return await attempt();
     } catch (error) {
       const refused = (statusOf(error) ?? 0) >= 500;
-      if (!refused || (await isLed()) || !(await until(patienceMs, isLed))) throw error;
+      if (!refused || (await isLed()) || !(await until(timeoutMs, isLed))) throw error;
       return await attempt();
     }
   };
@@ -30,11 +30,11 @@ export function ledEngine(engine: Engine, patienceMs = electionDeadlineMs): LedE
   };
 }
 
-export async function askMembership(engine: Engine, withinMs?: number) {
+export async function askMembership(engine: Engine, timeoutMs?: number) {
   const { Swarm } = await engine.ask<{ Swarm: SwarmInfo }>(
     'asking Docker for its Swarm',
     (docker) => docker.info(),
-    withinMs,
+    timeoutMs,
   );
   return membership(Swarm);
 }

@@ -9,7 +9,7 @@ import {
   successorName,
 } from './create-options.ts';
 import { type Engine, statusOf, until } from './engine.ts';
-import { handoverDeadlineMs, settleDeadlineMs, stopMarginMs } from './policy.ts';
+import { handoverTimeoutMs, settleTimeoutMs, stopMarginMs } from './policy.ts';
 
 /** The containers of one dockerd, by Docker's name or id. */
 export function namedContainers(engine: Engine) {
@@ -47,7 +47,7 @@ export function namedContainers(engine: Engine) {
     } catch (error) {
       // Another removal may be in progress (409) or already done (404).
       const gone = async () => (await inspect(current.Id)) === null;
-      if (statusOf(error) === null || !(await until(settleDeadlineMs, gone))) throw error;
+      if (statusOf(error) === null || !(await until(settleTimeoutMs, gone))) throw error;
     }
   };
 
@@ -70,7 +70,7 @@ async function takeOver(engine: Engine, next: Container, spec: ContainerSpec) {
   }
   const answers = async (): Promise<boolean> =>
     (await look()).State.Running && (await passes(engine, next, spec));
-  if (await until(handoverDeadlineMs, answers)) return;
+  if (await until(handoverTimeoutMs, answers)) return;
   throw new UserError(`the new ${name} does not answer; the old one goes on serving`, {
     hint: `see "docker logs ${successorName(name)}"`,
   });
@@ -85,11 +85,11 @@ async function passes(engine: Engine, container: Container, { name, health }: Co
 }
 
 /** Runs a command in a running container. */
-export async function succeedsIn(container: Container, argv: readonly string[], withinMs: number) {
+export async function succeedsIn(container: Container, argv: readonly string[], timeoutMs: number) {
   const command = await container.exec({ Cmd: [...argv] });
   await command.start({ Detach: true });
   const ended = async (): Promise<boolean> => !(await command.inspect()).Running;
-  return (await until(withinMs, ended)) && (await command.inspect()).ExitCode === 0;
+  return (await until(timeoutMs, ended)) && (await command.inspect()).ExitCode === 0;
 }
 
 /**

@@ -1,23 +1,23 @@
 /** For an ordinary request. A manager without a quorum answers some requests only after 20 s. */
-export const requestDeadlineMs = 25_000;
+export const requestTimeoutMs = 25_000;
 /** Agents ask for the membership often, and a manager that loses its quorum is silent for 20 s. */
 export const membershipQuestionMs = 10_000;
 /** For joining or leaving a Swarm. dockerd reports a failed join after 20 s and goes on trying. */
-export const membershipDeadlineMs = 60_000;
+export const membershipTimeoutMs = 60_000;
 /** For loading the image bundle, about 200 MB, from a slow disk. */
-export const loadDeadlineMs = 600_000;
+export const loadTimeoutMs = 600_000;
 /** Added to a container's own grace time when it is stopped. */
 export const stopMarginMs = 30_000;
 /** For the question which node leads. Each look at the membership asks it, so it must be short. */
-export const leaderDeadlineMs = 3_000;
+export const leaderTimeoutMs = 3_000;
 /** An election without a majority is repeated after 10 to 20 s. */
-export const electionDeadlineMs = 90_000;
+export const electionTimeoutMs = 90_000;
 /** A promoted worker becomes a manager once dockerd has renewed its certificate and joined Raft. */
-export const roleDeadlineMs = 30_000;
+export const roleTimeoutMs = 30_000;
 /** Time for dockerd to finish a change that it has accepted. */
-export const settleDeadlineMs = 20_000;
+export const settleTimeoutMs = 20_000;
 /** Time for a new NGINX or rsyncd to answer beside the old one. */
-export const handoverDeadlineMs = 60_000;
+export const handoverTimeoutMs = 60_000;
 export const pollMs = 200;
 
 /** The newest API version that we have tested. Docker 29 accepts no client below 1.44. */

@@ -1,7 +1,7 @@
 import { type Swarm, type SwarmNode, UserError } from '@krillmanager/core';
 import { until } from './engine.ts';
 import type { LedEngine } from './led-engine.ts';
-import { roleDeadlineMs, settleDeadlineMs } from './policy.ts';
+import { roleTimeoutMs, settleTimeoutMs } from './policy.ts';
 
 /**
  * Reads and changes the nodes of a Swarm, through one of its managers.
@@ -9,7 +9,7 @@ import { roleDeadlineMs, settleDeadlineMs } from './policy.ts';
  */
 export function swarmNodes(
   engine: LedEngine,
-  roleMs: number = roleDeadlineMs,
+  roleMs: number = roleTimeoutMs,
 ): Pick<
   Swarm,
   'nodes' | 'setRole' | 'setAvailability' | 'setLabel' | 'changeLabel' | 'removeNode'
@@ -28,7 +28,7 @@ export function swarmNodes(
     id: string,
     changed: (spec: NodeObject['Spec']) => NodeObject['Spec'] | null,
   ): Promise<boolean> => {
-    const deadline = performance.now() + settleDeadlineMs;
+    const deadline = performance.now() + settleTimeoutMs;
     for (;;) {
       const { Spec, Version } = await inspect(id);
       const _body = changed(Spec);

@@ -15,7 +15,7 @@ import type {
 import { containerName, healthConfig, mountSettings, nanoseconds } from './create-options.ts';
 import { until } from './engine.ts';
 import type { LedEngine } from './led-engine.ts';
-import { logMaxFiles, logMaxSize, settleDeadlineMs } from './policy.ts';
+import { logMaxFiles, logMaxSize, settleTimeoutMs } from './policy.ts';
 
 /** Changes the Swarm services that carry our label, through one of the Swarm's managers. */
 export function swarmServices(
@@ -70,7 +70,7 @@ export function swarmServices(
       await engine.find(`removing the service ${name}`, (docker) =>
         docker.getService(service.ID).remove(),
       );
-      await until(settleDeadlineMs, async () =>
+      await until(settleTimeoutMs, async () =>
         (await listTasks()).every(({ ServiceID }) => ServiceID !== service.ID),
       );
     },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { DeadlineError, runCommand } from './run.ts';
+import { CommandTimeoutError, runCommand } from './run.ts';
 
 describe('runCommand', () => {
   test('gives the program its input, the C locale and no shell', async () => {
@@ -27,16 +27,16 @@ describe('runCommand', () => {
 
   test('a program that does not end is killed at the deadline', async () => {
     const before = Date.now();
-    const error = await runCommand(['sleep', '60'], { deadlineMs: 100 }).catch((e: unknown) => e);
-    expect(error).toBeInstanceOf(DeadlineError);
-    await (error as DeadlineError).ended;
+    const error = await runCommand(['sleep', '60'], { timeoutMs: 100 }).catch((e: unknown) => e);
+    expect(error).toBeInstanceOf(CommandTimeoutError);
+    await (error as CommandTimeoutError).ended;
     expect(Date.now() - before).toBeLessThan(20_000);
   });
 
   test('a program that has ended before its output was closed is not awaited', async () => {
     const argv = ['sh', '-c', 'sleep 30 &'] as const;
-    const error = await runCommand(argv, { deadlineMs: 1000 }).catch((e: unknown) => e);
-    expect(error).toBeInstanceOf(DeadlineError);
-    await (error as DeadlineError).ended;
+    const error = await runCommand(argv, { timeoutMs: 1000 }).catch((e: unknown) => e);
+    expect(error).toBeInstanceOf(CommandTimeoutError);
+    await (error as CommandTimeoutError).ended;
   });
 });

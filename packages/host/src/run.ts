@@ -7,7 +7,7 @@ export type Argv = readonly [program: string, ...rest: string[]];
 
 interface RunOptions {
   /** Milliseconds until the program is killed (SIGKILL); 30 s if absent. */
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
   /** The program's standard input. It is the only way to pass a secret. */
   readonly input?: string;
   /** Exit codes that are answers, not failures. 0 always is. */
@@ -21,32 +21,32 @@ interface RunOptions {
 }
 
 /** The program did not end in time. It may continue to exist until the kernel can end it. */
-export class DeadlineError extends UserError {
+export class CommandTimeoutError extends UserError {
   /** Resolves when the program has ended; never rejects. */
   readonly ended: Promise<void>;
 
-  constructor(program: string, deadlineMs: number, ended: Promise<void>) {
-    super(`${program} did not finish within ${deadlineMs / 1000} s`);
+  constructor(program: string, timeoutMs: number, ended: Promise<void>) {
+    super(`${program} did not finish within ${timeoutMs / 1000} s`);
     this.ended = ended;
   }
 }
 
-const commandDeadlineMs = 30_000;
+const commandTimeoutMs = 30_000;
 const quotedLines = 5;
 
 /**
  * Runs a program to its end, and returns its output.
  * @throws UserError with the program, its exit code and the last lines of its standard error;
- *   DeadlineError if it was killed because it took too long.
+ *   CommandTimeoutError if it was killed because it took too long.
  */
 export async function runCommand(
   argv: Argv,
-  { deadlineMs = commandDeadlineMs, accept = [], ...options }: RunOptions = {},
+  { timeoutMs = commandTimeoutMs, accept = [], ...options }: RunOptions = {},
 ) {
   const running = start(argv, options);
   trackChild(running.nodeChildProcess);
-  const result = await within(deadlineMs, running);
-  if (result === null) throw abandon(argv, deadlineMs, running);
+  const result = await within(timeoutMs, running);
+  if (result === null) throw abandon(argv, timeoutMs, running);
   if (result.failed && !accept.includes(result.exitCode ?? -1)) throw failure(argv, result);
   return { stdout: result.stdout, stderr: result.stderr, exitCode: result.exitCode ?? 0 };
 }
@@ -67,7 +67,7 @@ type Running = ReturnType<typeof start>;
 type Finished = Awaited<Running>;
 
 /** SIGKILL does not end a program that hangs in the kernel, so its end is not awaited. */
-function abandon([program]: Argv, deadlineMs: number, running: Running): DeadlineError {
+function abandon([program]: Argv, timeoutMs: number, running: Running): CommandTimeoutError {
   const child = running.nodeChildProcess;
   const ended = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
@@ -77,7 +77,7 @@ function abandon([program]: Argv, deadlineMs: number, running: Running): Deadlin
   child.kill('SIGKILL');
   child.unref();
   for (const stream of child.stdio) stream?.destroy();
-  return new DeadlineError(program, deadlineMs, ended);
+  return new CommandTimeoutError(program, timeoutMs, ended);
 }
 
 function failure([program]: Argv, result: Finished): UserError {

@@ -31,18 +31,18 @@ const usualMs = 10_000;
 /** Krill's own socket needs no token, because this process's user is the administrator there. */
 export const overSocket = (
   socketPath: string,
-  withinMs = usualMs,
+  timeoutMs = usualMs,
   largestBytes = usualBytes,
 ): KrillTransport =>
-  overHttp('http://localhost', async () => ({ socketPath, withinMs, largestBytes }));
+  overHttp('http://localhost', async () => ({ socketPath, timeoutMs, largestBytes }));
 
 /** On this address, this node's NGINX forwards to Krill, wherever it runs. */
 export const throughNginx = (
   files: Pick<VolumeFiles, 'read'>,
-  withinMs = usualMs,
+  timeoutMs = usualMs,
 ): KrillTransport =>
   overHttp(`https://127.0.0.2:${nginxHealthPort}`, async () => ({
-    withinMs,
+    timeoutMs,
     servername: krillTlsName,
     ca: (await files.read(onVolume.authority)) ?? '',
     headers: { authorization: `Bearer ${(await files.read(onVolume.krillToken))?.trim()}` },

@@ -102,7 +102,7 @@ export const peerLiveMs = 4000;
 export const peerListFreshMs = 3000;
 export const peerPollMs = 50;
 export const markerStaleMs = 3600_000;
-export const barrierDeadlineSeconds = 5;
+export const barrierTimeoutSeconds = 5;
 /** The process that reads markers hangs if it has not reported for this long. */
 export const markersHangMs = 5000;
 /** The limit before its first report, because a process starts slowly on a busy machine. */

@@ -6,7 +6,7 @@ import type { Job, JobContext } from '@krillmanager/tasks';
 export const uploadLogsJob: Job<undefined, void, JobContext<{ readonly local: HostFiles }>> = {
   name: 'upload-logs',
   // Long enough for the backlog after an outage of the remote.
-  deadlineMs: 12 * hourMs,
+  timeoutMs: 12 * hourMs,
   isBackground: true,
   run: async (_, { machine }) => {
     const { settings } = await localStore(machine.local).recall();

@@ -14,7 +14,7 @@ export const rotateLogs = (ports: Pick<LogTaskPorts, 'rotateLogs'>): Task => ({
   name: 'log-rotation',
   roles: allRoles,
   everyMs: 0,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async ({ memory: { settings }, containers }) => {
     if (settings !== null && containers !== null) await ports.rotateLogs(settings.log, containers);
   },
@@ -28,7 +28,7 @@ export const rotateLogs = (ports: Pick<LogTaskPorts, 'rotateLogs'>): Task => ({
 /** The agent looks every 10 s, and no line waits longer than 10 minutes. */
 const copyEveryMs = 9 * minuteMs;
 /** A store may be away for a while. Nothing is lost meanwhile. */
-const patienceMs = hourMs;
+const graceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
 export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'monotonicMs'>): Task {
@@ -38,7 +38,7 @@ export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'mon
     name: 'log-upload',
     roles: allRoles,
     everyMs: copyEveryMs,
-    deadlineMs: dayMs,
+    timeoutMs: dayMs,
     isNeeded: (view) => remoteOf(view) !== '',
     dependsOn: remoteOf,
     retryMs: copyEveryMs,
@@ -48,7 +48,7 @@ export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'mon
     },
     explain: (failure, view) => {
       const remote = remoteOf(view);
-      if (remote === done.remote && monotonicMs() - done.atMs < patienceMs) return {};
+      if (remote === done.remote && monotonicMs() - done.atMs < graceMs) return {};
       const todo = 'check the remote with "rclone lsd" on this node';
       return failsAs('logs-not-copied', `logs are not copied to ${remote}: `, todo)(failure);
     },
@@ -60,6 +60,6 @@ export const countRequests = ({ requests }: Pick<LogTaskPorts, 'requests'>): Tas
   name: 'request-counts',
   roles: allRoles,
   everyMs: 0,
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   run: async () => void (await requests.look()),
 });

@@ -1,7 +1,7 @@
 import type { RecordSchema } from '@krillmanager/core';
 
 /** Within this time, a server that is up accepts a connection. */
-export const connectsWithinMs = 2000;
+export const connectTimeoutMs = 2000;
 /**
  * The time limit after the agent has accepted the connection, because its server may be busy. It is
  * longer than the agent's own time limits for NGINX, rsyncd, Docker and the volume.

@@ -27,7 +27,7 @@ import {
 import { askHttp, errorCode, hostFiles, ownAddresses } from '@krillmanager/host';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
-import { busyMs, connectsWithinMs, parseAnswer } from './agent-answer.ts';
+import { busyMs, connectTimeoutMs, parseAnswer } from './agent-answer.ts';
 import { dial, noPlainHeader } from './cluster-port/cluster-port.ts';
 import { type Identity, readIdentity } from './cluster-port/identity.ts';
 import { lastIfLate } from './limit-answers.ts';
@@ -65,7 +65,12 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
   const contextOf = keptContext();
 
   /** @throws Error if the connection or its handshake fails */
-  const askOverTls = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, withinMs: number) => {
+  const askOverTls = async <T>(
+    schema: RecordSchema<T>,
+    ip: Ip,
+    path: string,
+    timeoutMs: number,
+  ) => {
     const identity = await endpoints.identity();
     const name = identity && inspectCertificate(identity.certificate).names.find(isIp);
     if (!identity || !name) return null;
@@ -73,33 +78,33 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     const peer = isOwn(ip) ? self : ip;
     const { status, headers, body } = await askHttp(`https://${bracketed(peer)}${path}`, {
       ...dial({ self, peer, port: endpoints.clusterPort, identity }, contextOf),
-      withinMs,
-      connectsWithinMs,
+      timeoutMs,
+      connectTimeoutMs,
     });
     const isOlderAgent = status === 404 && headers[noPlainHeader] === undefined;
     if (isOlderAgent)
-      return (await askPlain(schema, peer, plainPort, path, withinMs))?.unverified ?? null;
+      return (await askPlain(schema, peer, plainPort, path, timeoutMs))?.unverified ?? null;
     // With a 403, a former member gets the membership.
     return status === 200 || status === 403 ? parseAnswer(schema, body) : null;
   };
 
-  const ask = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, withinMs = busyMs) => {
+  const ask = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, timeoutMs = busyMs) => {
     try {
       if (isOwn(ip)) {
-        const { body } = await askHttp(`http://agent${path}`, { socketPath, withinMs });
+        const { body } = await askHttp(`http://agent${path}`, { socketPath, timeoutMs });
         return parseAnswer(schema, body);
       }
     } catch (error) {
       // After a rollback, this server's agent has no socket.
       if (!['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '')) return null;
     }
-    return askOverTls(schema, ip, path, withinMs).catch(() => null);
+    return askOverTls(schema, ip, path, timeoutMs).catch(() => null);
   };
 
   return {
     ...plainAgents(plainPort),
-    facts: (ip, withinMs) => ask(factsSchema, ip, '/facts', withinMs),
-    status: (ip, withinMs) => ask(statusSchema, ip, '/status', withinMs),
+    facts: (ip, timeoutMs) => ask(factsSchema, ip, '/facts', timeoutMs),
+    status: (ip, timeoutMs) => ask(statusSchema, ip, '/status', timeoutMs),
     // Never over the socket, which every account may use.
     readmit: async (ip, node) => {
       await askOverTls(statusSchema, ip, `/readmit?node=${node}`, busyMs).catch(() => null);
@@ -107,7 +112,7 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??
-      askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectsWithinMs),
+      askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectTimeoutMs),
     membership: (ip) =>
       askOverTls(membershipSchema, ip, '/status', busyMs).catch((error: unknown) =>
         tlsFailure.test(errorCode(error) ?? '')

@@ -19,7 +19,7 @@ export async function askControl(
   if (node === null || machine.addresses().includes(node)) {
     const { status, body } = await askHttp(`http://agent${path}`, {
       socketPath,
-      withinMs: busyMs,
+      timeoutMs: busyMs,
       largestBytes: 4 * mebibyte,
     });
     return { status, body: body.toString() };

@@ -65,7 +65,7 @@ export function nextAnswer<T>(
  * Gives the last answer if a new one takes longer than this. Only the first caller waits without a
  * limit. A question that hangs is not asked a second time.
  */
-export function lastIfLate<T>(ask: () => Promise<T>, withinMs: number): () => Promise<T> {
+export function lastIfLate<T>(ask: () => Promise<T>, timeoutMs: number): () => Promise<T> {
   let last: { readonly answer: T } | null = null;
   let open: Promise<T> | null = null;
   const askAndKeep = async (): Promise<T> => {
@@ -78,6 +78,6 @@ export function lastIfLate<T>(ask: () => Promise<T>, withinMs: number): () => Pr
       open = null;
     });
     if (last === null) return open;
-    return Promise.race([open, sleep(withinMs, last.answer, { ref: false })]);
+    return Promise.race([open, sleep(timeoutMs, last.answer, { ref: false })]);
   };
 }

@@ -10,7 +10,7 @@ import {
   statusSchema,
 } from '@krillmanager/core';
 import { askHttp, hostFiles } from '@krillmanager/host';
-import { busyMs, connectsWithinMs, parseAnswer } from './agent-answer.ts';
+import { busyMs, connectTimeoutMs, parseAnswer } from './agent-answer.ts';
 
 export const clusterHeader = 'krillmanager-cluster';
 
@@ -22,7 +22,7 @@ async function clusterHeaders(): Promise<Readonly<Record<string, string>>> {
 }
 
 export const plainAgents = (port: number = agentPort): PlainAgents => ({
-  plainFacts: (ip, withinMs) => askPlain(factsSchema, ip, port, '/facts', withinMs),
+  plainFacts: (ip, timeoutMs) => askPlain(factsSchema, ip, port, '/facts', timeoutMs),
   plainStatus: (ip) => askPlain(statusSchema, ip, port, '/status'),
   recruit: (ip, nodes = [], pool) => {
     const record = pool === undefined ? '' : `&pool=${encodeURIComponent(JSON.stringify(pool))}`;
@@ -36,7 +36,7 @@ export const plainAgents = (port: number = agentPort): PlainAgents => ({
 
 /** True if the agent refuses this server: it belongs to a cluster that does not know this one. */
 export const isForeign = (ip: Ip, port: number = agentPort): Promise<boolean> =>
-  askHttp(urlOf(ip, port, '/facts'), { withinMs: busyMs, connectsWithinMs }).then(
+  askHttp(urlOf(ip, port, '/facts'), { timeoutMs: busyMs, connectTimeoutMs }).then(
     ({ status }) => status === 403,
     () => false,
   );
@@ -47,7 +47,7 @@ const padding = { 'krillmanager-padding': 'x'.repeat(9300) };
 /** True if the agent answers small requests, and twice no large one between them. */
 export async function losesLargePackets(ip: Ip, port: number = agentPort): Promise<boolean> {
   const answers = (headers = {}) =>
-    askHttp(urlOf(ip, port, '/live'), { withinMs: 3000, connectsWithinMs, headers }).then(
+    askHttp(urlOf(ip, port, '/live'), { timeoutMs: 3000, connectTimeoutMs, headers }).then(
       () => true,
       () => false,
     );
@@ -66,11 +66,11 @@ export async function askPlain<T>(
   ip: Ip,
   port: number,
   path: string,
-  withinMs = busyMs,
+  timeoutMs = busyMs,
 ): Promise<Unverified<T> | null> {
   try {
     const headers = await clusterHeaders();
-    const answer = await askHttp(urlOf(ip, port, path), { withinMs, connectsWithinMs, headers });
+    const answer = await askHttp(urlOf(ip, port, path), { timeoutMs, connectTimeoutMs, headers });
     const unverified = answer.status === 200 ? parseAnswer(isValid, answer.body) : null;
     return unverified === null ? null : { unverified };
   } catch {

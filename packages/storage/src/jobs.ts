@@ -11,7 +11,7 @@ export const compareBricksJob: Job<
   ComparisonContext
 > = {
   name: 'compare-bricks',
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   isBackground: true,
   run: async (input, context) =>
     (await import('./compare/compare-bricks.ts')).compareBricks(context, {
@@ -26,19 +26,19 @@ export const unpackSeedJob: Job<
   JobContext<{ readonly brickSeed: BrickSeed }>
 > = {
   name: 'unpack-seed',
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   run: ({ id }, { machine }) => machine.brickSeed.unpack(id),
 };
 
 /** @returns the paths that it has left out */
 export const linkRestoredJob: Job<undefined, readonly string[], unknown> = {
   name: 'link-restored',
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   run: async () => (await import('./restore/link-in-brick.ts')).linkInBrick(),
 };
 
 export const unlinkRestoredJob: Job<undefined, void, unknown> = {
   name: 'unlink-restored',
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   run: async () => (await import('./restore/link-in-brick.ts')).unlinkInBrick(),
 };

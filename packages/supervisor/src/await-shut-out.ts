@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
 import { parseMajority } from './majority.ts';
-import { shutOutKillsWithinMs } from './policy.ts';
+import { maxShutOutKillMs } from './policy.ts';
 import type { Supervision } from './supervision.ts';
 
 /**
@@ -16,10 +16,9 @@ export async function awaitShutOutKrill(
   const record = await readFile(places.majority, 'utf8')
     .then(parseMajority)
     .catch(() => null);
-  const leftMs =
-    (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + shutOutKillsWithinMs - monotonicMs();
+  const leftMs = (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + maxShutOutKillMs - monotonicMs();
   // A time to come is from before a reboot.
-  if (leftMs <= 0 || leftMs > shutOutKillsWithinMs) return;
+  if (leftMs <= 0 || leftMs > maxShutOutKillMs) return;
   const because = 'a node is shut out: waiting until no Krill can run there any more';
   await writeFile(places.waiting, because);
   say(because);

@@ -16,7 +16,7 @@ export function followStart(
   describe: () => Promise<string>,
   { start }: Pick<Places, 'start'>,
   over: AbortSignal,
-  patienceMs = standstillMs,
+  timeoutMs = standstillMs,
 ): AbortSignal {
   const stuck = new AbortController();
   const follow = async (): Promise<void> => {
@@ -27,8 +27,8 @@ export function followStart(
       const done = await describe().catch(() => last);
       if (done !== last) movedAt = performance.now();
       last = done;
-      if (performance.now() - movedAt >= patienceMs) {
-        stuck.abort(new Error(`it has done nothing for ${patienceMs / 1000} s (${done})`));
+      if (performance.now() - movedAt >= timeoutMs) {
+        stuck.abort(new Error(`it has done nothing for ${timeoutMs / 1000} s (${done})`));
         break;
       }
       await replaceRecord(start, { done, atMs: Date.now() }).catch(() => undefined);

@@ -7,9 +7,9 @@ import { TwoLocks } from './two-locks.ts';
 
 /**
  * Takes the locks of a Krill that does not run, so that none starts.
- * @param withinMs how long a stopping Krill may still have them
+ * @param timeoutMs how long a stopping Krill may still have them
  */
-export async function holdKrill(withinMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
+export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
   // flock(1) would create the file that a link names.
   const guard = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
   const contend = () => {
@@ -22,7 +22,7 @@ export async function holdKrill(withinMs = 0, volume: string = paths.volume): Pr
     return locks.held;
   };
   if (!locks.held)
-    await waitAWhile(isFree, { clock: systemClock, withinMs, everyMs: contendEveryMs });
+    await waitAWhile(isFree, { clock: systemClock, timeoutMs, everyMs: contendEveryMs });
   if (locks.held) return keepLocks(locks, () => 'unknown');
   const taken = locks.why === 'taken';
   throw new UserError(

@@ -16,7 +16,7 @@ import {
 import { checkData, findEmptyFiles, findHalfDeleted } from '@krillmanager/krill-data';
 import { isFull } from '../../testkit/src/counts.ts';
 import type { Finished } from '../../testkit/src/run-program.ts';
-import { killAt, patienceMs, type Write } from './testing/killable.ts';
+import { killAt, timeoutMs, type Write } from './testing/killable.ts';
 import { LoneKrill } from './testing/lone-krill.ts';
 import { changedCas, post, type WritingCall, writingCalls } from './testing/writing-calls.ts';
 
@@ -25,7 +25,7 @@ let original: LoneKrill;
 let krill: LoneKrill;
 const ca = 'benchmark-0';
 
-jest.setTimeout((isFull ? 20 : 2) * patienceMs);
+jest.setTimeout((isFull ? 20 : 2) * timeoutMs);
 
 beforeAll(async () => {
   original = await LoneKrill.prepare();

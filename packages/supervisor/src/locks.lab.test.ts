@@ -209,7 +209,7 @@ async function start(host: LabHost): Promise<void> {
 async function contend(host: LabHost, ms: number): Promise<{ attempts: number; had: number }> {
   const locks = ['a', 'b'].map((name) => `${krill}/guard/lock.${name}`);
   const argv = [...node, contender, ...locks, String(ms)];
-  return JSON.parse(await lab.exec(host, argv, { deadlineMs: ms + minuteMs }));
+  return JSON.parse(await lab.exec(host, argv, { timeoutMs: ms + minuteMs }));
 }
 
 /** The supervisor's messages, each after its time. */

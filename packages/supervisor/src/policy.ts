@@ -14,7 +14,7 @@ export const majorityOverdueMs = 2000;
 /** The loss of another node stalls the volume for 6 s. A longer silence is a fault of this node. */
 export const renewalHopelessMs = 10_000;
 /** After a shut-out has begun. The agents set their rules up to two seconds apart. */
-export const shutOutKillsWithinMs = renewalHopelessMs + 2000;
+export const maxShutOutKillMs = renewalHopelessMs + 2000;
 /** In place of `renewalHopelessMs` on a single server, where no other Krill can start. */
 export const aloneHopelessMs = 120_000;
 export const checkEveryMs = 100;

@@ -1,5 +1,5 @@
 import { hourMs, type Ip } from '@krillmanager/core';
-import { type Link, seenWithinMs } from './link.ts';
+import { heartbeatTimeoutMs, type Link } from './link.ts';
 import { leads, type NodeView, selfOf } from './node-view.ts';
 
 /**
@@ -22,7 +22,9 @@ export function nodeChooser(link: Pick<Link, 'seen'>, monotonicMs: () => number)
     // The heartbeats have not begun.
     if (others.length === 0 && view.memory.settings?.nodes.length !== 1) return leads(view);
     if (self === null || view.volume === null) return false;
-    return !others.some(([ip, node]) => ip < self && node?.volume && node.seenMs <= seenWithinMs);
+    return !others.some(
+      ([ip, node]) => ip < self && node?.volume && node.seenMs <= heartbeatTimeoutMs,
+    );
   };
 
   const isUp = (ip: Ip): boolean => {

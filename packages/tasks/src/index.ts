@@ -1,6 +1,6 @@
 export { nodeChooser } from './choose-node.ts';
 export { answerJob, childJobs, type Job, type JobContext, type Jobs, jobRunner } from './job.ts';
-export { type SeenByHeartbeats, seenWithinMs } from './link.ts';
+export { heartbeatTimeoutMs, type SeenByHeartbeats } from './link.ts';
 export * from './node-view.ts';
 export { scheduler } from './scheduler.ts';
 export { type BrickCounts, newShared } from './shared.ts';

@@ -3,7 +3,7 @@ import { UserError } from '@krillmanager/core';
 import { answerJob, type Job, jobRunner } from './job.ts';
 
 const run = <Input, Output>(work: Job<Input, Output, string>['run'], input: Input) => {
-  const job = { name: 'test', deadlineMs: 1, run: work };
+  const job = { name: 'test', timeoutMs: 1, run: work };
   return jobRunner((_, request) => answerJob(job, request, 'context')).run(job, input);
 };
 

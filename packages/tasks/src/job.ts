@@ -9,7 +9,7 @@ export interface Job<Input, Output, Context = never> {
   /** The process is `krillmanager job NAME`. */
   readonly name: string;
   /** Then the process is killed. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   /** Nobody waits for it, so it runs at a low priority. */
   readonly isBackground?: true;
   /** It imports its code only here, because the agent loads this definition. */
@@ -45,10 +45,10 @@ export const jobRunner = (
 
 /** Runs each job in a child process of the same release. */
 export const childJobs = (): Jobs =>
-  jobRunner(async ({ name, deadlineMs, isBackground }, input) => {
+  jobRunner(async ({ name, timeoutMs, isBackground }, input) => {
     const own = ourselves('job', name);
     const argv = isBackground ? (['nice', ...own] as const) : own;
-    return (await runCommand(argv, { deadlineMs, input })).stdout;
+    return (await runCommand(argv, { timeoutMs, input })).stdout;
   });
 
 /** The job's side of a call. A failure is part of the answer. */

@@ -25,4 +25,4 @@ interface SeenPeer {
 }
 
 /** A node that was not seen for this long does not count. */
-export const seenWithinMs = 2000;
+export const heartbeatTimeoutMs = 2000;

@@ -11,7 +11,7 @@ function scheduled(change: Partial<Task> = {}) {
   const wall = { aheadMs: 0 };
   let ms = 0;
   const task: Task = {
-    ...{ name: 'example', roles: membersOnly, everyMs: minuteMs, deadlineMs: minuteMs },
+    ...{ name: 'example', roles: membersOnly, everyMs: minuteMs, timeoutMs: minuteMs },
     ...change,
     run: (view) => {
       ranAt.push(ms / 1000);

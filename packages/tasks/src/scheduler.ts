@@ -15,7 +15,7 @@ export interface SchedulerPorts {
 
 const usualRetryMs = 10_000;
 /** Longer than a failover, during which Docker and the volume may refuse. */
-const usualPatienceMs = 2 * minuteMs;
+const defaultGraceMs = 2 * minuteMs;
 
 /** Runs each task when it is due, and collects what the tasks find. */
 export function scheduler<View extends NodeView>(
@@ -68,7 +68,7 @@ function schedule<View extends NodeView>(
   task: Task<View>,
   { monotonicMs, clock, isChosen, warn }: SchedulerPorts,
 ) {
-  const { name, runsOn, explain = failsAfter(usualPatienceMs, name) } = task;
+  const { name, runsOn, explain = failsAfter(defaultGraceMs, name) } = task;
   let current: TaskState | null = null;
   let startedAtMs = Number.NEGATIVE_INFINITY;
   let busySinceMs: number | null = null;
@@ -135,7 +135,7 @@ function schedule<View extends NodeView>(
       busySinceMs = null;
     },
     findings: (): readonly Findings[] => {
-      const isLate = busySinceMs !== null && monotonicMs() - busySinceMs > task.deadlineMs;
+      const isLate = busySinceMs !== null && monotonicMs() - busySinceMs > task.timeoutMs;
       return [current?.found ?? {}, current?.failed?.found ?? {}, isLate ? hangs(task) : {}];
     },
     succeededAtSeconds: (): number | undefined => {
@@ -145,11 +145,11 @@ function schedule<View extends NodeView>(
   };
 }
 
-const hangs = ({ name, deadlineMs }: Pick<Task, 'name' | 'deadlineMs'>): Findings => ({
+const hangs = ({ name, timeoutMs }: Pick<Task, 'name' | 'timeoutMs'>): Findings => ({
   faults: [
     fault(
       'task-hangs',
-      `the agent's task "${name}" has not finished within ${durationText(deadlineMs)}`,
+      `the agent's task "${name}" has not finished within ${durationText(timeoutMs)}`,
       `${seeLog}. If it stays so, run "systemctl restart krillmanager-agent" there`,
     ),
   ],

@@ -38,7 +38,7 @@ export interface Task<View extends NodeView = NodeView> {
   /** 0: at each look of the loop, which comes every 10 s at rest. */
   readonly everyMs: Interval<View>;
   /** A longer run is a fault. No second run begins meanwhile. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   readonly run: (view: View) => Promise<Findings | undefined>;
 
   /** While this is false, the task does not run, and has no findings. */
@@ -73,9 +73,9 @@ export const failsAs =
 
 /** For `explain`: failures are a fault once they have lasted for this long. */
 export const failsAfter =
-  (patienceMs: number, name: string) =>
+  (graceMs: number, name: string) =>
   (failure: Failure): Findings =>
-    failure.forMs < patienceMs
+    failure.forMs < graceMs
       ? {}
       : failsAs('task-fails', `the agent's task "${name}" keeps failing: `, seeLog)(failure);
 

@@ -16,7 +16,7 @@ function programs(says: string, names = ['krill', 'krillc']): string {
 
 const choose = (which: string, ...options: readonly string[]) =>
   runProgram(cargoTool, [...options, 'krill'], {
-    deadlineMs: 60_000,
+    timeoutMs: 60_000,
     env: { PATH: '/usr/bin:/bin', XDG_CACHE_HOME: temporaryDirectory(), KRILLMANAGER_KRILL: which },
   });
 

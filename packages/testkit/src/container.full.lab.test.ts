@@ -24,7 +24,7 @@ test("the tests that kill Krill's supervisor pass where orphans stay zombies", a
   const { code, stdout, stderr } = await runProgram(
     'python3',
     ['-c', subreaper, ...command, `--maxWorkers=${files.length}`, '--runTestsByPath', ...files],
-    { env: { ...process.env, KRILLMANAGER_LAB: '0' }, deadlineMs: timeoutMs },
+    { env: { ...process.env, KRILLMANAGER_LAB: '0' }, timeoutMs },
   );
   expect(stderr).toContain(`Test Suites: ${files.length} passed`);
   expect(stdout).toContain('has zombies: True');

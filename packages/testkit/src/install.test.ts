@@ -60,7 +60,7 @@ beforeAll(() => {
 function install(calls: string) {
   writeFileSync(join(dir, 'install'), `${functions}\n${calls}\n`);
   const env = { ...process.env, PATH: `${dir}:${process.env['PATH']}` };
-  return runProgram('bash', [join(dir, 'install')], { env, deadlineMs: 20_000 });
+  return runProgram('bash', [join(dir, 'install')], { env, timeoutMs: 20_000 });
 }
 
 test('its last hint has the commands of the manual, with the join secret', async () => {

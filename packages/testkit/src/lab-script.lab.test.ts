@@ -55,7 +55,7 @@ describe('a running lab', () => {
     expect(await lab.exec('h1', ['cat'], { stdin: 'in\n' })).toBe('in\n');
     expect(await lab.tryExec('h1', ['sh', '-c', 'exit 7'])).toMatchObject({ code: 7 });
     expect(await lab.exec('h1', ['env'])).not.toContain('KRILLMANAGER_LAB');
-    const late = await lab.tryExec('h1', ['sleep', '4242'], { deadlineMs: 500 });
+    const late = await lab.tryExec('h1', ['sleep', '4242'], { timeoutMs: 500 });
     expect(late.signal).toBe('SIGKILL');
     expect((await lab.tryExec('h1', ['pgrep', '-f', '^sleep 4242'])).code).toBe(1);
   });
@@ -238,15 +238,15 @@ test('a wrong command line is told from a failure', async () => {
     ['exec', 'h1'],
     ['status', '-x'],
   ]) {
-    expect(await runProgram(program, argv, { env, deadlineMs: 5_000 })).toMatchObject({ code: 2 });
+    expect(await runProgram(program, argv, { env, timeoutMs: 5_000 })).toMatchObject({ code: 2 });
   }
-  expect(await runProgram(program, ['--help'], { env, deadlineMs: 5_000 })).toMatchObject({
+  expect(await runProgram(program, ['--help'], { env, timeoutMs: 5_000 })).toMatchObject({
     code: 0,
   });
 });
 
 const run = (file: string, argv: readonly string[]) =>
-  runProgram(file, argv, { env: process.env, deadlineMs: 10_000 });
+  runProgram(file, argv, { env: process.env, timeoutMs: 10_000 });
 
 async function statusOf(host: LabHost) {
   const found = (await lab.status()).hosts.find(({ name }) => name === host);

@@ -36,7 +36,7 @@ export type LabStatus = {
 export type LabExecOptions = {
   readonly stdin?: string | Uint8Array;
   /** The command in the host is killed after this time. By default 120 000 ms. */
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
 };
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
@@ -46,8 +46,8 @@ const program = `${checkout}scripts/lab`;
 export const inLabHost = (path: string): string =>
   path.startsWith(checkout) ? `/lab/checkout/${path.slice(checkout.length)}` : path;
 
-const commandDeadlineMs = 300_000;
-const execDeadlineMs = 120_000;
+const commandTimeoutMs = 300_000;
+const execTimeoutMs = 120_000;
 
 /** The lab of LAB_DIR, LAB_NET and LAB_NET6, with the lab's own defaults. */
 export const labPlaceFromEnvironment = (environment: NodeJS.ProcessEnv): LabPlace => ({
@@ -99,9 +99,9 @@ export class Lab {
   async tryExec(
     host: LabHost,
     argv: readonly string[],
-    { stdin, deadlineMs = execDeadlineMs }: LabExecOptions = {},
+    { stdin, timeoutMs = execTimeoutMs }: LabExecOptions = {},
   ): Promise<Finished> {
-    return this.#run(['exec', host, '--', ...argv], deadlineMs, stdin);
+    return this.#run(['exec', host, '--', ...argv], timeoutMs, stdin);
   }
 
   /** Runs argv in a host, in a terminal. */
@@ -202,17 +202,17 @@ export class Lab {
   }
 
   async #must(argv: readonly string[]): Promise<string> {
-    return standardOutput(`lab ${argv.join(' ')}`, await this.#run(argv, commandDeadlineMs));
+    return standardOutput(`lab ${argv.join(' ')}`, await this.#run(argv, commandTimeoutMs));
   }
 
-  #run(argv: readonly string[], deadlineMs: number, stdin?: string | Uint8Array) {
+  #run(argv: readonly string[], timeoutMs: number, stdin?: string | Uint8Array) {
     const { dir, net, net6 } = this.place;
     const base = this.base === undefined ? {} : { LAB_BASE: this.base };
     const place = { LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6, LAB_FS: this.fileSystem };
     const env = { ...process.env, ...base, ...place };
     return runProgram(program, argv, {
       env,
-      deadlineMs,
+      timeoutMs,
       ...(stdin === undefined ? {} : { stdin }),
     });
   }

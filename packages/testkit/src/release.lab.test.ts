@@ -313,10 +313,10 @@ async function isHealthy(container: string): Promise<void> {
     done; docker logs ${container} >&2; exit 1`);
 }
 
-async function run(file: string, argv: readonly string[], deadlineMs: number): Promise<void> {
+async function run(file: string, argv: readonly string[], timeoutMs: number): Promise<void> {
   const { code, stderr } = await runProgram(`${root}${file}`, argv, {
     env: process.env,
-    deadlineMs,
+    timeoutMs,
   });
   if (code !== 0) throw new Error(`${file} exits with ${code}\n${stderr}`);
 }

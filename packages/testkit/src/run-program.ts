@@ -11,7 +11,7 @@ export type Finished = {
 export type RunOptions = {
   readonly env: NodeJS.ProcessEnv;
   /** The program is killed after this time. The result then contains SIGKILL. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   readonly stdin?: string | Uint8Array;
   /** Asks the program to end. */
   readonly stop?: AbortSignal;
@@ -21,10 +21,10 @@ export type RunOptions = {
 export function runProgram(
   file: string,
   argv: readonly string[],
-  { env, deadlineMs, stdin, stop }: RunOptions,
+  { env, timeoutMs, stdin, stop }: RunOptions,
 ): Promise<Finished> {
   return new Promise((resolve, reject) => {
-    const child = spawn(file, argv, { env, timeout: deadlineMs, killSignal: 'SIGKILL' });
+    const child = spawn(file, argv, { env, timeout: timeoutMs, killSignal: 'SIGKILL' });
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));

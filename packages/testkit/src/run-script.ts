@@ -21,7 +21,7 @@ export const inNewDebian = (
 
 /** Runs a script of this checkout. @returns its output */
 export async function runScript(script: string, ...argv: readonly string[]): Promise<string> {
-  const options = { env: process.env, deadlineMs: 15 * minuteMs };
+  const options = { env: process.env, timeoutMs: 15 * minuteMs };
   const { code, stdout, stderr } = await runProgram(`${root}${script}`, argv, options);
   if (code !== 0) throw new Error(`${script} exits with ${code}\n${stderr}`);
   return stdout;

@@ -16,7 +16,7 @@ const keys = {
   up: '\u001b[A',
   interrupt: '\u0003',
 } as const;
-const patienceMs = 60_000;
+const defaultTimeoutMs = 60_000;
 const lookMs = 20;
 
 /** A program in a real terminal, and the screen that a person would see. */
@@ -59,8 +59,8 @@ export class Terminal {
   }
 
   /** Waits until the program has written a text since the last key. */
-  async shows(text: string, withinMs = patienceMs): Promise<void> {
-    const until = Date.now() + withinMs;
+  async shows(text: string, timeoutMs = defaultTimeoutMs): Promise<void> {
+    const until = Date.now() + timeoutMs;
     while (!stripVTControlCharacters(this.written.slice(this.#read)).includes(text)) {
       if (Date.now() > until) throw new Error(`no "${text}" on the screen:\n${this.text}`);
       await pause(lookMs);

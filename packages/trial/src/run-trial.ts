@@ -24,7 +24,7 @@ export async function runTrial(
 ): Promise<string | null> {
   await until(async () => (await containers.missingImages([spec.image])).length === 0, {
     clock,
-    withinMs: imagesMs,
+    timeoutMs: imagesMs,
     what: `the agent to load ${spec.image}`,
     hint: 'see "krillmanager logs agent"',
   });

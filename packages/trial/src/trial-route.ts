@@ -82,7 +82,7 @@ export async function askForTrial(
     return true;
   };
   const what = `the agent of ${peer} on port ${clusterPort}`;
-  await until(isAnswered, { clock, withinMs: minuteMs, everyMs: 1000, what, failing: () => {} });
+  await until(isAnswered, { clock, timeoutMs: minuteMs, everyMs: 1000, what, failing: () => {} });
   if (answer.status === 200) return JSON.parse(answer.body);
   throw new UserError(`the agent of ${peer} cannot start it: ${answer.body || answer.status}`);
 }

@@ -15,7 +15,7 @@ const sharedForMs = 1000;
 /** A whole status asks Docker and the volume. While a node is ready, nobody waits for its problems. */
 const problemsForMs = 10_000;
 /** Balancers often wait for one second only. */
-const answerWithinMs = 500;
+const answerTimeoutMs = 500;
 
 export interface ReadyPorts {
   /** Null before the agent's first look at its node. */
@@ -47,7 +47,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
   const judge = async (): Promise<Answer> => {
     const now = view();
     if (now === null) return answer(false, [doing()]);
-    const late = sleep(answerWithinMs, null, { ref: false });
+    const late = sleep(answerTimeoutMs, null, { ref: false });
     const served = (await Promise.race([recentLook(), late])) ?? serving.last();
     const isReadyNow = (): boolean =>
       served !== null && isReady({ ...served, foreign: isForeign(), faults: faults() });

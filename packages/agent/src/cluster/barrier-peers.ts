@@ -3,7 +3,7 @@
  * (docs/adr/0022). In doubt a node is left out: krillsync then asks it through the volume.
  */
 import { renameSync, utimesSync, writeFileSync } from 'node:fs';
-import { type SeenByHeartbeats, seenWithinMs } from '@krillmanager/tasks';
+import { heartbeatTimeoutMs, type SeenByHeartbeats } from '@krillmanager/tasks';
 
 /** krillsync reports every 10 s. */
 const reportValidMs = 15_000;
@@ -23,7 +23,7 @@ export const barrierPeers = (
   names: Readonly<Record<string, string | undefined>>,
 ): readonly string[] =>
   Object.entries(nodes).flatMap(([ip, node]) =>
-    node?.volume && node.seenMs <= seenWithinMs ? (names[ip] ?? []) : [],
+    node?.volume && node.seenMs <= heartbeatTimeoutMs ? (names[ip] ?? []) : [],
   );
 
 /**

@@ -9,7 +9,7 @@ import {
   question,
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
-import { seenWithinMs } from '@krillmanager/tasks';
+import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 import { prolonged } from './majority-record.ts';
 import { Sight } from './peer-table.ts';
 import { type Pulse, pulse } from './pulse.ts';
@@ -78,7 +78,7 @@ export function startHeartbeats({ way, monotonicMs, majority, say }: HeartbeatOp
         pulses.set(ip, pulse({ ...heartbeat, way: () => way(ip), heard, monotonicMs }));
       }
     },
-    seesMajority: (): boolean => last !== null && monotonicMs() - last.seenAt <= seenWithinMs,
+    seesMajority: (): boolean => last !== null && monotonicMs() - last.seenAt <= heartbeatTimeoutMs,
     close: (): void => {
       clearInterval(timer);
       for (const { close } of pulses.values()) close();

@@ -124,7 +124,7 @@ function actionOf(before: string, after: string) {
 }
 
 /** How long Krill may run nowhere, e.g. while it moves, before the leader may run it too. */
-const movesWithinMs = 20_000;
+const failoverTimeoutMs = 20_000;
 
 /**
  * Whether Krill is kept away from the Swarm's leader. If a Swarm loses its leader, it needs 10 to
@@ -141,7 +141,7 @@ function leaderSparer() {
     if (on !== null || !wanted) lastRanMs = nowMs;
     const leader = nodes.find((node) => node.leader);
     if (leader === undefined || on === leader.id) return null;
-    if (nowMs - lastRanMs > movesWithinMs) return null;
+    if (nowMs - lastRanMs > failoverTimeoutMs) return null;
     // Krill may be starting on the leader.
     if (wanted && on === null && mayRunKrill(leader)) return null;
     const others = nodes.filter((node) => node !== leader && node.ready && mayRunKrill(node));

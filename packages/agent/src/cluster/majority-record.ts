@@ -1,10 +1,11 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
-import { seenWithinMs } from '@krillmanager/tasks';
+import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 
 /** A gap starts a new period, because the node may have been cut off or frozen during it. */
 export function prolonged(record: MajorityRecord | null, seenAt: number): MajorityRecord {
-  if (record === null || seenAt - record.seenAt > seenWithinMs) return { seenAt, since: seenAt };
+  if (record === null || seenAt - record.seenAt > heartbeatTimeoutMs)
+    return { seenAt, since: seenAt };
   return { seenAt, since: record.since };
 }
 

@@ -1,6 +1,6 @@
 import type { Ip } from '@krillmanager/core';
 import type { Echo, NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
-import { seenWithinMs } from '@krillmanager/tasks';
+import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 
 interface Sighting {
   /** When the answered question was sent, in monotonic milliseconds. The node was alive then. */
@@ -56,7 +56,7 @@ export class Sight {
 
   isSeen(ip: Ip, at: number): boolean {
     const seen = this.#seen.get(ip);
-    return seen !== undefined && at - seen.at <= seenWithinMs;
+    return seen !== undefined && at - seen.at <= heartbeatTimeoutMs;
   }
 
   /** Whether a manager was lost so long ago that the Swarm may have a new leader any moment. */

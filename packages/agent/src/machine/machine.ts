@@ -40,7 +40,7 @@ import { becomeMirror, openStore, presentRole } from './store.ts';
 
 const dockerSocket = { socketPath: '/run/docker.sock' } as const;
 
-type VolumeTimeout = Pick<VolumeFilesOptions, 'deadlineMs'>;
+type VolumeTimeout = Pick<VolumeFilesOptions, 'timeoutMs'>;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
 export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout = {}) => {

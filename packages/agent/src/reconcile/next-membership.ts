@@ -165,7 +165,7 @@ function unnamedNodes({ pool, addresses, named, memory, volume }: View): readonl
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
 
 /** dockerd tries to return to its Swarm at least every 30 s. */
-const returnsWithinMs = 40_000;
+const returnTimeoutMs = 40_000;
 
 interface Outside {
   readonly volume: VolumeView;
@@ -185,7 +185,7 @@ function comeBack({ volume, swarm, nowMs }: Outside, self: Ip): Action | null {
   // request removes its old entry.
   if (askedAtMs === null) return { do: 'askToJoin', as: self };
   // Joining again means leaving first. A manager would then take its vote away from the quorum.
-  const returns = swarm.state === 'error' && isFresh(nowMs - askedAtMs, returnsWithinMs);
+  const returns = swarm.state === 'error' && isFresh(nowMs - askedAtMs, returnTimeoutMs);
   return returns ? { do: 'wait', for: 'Docker to get back into the Swarm' } : null;
 }
 

@@ -12,7 +12,7 @@ interface ReloadPorts {
 }
 
 /** If another program has a port, NGINX tries for some seconds to get it. */
-const loadsWithinMs = 10_000;
+const loadTimeoutMs = 10_000;
 
 /**
  * If NGINX refuses its files, it ignores the signal and says so only in its log.
@@ -22,8 +22,8 @@ export async function reloadNginx(hash: string, ports: ReloadPorts): Promise<voi
   const { containers, nginxStatus, clock } = ports;
   await containers.signal('nginx', 'SIGHUP');
   const isLoaded = async (): Promise<boolean> => (await nginxStatus()).includes(hash);
-  const patience = { clock, withinMs: loadsWithinMs, everyMs: 100, failing: () => undefined };
-  await until(isLoaded, { ...patience, what: 'NGINX to load its files' }).catch(
+  const waitOptions = { clock, timeoutMs: loadTimeoutMs, everyMs: 100, failing: () => undefined };
+  await until(isLoaded, { ...waitOptions, what: 'NGINX to load its files' }).catch(
     (cause: unknown) => {
       throw new UserError(refused, { cause });
     },

@@ -5,7 +5,7 @@ import { askHttp } from '@krillmanager/host';
 import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
 import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
 
-const deadlineMs = 3000;
+const timeoutMs = 3000;
 
 /** A domain name that NGINX serves on this machine. */
 export interface Door {
@@ -38,7 +38,7 @@ export async function askNginx(
     servername: name,
     secureContext: trust,
     headers: { host: name, 'user-agent': 'krillmanager-agent' },
-    withinMs: deadlineMs,
+    timeoutMs,
     largestBytes: 16 * mebibyte,
     // The certificate is checked below.
     rejectUnauthorized: false,
@@ -81,7 +81,7 @@ function certificateProblem(
 /** NGINX's own answer, which names the files that it has loaded. @throws Error if there is none */
 export async function nginxHealth(): Promise<string> {
   const url = `http://127.0.0.1:${nginxHealthPort}/healthz`;
-  const { status, body } = await askHttp(url, { withinMs: deadlineMs });
+  const { status, body } = await askHttp(url, { timeoutMs });
   if (status !== 200) throw new Error(`status ${status}`);
   return body.toString();
 }

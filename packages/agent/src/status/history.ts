@@ -49,7 +49,7 @@ export const daySlots = 144;
 const eventsMaxCount = 50;
 const textMaxLength = 300;
 /** A problem that comes and goes is one event. */
-const recursWithinMs = 90_000;
+const recurrenceWindowMs = 90_000;
 const awayAfterMs = 10_000;
 
 export const historySchema = recordOf<History>(() => ({
@@ -200,7 +200,7 @@ function isSame(event: HistoryEvent, state: State, nowMs: number): boolean {
   if (event.node !== state.node || event.kind !== state.kind) return false;
   // Each start of Krill is an event of its own.
   if (event.kind === 'krill') return event.toMs === null && event.text === state.text;
-  const recurs = event.kind === 'problem' && nowMs - (event.toMs ?? nowMs) < recursWithinMs;
+  const recurs = event.kind === 'problem' && nowMs - (event.toMs ?? nowMs) < recurrenceWindowMs;
   // The words of a hold change with its review.
   const isAlike =
     (event.isHold === true && state.isHold === true) ||

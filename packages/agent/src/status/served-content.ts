@@ -13,7 +13,7 @@ import {
 import { countConnections } from '@krillmanager/host';
 import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
 
-const deadlineMs = 3000;
+const timeoutMs = 3000;
 
 export interface ServedContent {
   readonly session: string | null;
@@ -112,14 +112,14 @@ export async function greetUnlessFull(port: number, limit: number): Promise<void
 function greetRsyncd(port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     // Connections from this address are not logged (docker/rsyncd/serve-rsync).
-    const from = { localAddress: '127.0.0.2', timeout: deadlineMs };
+    const from = { localAddress: '127.0.0.2', timeout: timeoutMs };
     const socket = createConnection({ host: '127.0.0.1', port, ...from });
     socket.on('data', (chunk) => {
       socket.destroy();
       if (chunk.subarray(0, 8).toString('latin1') === '@RSYNCD:') resolve();
       else reject(new Error(`something else answers on port ${port}`));
     });
-    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${deadlineMs} ms`)));
+    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)));
     socket.on('error', reject);
     socket.on('close', () => reject(new Error('closed without a greeting')));
   });

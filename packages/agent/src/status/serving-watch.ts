@@ -18,12 +18,12 @@ const nothingServed: ServedContent = {
 };
 
 /** A stalled disk may block all of the agent's threads for files, while NGINX and rsyncd serve. */
-export const filesWithinMs = 250;
+export const filesTimeoutMs = 250;
 
 /** What krillsync reports of itself. Callers share one read, so a stalled disk keeps one thread. */
 export const readSyncHealth = lastIfLate(
   () => readReport(`${paths.publish}/state/health.json`),
-  filesWithinMs,
+  filesTimeoutMs,
 );
 
 export const hasServices = ({ memory }: View): boolean =>
@@ -41,7 +41,7 @@ export function servingWatch(
     const files = ['authority.pem', 'server.pem'].map((name) => `${paths.serving}/tls/${name}`);
     const found = await Promise.all(files.map((file) => local.read(file)));
     return found.filter((text) => text !== null).join('\n');
-  }, filesWithinMs);
+  }, filesTimeoutMs);
 
   const readContent = async ({ ports, krill, domains, uris, rsync }: ClusterSettings) => {
     const ca = await readTrusted();

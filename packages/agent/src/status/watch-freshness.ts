@@ -12,7 +12,7 @@ import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
 import { isReached, isReady } from './node-status.ts';
 import { isSyncAlive } from './service-health.ts';
-import { filesWithinMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
+import { filesTimeoutMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 import { stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
@@ -44,8 +44,8 @@ export function watchFreshness({
   actions,
   warn,
 }: FreshnessPorts) {
-  const readRsyncVersion = lastIfLate(served.rsync, filesWithinMs);
-  const readHold = lastIfLate(() => served.held({ orParked: true }), filesWithinMs);
+  const readRsyncVersion = lastIfLate(served.rsync, filesTimeoutMs);
+  const readHold = lastIfLate(() => served.held({ orParked: true }), filesTimeoutMs);
   const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
   const { check, report, faults } = stepAside({
     node: () => {

@@ -9,7 +9,7 @@ export const checkAccounts = ({ accountsOf }: Pick<TaskPorts, 'accountsOf'>): Ta
   name: 'accounts',
   roles: membersOnly,
   everyMs: hourMs,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async () => {
     const lines = (await accountsOf(Object.keys(users))).split('\n').filter((line) => line !== '');
     const notes = lines.map((line) => {

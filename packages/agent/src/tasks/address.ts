@@ -5,7 +5,7 @@ export const checkAddress = (): Task => ({
   name: 'address',
   roles: allRoles,
   everyMs: 0,
-  deadlineMs: minuteMs,
+  timeoutMs: minuteMs,
   run: async ({ memory, addresses }) => {
     const lost = addressFault(memory.settings?.nodes ?? [], addresses);
     return { faults: lost === null ? [] : [lost] };

@@ -62,7 +62,7 @@ export function checkClock(ports: ClockPorts): Task {
         state === 'unmanaged' && monotonicMs() < clockAwaitedMs ? 'awaited' : state
       ];
     },
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async () => {
       await reportClock(ports);
       return {

@@ -57,7 +57,7 @@ export function checkClosedPorts({
     name: 'closed-ports',
     roles: membersOnly,
     everyMs: () => (closed.length === 0 ? everyMs : againMs),
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async ({ memory: { settings }, addresses }) => {
       const before = closed;
       closed = settings === null ? [] : await closedDoors(settings, addresses);

@@ -15,7 +15,7 @@ export function checkDisks({
     name: 'disks',
     roles: allRoles,
     everyMs: 30_000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async (view) => {
       docker ??= (await containers.info().catch(() => null))?.rootDir;
       const ours = [paths.state, paths.publish, paths.brick, paths.accessLogs];

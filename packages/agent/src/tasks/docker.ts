@@ -9,7 +9,7 @@ export const checkKrillService = ({ swarm }: Pick<TaskPorts, 'swarm'>): Task => 
   roles: membersOnly,
   runsOn: 'leader',
   everyMs: 20_000,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: isRunning,
   run: async () => {
     const exists = (await swarm.services()).some(({ name }) => name === 'krill');

@@ -10,7 +10,7 @@ export const keepEvents = ({
   name: 'events',
   roles: allRoles,
   everyMs: minuteMs,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async () => {
     await collectEvents();
     await actions.save();

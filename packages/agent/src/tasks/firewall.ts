@@ -59,7 +59,7 @@ export function keepFirewall({
     name: 'firewall',
     roles: allRoles,
     everyMs: minuteMs,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     dependsOn: async (view) => JSON.stringify(await findWanted(view)),
     retryMs: minuteMs,
     run: async (view) => {

@@ -43,7 +43,7 @@ export function keepHistory({
     name: 'history',
     roles: allRoles,
     everyMs: minuteMs,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async () => {
       // Each status adds to the history, and nobody else may ask for one.
       await status();

@@ -74,7 +74,7 @@ export function checkImages(ports: ImagePorts): Task<View> {
     name: 'images',
     roles: allRoles,
     everyMs: 1000,
-    deadlineMs: 15 * minuteMs,
+    timeoutMs: 15 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     retryMs: backOff(10_000, recheckMs),
     run: async (view) => {

@@ -7,7 +7,7 @@ export const checkKrillFiles = ({ missingFiles }: Pick<TaskPorts, 'missingFiles'
   name: 'krill-files',
   roles: membersOnly,
   everyMs: minuteMs,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async ({ memory: { settings } }) => {
     const missing = await missingFiles(settings?.krill.files ?? []);
     if (missing.length === 0) return {};

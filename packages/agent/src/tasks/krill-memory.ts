@@ -13,7 +13,7 @@ export const checkKrillMemory = ({
   name: 'krill-memory',
   roles: membersOnly,
   everyMs: minuteMs,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => view.containers !== null,
   run: async () => {
     const all = await containers.singletons();

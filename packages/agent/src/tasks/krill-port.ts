@@ -13,7 +13,7 @@ export const checkKrillPort = ({
   name: 'krill-port',
   roles: membersOnly,
   everyMs: 1000,
-  deadlineMs: minuteMs,
+  timeoutMs: minuteMs,
   isNeeded: (view) => selfOf(view) !== null,
   run: async (view) => {
     const port = krillPortOf(settingsOf(view));

@@ -20,7 +20,7 @@ export function checkKrillReport({
     name: 'krill-report',
     roles: membersOnly,
     everyMs: 15_000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     run: async (view) => {
       const self = selfOf(view);

@@ -46,7 +46,7 @@ export function recordKrillSeen({
     const witnesses = await Promise.all(nodes.map((ip) => isWitness(ip, view)));
     return witnesses.filter((is) => !is).length >= (nodes.length < 3 ? 1 : 2);
   };
-  const usual = { roles: membersOnly, everyMs: 1000, deadlineMs: minuteMs };
+  const usual = { roles: membersOnly, everyMs: 1000, timeoutMs: minuteMs };
   const find: Task = {
     ...usual,
     name: 'krill-seen',

@@ -9,7 +9,7 @@ export const keepLink = ({ link, shared }: Pick<TaskPorts, 'link' | 'shared'>): 
   name: 'link',
   roles: membersOnly,
   everyMs: 0,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   run: async (view) => {
     shared.isDegraded = (link.health()?.faults().length ?? 0) > 0;
     return { faults: await link.follow(view) };

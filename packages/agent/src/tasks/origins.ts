@@ -25,7 +25,7 @@ export function resolveOrigins({ files, resolve }: Pick<TaskPorts, 'files' | 're
     roles: mirrorsOnly,
     everyMs: (_, view) =>
       originsIn(view).every(({ host }) => known.has(host)) ? everyMs : minuteMs / 2,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     dependsOn: (view) => JSON.stringify(originsIn(view)),
     run: async (view) => {

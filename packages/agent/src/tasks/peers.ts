@@ -28,7 +28,7 @@ export function checkPeers({
     name: 'peers',
     roles: membersOnly,
     everyMs: 5000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async ({ memory: { cluster, settings }, addresses }) => {
       const nodes = settings?.nodes ?? [];
       const self = ownAddress(nodes, addresses);

@@ -19,7 +19,7 @@ export const pruneRecords = ({
   name: 'prune',
   roles: allRoles,
   everyMs: dayMs,
-  deadlineMs: hourMs,
+  timeoutMs: hourMs,
   // A clock is most often wrong at a boot.
   firstAfterMs: hourMs,
   run: async (view) => {

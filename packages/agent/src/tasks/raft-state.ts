@@ -42,7 +42,7 @@ export const raftState = (files: Pick<HostFiles, 'read' | 'write'>) => ({
   restart: async (isDiscarded: boolean): Promise<void> => {
     // Any request would start it through its socket.
     const units = ['docker.socket', unit];
-    const patient = { deadlineMs: 3 * minuteMs };
+    const patient = { timeoutMs: 3 * minuteMs };
     const state = await swarmDirectory(files);
     await runCommand(systemctl('stop', ...units), patient);
     if (isDiscarded) await rm(state, { recursive: true, force: true });

@@ -43,7 +43,7 @@ export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files'
     name: 'release',
     roles: membersOnly,
     everyMs: 1000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async (view) => {
       const change = await readInstallation(ports);
       if (change !== null && isUnderWay(change)) {

@@ -8,7 +8,7 @@ export const checkRsyncModules = ({ served }: Pick<TaskPorts, 'served'>): Task =
   name: 'rsync-modules',
   roles: mirrorsOnly,
   everyMs: 0,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   run: async (view) => {
     const missing = missingModules((await served.health())['modules'], settingsOf(view));

@@ -18,7 +18,7 @@ export function checkRsyncTree({
     name: 'rsync-tree',
     roles: allRoles,
     everyMs: 0,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async ({ memory: { settings } }) => {
       const name = notificationName(settings);
       const [rrdp, rsync] = [await served.rrdp(name), await served.rsync()];
@@ -55,7 +55,7 @@ export function checkRsyncConnections({
     name: 'rsync-connections',
     roles: allRoles,
     everyMs: 30_000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     run: async (view) => {
       const { ports, rsync } = settingsOf(view);

@@ -33,7 +33,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'rou
     name: 'docker',
     roles: allRoles,
     everyMs: () => everyMs,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     dependsOn: async ({ containers }) =>
       JSON.stringify([
@@ -62,7 +62,7 @@ export const checkSwarmLock = (ports: Pick<TaskPorts, 'swarm'>): Task => ({
   name: 'swarm-lock',
   roles: membersOnly,
   everyMs: 5000,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   dependsOn: ({ swarm }) => String(swarm?.state),
   run: async (view) => {

@@ -27,7 +27,7 @@ export function checkServingPorts({
     name: 'serving-ports',
     roles: allRoles,
     everyMs: 1000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     run: async (view) => {
       const portsOfAll = (services: readonly { readonly name: string }[]) =>

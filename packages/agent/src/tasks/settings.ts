@@ -9,7 +9,7 @@ export const checkSettings = ({ files }: Pick<TaskPorts, 'files'>): Task => ({
   name: 'settings',
   roles: allRoles,
   everyMs: minuteMs,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   run: async (view) => {
     const settings = settingsOf(view);

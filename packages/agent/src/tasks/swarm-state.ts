@@ -1,6 +1,6 @@
 import { fault, managersFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { backOff, failsAs, hasSettings, seenWithinMs, settingsOf } from '@krillmanager/tasks';
+import { backOff, failsAs, hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 const outdated = fault(
@@ -25,7 +25,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
   const othersHaveQuorum = (view: NodeView): boolean => {
     // A manager says so only while it has a leader. One alone may not have noticed a change yet.
     const managers = Object.values(link.seen().nodes).filter(
-      (node) => node?.manager && node.seenMs < seenWithinMs,
+      (node) => node?.manager && node.seenMs < heartbeatTimeoutMs,
     );
     const settings = settingsOf(view);
     return managers.length > managersFor(settings, settings.nodes.length) / 2;
@@ -35,7 +35,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     name: 'docker-root',
     roles: membersOnly,
     everyMs: 10 * minuteMs,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     run: async () => void (await raftState.rememberRoot((await containers.info()).rootDir)),
   };
@@ -44,7 +44,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     name: 'swarm-state',
     roles: membersOnly,
     everyMs: 5000,
-    deadlineMs: 10 * minuteMs,
+    timeoutMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers === null,
     // After a boot, the heartbeats have to begin.
     firstAfterMs: 3000,
@@ -83,7 +83,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     name: 'swarm-left-out',
     roles: membersOnly,
     everyMs: leftOutMs,
-    deadlineMs: 10 * minuteMs,
+    timeoutMs: 10 * minuteMs,
     isNeeded: (view) =>
       hasSettings(view) &&
       lacksLeader(view) &&

@@ -3,7 +3,7 @@ import { type Clock, type RepositoryVersion, waitAWhile } from '@krillmanager/co
 type Version = RepositoryVersion | null;
 
 /** krillsync switches the tree at most twice a minute. */
-const withinMs = 45_000;
+const timeoutMs = 45_000;
 
 /**
  * The audit reads the rsync tree, and most clients use RRDP. So it waits until the tree has caught up.
@@ -19,6 +19,6 @@ export async function awaitTree(
     const tree = await readTree();
     return tree?.session === rrdp.session && tree.serial >= rrdp.serial;
   };
-  await waitAWhile(isCurrent, { clock, withinMs });
+  await waitAWhile(isCurrent, { clock, timeoutMs });
   return (await isCurrent()) ? null : `the rsync tree is behind serial ${rrdp.serial} of RRDP`;
 }

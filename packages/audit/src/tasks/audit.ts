@@ -33,7 +33,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     name: 'audit-result',
     roles: membersOnly,
     everyMs: 1000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async ({ volume }) => {
       // While the volume is away, the last result stays, and shows its age.
       if (volume !== null)
@@ -58,7 +58,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs,
-    deadlineMs: 2 * hourMs,
+    timeoutMs: 2 * hourMs,
     isNeeded: canAudit,
     // Krill and krillsync get some time after a start.
     firstAfterMs: 20_000,
@@ -81,7 +81,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     runsOn: 'lowest-address',
     everyMs: 0,
     retryMs: minuteMs,
-    deadlineMs: hourMs,
+    timeoutMs: hourMs,
     isNeeded: (view) => unaware().length > 0 && canAudit(view),
     run: async () => {
       for (const ca of unaware()) {

@@ -69,7 +69,7 @@ export function watchHold(ports: HoldPorts): Task {
   let tried = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
   let accepted = { serial: 0, atMs: -Infinity };
 
-  const deadlineMs = (): number =>
+  const deadlineAtMs = (): number =>
     Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (limitMs || Infinity));
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
@@ -109,7 +109,7 @@ export function watchHold(ports: HoldPorts): Task {
     const answers = await statusOfAll(settings.nodes, ports.agents);
     if (isLeftBehind(held, self, answers)) return accept(held, 'the other nodes serve it');
     if (decider(settings.nodes, self, answers) !== self) return;
-    if (clock.now() < deadlineMs() - leadMs) return reviewIfDue(held);
+    if (clock.now() < deadlineAtMs() - leadMs) return reviewIfDue(held);
     await accept(held, 'new or repaired payloads have waited for hold.maxDelayMinutes');
   };
 
@@ -117,7 +117,7 @@ export function watchHold(ports: HoldPorts): Task {
     name: 'hold',
     roles: membersOnly,
     everyMs: 2000,
-    deadlineMs: 10 * minuteMs,
+    timeoutMs: 10 * minuteMs,
     run: async (view) => {
       const { settings } = view.memory;
       const self = selfOf(view);
@@ -130,10 +130,10 @@ export function watchHold(ports: HoldPorts): Task {
       limitMs = holdDelayMinutes(settings) * minuteMs;
       const backup = await backupBefore(held, settings, ports).catch(() => null);
       const share = (): void => {
-        const isSooner = deadlineMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
+        const isSooner = deadlineAtMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
         shared.hold = {
           ...(record && { review: record.review }),
-          ...(isSooner && { endsAt: new Date(deadlineMs()).toISOString() }),
+          ...(isSooner && { endsAt: new Date(deadlineAtMs()).toISOString() }),
           ...(backup && { backup: join(settings.backup.directory, backup) }),
         };
       };

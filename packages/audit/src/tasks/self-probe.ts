@@ -7,7 +7,7 @@ import type { AuditTaskPorts } from './ports.ts';
 const causes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
 
 /** Longer than a restart of a service, or than rsync needs to follow RRDP. */
-const patienceMs = 2 * minuteMs;
+const graceMs = 2 * minuteMs;
 
 class NotServed extends Error {}
 
@@ -25,7 +25,7 @@ export function checkServing({
     firstAfterMs: minuteMs,
     everyMs: 5 * minuteMs,
     retryMs: minuteMs,
-    deadlineMs: 25 * minuteMs,
+    timeoutMs: 25 * minuteMs,
     isNeeded: async ({ memory, containers }) =>
       isRunning({ memory }) &&
       // With a third party's repository, there is no rsyncd.
@@ -44,8 +44,8 @@ export function checkServing({
     },
     explain: (failure) => {
       const { error, forMs, times } = failure;
-      if (times < 3 || forMs < patienceMs) return {};
-      if (!(error instanceof NotServed)) return failsAfter(patienceMs, 'self-probe')(failure);
+      if (times < 3 || forMs < graceMs) return {};
+      if (!(error instanceof NotServed)) return failsAfter(graceMs, 'self-probe')(failure);
       const what = `clients do not get what is published: ${error.message}`;
       return { faults: [fault('not-served', what, remedyFor(error.message))] };
     },

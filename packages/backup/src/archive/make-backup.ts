@@ -116,7 +116,7 @@ async function copySmall({ volume, configuration }: BackupSource, work: string):
   const left = ['lock.?', '.*', '*.new'].map((pattern) => `--exclude=${pattern}`);
   const source = [`--directory=${volume}`, ...left, ...small];
   // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
-  await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], deadlineMs: 30_000 });
+  await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], timeoutMs: 30_000 });
   await runTar([
     '--extract',
     `--file=${archive}`,

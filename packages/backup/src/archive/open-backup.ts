@@ -91,7 +91,7 @@ async function copyFiles(from: string, to: string): Promise<void> {
     },
   });
   // A copy keeps its owner, and a Krill in a container has no right to the files of others.
-  await runCommand(['chown', '-hR', String(process.getuid?.()), to], { deadlineMs: hourMs });
+  await runCommand(['chown', '-hR', String(process.getuid?.()), to], { timeoutMs: hourMs });
 }
 
 /**

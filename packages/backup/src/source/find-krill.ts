@@ -10,7 +10,7 @@ import {
 } from '@krillmanager/core';
 
 /** Krill may be moving, or its server may be too busy for one answer. */
-const withinMs = 20_000;
+const timeoutMs = 20_000;
 
 /** The node on which Krill answers; null if there is none. */
 export async function findKrill(
@@ -27,6 +27,6 @@ export async function findKrill(
     tell('Looking for Krill …');
     return false;
   };
-  await waitAWhile(isKnown, { clock, withinMs });
+  await waitAWhile(isKnown, { clock, timeoutMs });
   return found;
 }

@@ -74,7 +74,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     roles: membersOnly,
     runsOn: 'first-two',
     everyMs: minuteMs,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: isScheduled,
     dependsOn: (view) => `${settingsOf(view).backup.directory} ${lastAt()}`,
     run: async (view) => {
@@ -95,7 +95,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       if (wantsExtra(view)) return extra.restMs;
       return lastAt() === null ? restMs : settingsOf(view).backup.everyHours * hourMs;
     },
-    deadlineMs: 3 * hourMs,
+    timeoutMs: 3 * hourMs,
     isNeeded: async (view) => {
       if (!isScheduled(view) || made === null) return false;
       if (upMs() >= restMs) return true;
@@ -120,11 +120,11 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     explain: ({ error, forMs }, view) => {
       const why = messageOf(error);
       const last = lastAt();
-      const patienceHours = 2 * settingsOf(view).backup.everyHours;
-      const isOverdue = isOlder(last, patienceHours, clock.now());
+      const overdueHours = 2 * settingsOf(view).backup.everyHours;
+      const isOverdue = isOlder(last, overdueHours, clock.now());
       if (
         error instanceof Postponed &&
-        (!isOverdue || (last === null && forMs < patienceHours * hourMs))
+        (!isOverdue || (last === null && forMs < overdueHours * hourMs))
       )
         return { notes: [`a backup is due: ${why}`] };
       if (!isOverdue) return { notes: [`the last backup has failed: ${why}`] };
@@ -148,7 +148,7 @@ function backupFails(what: string, view: NodeView): Findings {
 const backUpInTurn = ({ jobs, clock }: BackupPorts, directory: string): Promise<void> =>
   until(async () => (await jobs.run(backupJob, { directory })) === 'made', {
     clock,
-    withinMs: restMs,
+    timeoutMs: restMs,
     everyMs: minuteMs,
     what: 'another backup to end',
   });

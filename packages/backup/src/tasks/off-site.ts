@@ -22,7 +22,7 @@ export function copyOffSite(
     roles: membersOnly,
     runsOn: 'first-two',
     everyMs: Number.POSITIVE_INFINITY,
-    deadlineMs: dayMs,
+    timeoutMs: dayMs,
     isNeeded: (view) => remoteOf(view) !== '' && made(view).length > 0,
     dependsOn: (view) =>
       JSON.stringify([made(view).at(-1), remoteOf(view), settingsOf(view).proxy]),

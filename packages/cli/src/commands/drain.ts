@@ -92,14 +92,14 @@ async function awaitVolume({ machine: { mount, clock }, say }: Context): Promise
   const answers = async (): Promise<boolean> => (await mount.state()).answering;
   if (await answers()) return;
   say('Waiting for the volume …');
-  await waitAWhile(answers, { clock, withinMs: backMs });
+  await waitAWhile(answers, { clock, timeoutMs: backMs });
 }
 
 /** The checks say if it is still away. */
 const awaitSwarm = ({ swarm, clock }: CommandMachine): Promise<void> =>
   waitAWhile(async () => (await swarm.membership()).state === 'active', {
     clock,
-    withinMs: backMs,
+    timeoutMs: backMs,
   });
 
 /** @throws UserError (usage) if the cluster has no such node */
@@ -121,7 +121,7 @@ async function desiredWith(
   const all = [...new Set(drained)].sort();
   const settings: ClusterSettings = { ...present, ...(all.length > 0 && { drained: all }) };
   const self = ownAddressIn(settings.nodes, machine.addresses());
-  const given = { self, slaveDeadlineSeconds: 0 };
+  const given = { self, slaveTimeoutSeconds: 0 };
   // This command applies no release, also in the middle of an upgrade.
   return { ...desiredCluster(settings, await machine.release(), given), settings };
 }
@@ -153,8 +153,13 @@ async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired)
     tell(why ?? undefined);
     return why === null;
   };
-  const patience = { clock: machine.clock, withinMs: waitMs, everyMs: 1000, progress: () => why };
-  await until(isSpare, { ...patience, what: `the cluster to do without ${node}` }).catch(() => {
+  const waitOptions = {
+    clock: machine.clock,
+    timeoutMs: waitMs,
+    everyMs: 1000,
+    progress: () => why,
+  };
+  await until(isSpare, { ...waitOptions, what: `the cluster to do without ${node}` }).catch(() => {
     throw new UserError(`${node} is drained, but must not be switched off yet: ${why}`, {
       hint: 'see "krillmanager status", then run the same command again',
       exitCode: 5,

@@ -15,7 +15,7 @@ import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 
 /** With --follow, how long a line waits for an older line of another node. */
-const patienceMs = 300;
+const timeoutMs = 300;
 
 /**
  * Prints the log of a service from all nodes in the order of time. Each line begins with its node.
@@ -88,7 +88,7 @@ export async function showLogs(
   let failures = problems.length;
   const merged = mergeByTime<NodeEntry>({
     sources: found,
-    patienceMs: query.follow ? patienceMs : Number.POSITIVE_INFINITY,
+    timeoutMs: query.follow ? timeoutMs : Number.POSITIVE_INFINITY,
     failed: (source, error) => {
       failures += 1;
       const node = having[found.indexOf(source)]?.ip ?? null;

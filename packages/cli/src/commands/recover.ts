@@ -72,14 +72,14 @@ async function awaitSwarm(
     return !manager || (problem === null) === isMajority;
   };
   say('Asking Docker whether the Swarm has a leader …');
-  await waitAWhile(isSettled, { clock, withinMs: settledMs });
+  await waitAWhile(isSettled, { clock, timeoutMs: settledMs });
 }
 
 async function survivingCluster({ machine }: Context, survivors: Survivors): Promise<Desired> {
   const { self } = survivors;
   const wanted = survivingSettings(survivors);
   const release = await machine.release();
-  return desiredCluster(wanted, release, { self, slaveDeadlineSeconds: joinSeconds });
+  return desiredCluster(wanted, release, { self, slaveTimeoutSeconds: joinSeconds });
 }
 
 function severity({ living, lost }: Survivors): SevereAct {

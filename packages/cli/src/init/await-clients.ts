@@ -36,7 +36,7 @@ export async function awaitRepository(
 }
 
 /** An agent looks at the volume every 10 s. */
-const presentedWithinMs = 60_000;
+const certificateTimeoutMs = 60_000;
 
 /** Waits until the nodes present the certificate that is on the volume. `status` names the others. */
 export async function awaitCertificate(
@@ -54,5 +54,5 @@ export async function awaitCertificate(
       ({ certificate, copies }) =>
         !certificate || !copies || Date.parse(certificate.notAfter) === notAfterMs,
     );
-  await waitAWhile(isPresented, { clock, withinMs: presentedWithinMs });
+  await waitAWhile(isPresented, { clock, timeoutMs: certificateTimeoutMs });
 }

@@ -8,7 +8,7 @@ export async function dryRunKrillsync(
   // Without a state, the answer depends on the origins alone. A dry run makes no directory.
   const argv = ourselves('krillsync', ...words, '--dry-run', '--json', '--state-dir=/nonexistent');
   // The container has no proxy variables either. A large snapshot may take minutes.
-  const options = { accept: [1], isolated: true, deadlineMs: 15 * minuteMs };
+  const options = { accept: [1], isolated: true, timeoutMs: 15 * minuteMs };
   return runCommand(argv, options)
     .then(({ stdout }) => JSON.parse(stdout))
     .catch((error: unknown) => ({ error: messageOf(error) }));

@@ -9,12 +9,12 @@ import {
   isPooled,
   mirrorOnly,
   onChange,
-  patienceMs,
   preflightHere,
   type Release,
   Secret,
   serviceSettings,
   statusOfAll,
+  timeoutsMs,
   UserError,
   waitAWhile,
   withFinish,
@@ -115,7 +115,7 @@ async function awaitGlusterd(
       tell(`Waiting for the agent on ${starting.join(', ')} to start glusterd …`);
     return starting.length === 0;
   };
-  await waitAWhile(areStarted, { clock, withinMs: patienceMs.peerJoin });
+  await waitAWhile(areStarted, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
 /** A node that took itself for removed returns as soon as the other agents tell it otherwise. */
@@ -132,7 +132,7 @@ async function awaitReturns(
   if (away.length === 0) return;
   say(`Waiting for ${away.join(', ')} to return to the cluster …`);
   const areBack = async () => (await statusOfAll(away, agents)).size === away.length;
-  await waitAWhile(areBack, { clock, withinMs: patienceMs.peerJoin });
+  await waitAWhile(areBack, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
 /** The command ends when clients get the certificate and the repository. */
@@ -166,7 +166,7 @@ async function printWhenServed(
 
 async function requestedCluster(context: Context, draft?: Draft) {
   const { machine, options } = context;
-  const slaveDeadlineSeconds = parseSeconds('--wait-slaves', options.waitSlaves ?? '600');
+  const slaveTimeoutSeconds = parseSeconds('--wait-slaves', options.waitSlaves ?? '600');
   const { settings: present } = await presentSettings(machine);
   const { slaveIps, advertise } = options;
   const addresses = machine.addresses();
@@ -213,7 +213,7 @@ async function requestedCluster(context: Context, draft?: Draft) {
     ...(text !== null && { configuration: new Secret(text) }),
     ...(draft?.applied && { replaces: serviceSettings(draft.applied) }),
   };
-  const desired = desiredCluster(settings, release, { self, slaveDeadlineSeconds, ...more });
+  const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...more });
   // The settings of a backup were applied in its cluster, and must not stop its restore.
   const applied = draft?.awaitsData ? settings : present;
   return { desired, warnings: await refuseNewRisks(desired, applied, machine.files) };

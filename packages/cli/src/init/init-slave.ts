@@ -133,7 +133,7 @@ export async function awaitMembership(
     (await agents.status(parseIp('127.0.0.1')))?.serving.healthy === true;
   await until(isMember, {
     clock,
-    withinMs: seconds * 1000,
+    timeoutMs: seconds * 1000,
     everyMs: 1000,
     what: 'the master to add this server',
     hint: 'run "krillmanager init" on the master, with this server in the list',

@@ -91,7 +91,7 @@ export async function readRequests(files: VolumeFiles): Promise<Requests | null>
   return child === null ? null : { child, ...(publisher !== null && { publisher }) };
 }
 
-const patience = { withinMs: 10_000, everyMs: 500 };
+const waitOptions = { timeoutMs: 10_000, everyMs: 500 };
 
 /** What Krill's CA lacks. A Krill that has just started reports it after a moment. */
 export async function readCa(
@@ -104,6 +104,8 @@ export async function readCa(
     ca = caIn(await statusOfAll(nodes, agents));
     return ca !== null;
   };
-  await until(isKnown, { ...patience, clock, what: "the state of Krill's CA" }).catch(() => null);
+  await until(isKnown, { ...waitOptions, clock, what: "the state of Krill's CA" }).catch(
+    () => null,
+  );
   return ca;
 }

@@ -33,7 +33,7 @@ export async function getPublicCertificate(machine: AcmeMachine, wish: Wish): Pr
   };
   await until(attempt, {
     clock,
-    withinMs: takesMs,
+    timeoutMs: takesMs,
     everyMs: 2000,
     what: 'the agent that orders a certificate',
     hint: 'see "krillmanager status"',

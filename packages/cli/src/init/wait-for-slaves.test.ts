@@ -3,7 +3,7 @@ import { type IpFamily, type Ports, parseIp } from '@krillmanager/core';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
 const [self, slave] = [parseIp('fd55::1'), parseIp('fd55::2')];
-const desired = { self, nodes: [self, slave], slaveDeadlineSeconds: 10 };
+const desired = { self, nodes: [self, slave], slaveTimeoutSeconds: 10 };
 
 /** The answers of the slave's agent in turn: the address family of its glusterd, or none. */
 async function wait(

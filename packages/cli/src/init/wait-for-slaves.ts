@@ -58,7 +58,7 @@ async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip
 
 /** Waits until the agents of new slaves answer. It does not wait for members that are down. */
 export async function waitForSlaves(
-  { self, nodes, slaveDeadlineSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveDeadlineSeconds'>,
+  { self, nodes, slaveTimeoutSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveTimeoutSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
   { say, before, reaches, isForeign, losesLargePackets }: Waiting,
 ): Promise<void> {
@@ -99,7 +99,7 @@ export async function waitForSlaves(
       }
       return missing.length === 0;
     },
-    { clock, withinMs: slaveDeadlineSeconds * 1000, everyMs: 1000, what: 'all slaves to be ready' },
+    { clock, timeoutMs: slaveTimeoutSeconds * 1000, everyMs: 1000, what: 'all slaves to be ready' },
   ).catch((error: unknown) => {
     refuseLossy(self, lossy);
     throw new UserError(`no agent answers on ${missing.join(', ')}`, {

@@ -132,7 +132,7 @@ function fail(to: ServerResponse, message: string, status = 503): void {
 }
 
 /** Longer than Krill needs to start on another node after its node is lost. */
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 interface KrillSearch {
   readonly agents: Pick<Agents, 'status'>;
@@ -158,7 +158,7 @@ export async function krillNode(
     found = await look();
     return found !== null;
   };
-  const patience = { clock, withinMs: patienceMs, everyMs: 1000, what: 'Krill' };
-  await until(isThere, patience).catch(() => null);
+  const waitOptions = { clock, timeoutMs, everyMs: 1000, what: 'Krill' };
+  await until(isThere, waitOptions).catch(() => null);
   return found;
 }

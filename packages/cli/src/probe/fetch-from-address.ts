@@ -37,7 +37,7 @@ interface Request {
   readonly gzip?: boolean;
 }
 
-const deadlineMs = 10_000;
+const timeoutMs = 10_000;
 
 const mostRedirects = 5;
 
@@ -78,7 +78,7 @@ async function fetchOnce<T>(
   { trust, stop }: Client,
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<Answer<T>> {
-  const signal = AbortSignal.any([stop, AbortSignal.timeout(deadlineMs)]);
+  const signal = AbortSignal.any([stop, AbortSignal.timeout(timeoutMs)]);
   const began = performance.now();
   const passed = () => Math.round(performance.now() - began);
   const ms = { connect: 0, tls: 0 };

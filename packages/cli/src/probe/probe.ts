@@ -26,7 +26,7 @@ interface Target {
 
 export type ProbeResult = Awaited<ReturnType<typeof probe>>;
 
-const deadlineMs = 30_000;
+const timeoutMs = 30_000;
 
 /** Fetches as a relying party does, from every address of the names. */
 export async function probe(
@@ -34,7 +34,7 @@ export async function probe(
   reader: RrdpReader,
   resolve: typeof resolveName = resolveName,
 ) {
-  const client = { trust, stop: AbortSignal.timeout(deadlineMs) };
+  const client = { trust, stop: AbortSignal.timeout(timeoutMs) };
   const source = { uri, read: reader.notificationReader(uri) };
   const web = await lookUp(new URL(uri).hostname, resolve);
   const asked = await Promise.all(

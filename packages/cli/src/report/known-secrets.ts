@@ -8,7 +8,7 @@ import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill-
 /** Shorter texts would also match where they are no secret. */
 const shortest = 8;
 /** A dead disk may never answer. */
-const patienceMs = 6000;
+const timeoutMs = 6000;
 
 /**
  * The secrets of this cluster that cannot be recognised by their form, as far as this server has
@@ -36,7 +36,7 @@ export async function knownSecrets(
   ];
   const texts = await Promise.all(
     readings.map((reading) =>
-      Promise.race([reading.catch(() => null), pause(patienceMs, null, { ref: false })]),
+      Promise.race([reading.catch(() => null), pause(timeoutMs, null, { ref: false })]),
     ),
   );
   const found = texts

@@ -108,7 +108,7 @@ async function answerOf(argv: Argv, seconds: number): Promise<Answer> {
   try {
     const { stdout, stderr, exitCode } = await runCommand(['timeout', `${limit}`, ...real], {
       accept: anyCode,
-      deadlineMs: (limit + 2) * 1000,
+      timeoutMs: (limit + 2) * 1000,
     });
     const output = stdout + stderr;
     if (exitCode === late) return failed(argv, `${noAnswer} within ${limit} s`, output);

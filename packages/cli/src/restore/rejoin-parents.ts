@@ -80,7 +80,7 @@ async function rejoin(ca: string, parent: string, api: KrillApi, clock: Clock): 
   // Krill adds a parent only if it answers, and does not try again by itself.
   await until(() => api.addParent(ca, parent, contact).then(() => true), {
     clock,
-    withinMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     everyMs: 10_000,
     failing: () => undefined,
     what: `the parent ${parent} to take CA ${ca} back`,

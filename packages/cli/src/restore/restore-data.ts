@@ -14,10 +14,10 @@ import {
   listFormerData,
   onVolume,
   paths,
-  patienceMs,
   readRecord,
   restoreOnly,
   restoreSchema,
+  timeoutsMs,
   UserError,
   waitAWhile,
 } from '@krillmanager/core';
@@ -160,7 +160,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
   };
   await waitAWhile(isSettled, {
     clock: machine.clock,
-    withinMs: patienceMs.roasValid,
+    timeoutMs: timeoutsMs.roasValid,
     everyMs: 3000,
   });
   if (!audit?.cas.every(isRestored)) {

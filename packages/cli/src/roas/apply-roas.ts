@@ -86,7 +86,7 @@ export async function applyRoas(
   if (steps.length > 0)
     await until(isEqual, {
       clock: machine.clock,
-      withinMs: 10_000,
+      timeoutMs: 10_000,
       what: "Krill's ROAs to equal the file",
       hint: 'somebody else may have changed them: run the same command again',
     });

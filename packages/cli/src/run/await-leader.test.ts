@@ -12,9 +12,9 @@ async function wait(...answers: readonly Answer[]) {
   const left = [...answers];
   const said: string[] = [];
   let now = 0;
-  const membership = async (withinMs = 0): Promise<SwarmMembership> => {
+  const membership = async (timeoutMs = 0): Promise<SwarmMembership> => {
     const answer = left.length > 1 ? left.shift() : left[0];
-    if (answer === 'silent') now += withinMs;
+    if (answer === 'silent') now += timeoutMs;
     if (answer === undefined || typeof answer === 'string') throw new Error(answer);
     return answer;
   };

@@ -1,7 +1,7 @@
 import type { Clock, Swarm } from '@krillmanager/core';
 
 const questionMs = 3000;
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 /**
  * Waits while the Swarm's managers elect a leader. Docker is silent until there is a new one. An
@@ -12,7 +12,7 @@ export async function awaitLeader(
   { swarm, clock }: { readonly swarm: Pick<Swarm, 'membership'>; readonly clock: Clock },
   say: (line: string) => void,
 ): Promise<void> {
-  const endMs = clock.now() + patienceMs;
+  const endMs = clock.now() + timeoutMs;
   let isSaid = false;
   while (clock.now() < endMs) {
     const askedMs = clock.now();

@@ -15,7 +15,7 @@ type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' |
 export function desiredCluster(
   wanted: Omit<ClusterSettings, 'release'>,
   release: InstalledRelease,
-  given: Pick<Desired, 'self' | 'slaveDeadlineSeconds' | GivenFiles>,
+  given: Pick<Desired, 'self' | 'slaveTimeoutSeconds' | GivenFiles>,
 ): Desired {
   const settings: ClusterSettings = { ...wanted, release: release.release };
   const { nodes, storage } = settings;

@@ -70,14 +70,14 @@ import { onInterrupt } from './on-interrupt.ts';
 export type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
 /** A write stalls for seconds when a brick dies or heals. The agent tries again, but a command would fail. */
-const volumeDeadlineMs = 30_000;
+const volumeTimeoutMs = 30_000;
 
 /**
  * All that a command knows of its server and does to it. Opening it changes nothing.
  * Tests give a command a server of the simulated cluster instead (testkit/src/world).
  */
 export const openCommandMachine = (role?: Role): CommandMachine => ({
-  ...openParts(openMachine(role, { deadlineMs: volumeDeadlineMs })),
+  ...openParts(openMachine(role, { timeoutMs: volumeTimeoutMs })),
   inRole: openCommandMachine,
 });
 
@@ -123,7 +123,7 @@ function openParts(machine: Machine) {
     network: {
       /** `hostname -f`. */
       hostName: async () =>
-        (await runCommand(['hostname', '-f'], { deadlineMs: 10_000 })).stdout.trim(),
+        (await runCommand(['hostname', '-f'], { timeoutMs: 10_000 })).stdout.trim(),
       resolve: resolveName,
       addressTowards,
       reaches: (ip: Ip, port: number) => tcpReaches(ip, port),
@@ -173,8 +173,8 @@ function openParts(machine: Machine) {
     tryKrillOffline: tryKrillHere(machine),
     rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
       rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), say),
-    holdKrill: async (withinMs: number): Promise<KrillLocks> => {
-      const { check, release } = await holdKrill(withinMs);
+    holdKrill: async (timeoutMs: number): Promise<KrillLocks> => {
+      const { check, release } = await holdKrill(timeoutMs);
       return { requireHeld: () => check().throwIfAborted(), release };
     },
 
@@ -205,7 +205,7 @@ export interface CommandMachine extends ReturnType<typeof openParts> {
 /** Who has logged in, also after `sudo` or `su`. */
 async function login(): Promise<string> {
   const askKernel = () =>
-    runCommand(['logname'], { deadlineMs: 2000 }).then(
+    runCommand(['logname'], { timeoutMs: 2000 }).then(
       ({ stdout }) => stdout.trim(),
       () => '',
     );

@@ -19,5 +19,5 @@ export async function presentCluster(
   const lost = await getsOtherToken(undefined, machine);
   const settings = change(lost ? withRestarted(present, ['krill']) : present);
   const self = ownAddressIn(settings.nodes, machine.addresses());
-  return desiredCluster(settings, release, { self, slaveDeadlineSeconds: 0 });
+  return desiredCluster(settings, release, { self, slaveTimeoutSeconds: 0 });
 }

@@ -16,7 +16,7 @@ export const withSteps = (context: Context): Context & Pick<ComparisonContext, '
     const self = ownAddressIn(settings.nodes, machine.addresses());
     const desired = desiredCluster(settings, await machine.release(), {
       self,
-      slaveDeadlineSeconds: 0,
+      slaveTimeoutSeconds: 0,
     });
     const lock = await takeLock(holder, machine, { isLocal });
     // With --json, the result stays the only object on standard output.

@@ -56,10 +56,10 @@ export async function takeLock(command: string, machine: CommandMachine, { isLoc
 export const takeLocalLock = (command: string, machine: CommandMachine) =>
   take(machine.localLock(command), machine);
 
-const repairsWithinMs = 10 * minuteMs;
+const repairTimeoutMs = 10 * minuteMs;
 
 /** Other hosts see a new holder's name, and the end of a killed one, a moment later. */
-const signedWithinMs = 3000;
+const holderNameTimeoutMs = 3000;
 
 interface Lock<Held extends HeldLock> {
   tryLock(): Promise<Held | RefusedLock>;
@@ -76,12 +76,13 @@ async function take<Held extends HeldLock>(
     attempt = await lock.tryLock();
     return isClear();
   };
-  if (!isClear()) await waitAWhile(tryAgain, { clock, withinMs: signedWithinMs, everyMs: 250 });
+  if (!isClear())
+    await waitAWhile(tryAgain, { clock, timeoutMs: holderNameTimeoutMs, everyMs: 250 });
   const isRepairing = (): boolean => !attempt.held && attempt.holder?.command === repairOfBricks;
   if (isRepairing()) {
     stderr.write(`Waiting for the ${repairOfBricks} …\n`);
     const hasEnded = async (): Promise<boolean> => (await tryAgain()) && !isRepairing();
-    await waitAWhile(hasEnded, { clock, withinMs: repairsWithinMs, everyMs: 2000 });
+    await waitAWhile(hasEnded, { clock, timeoutMs: repairTimeoutMs, everyMs: 2000 });
   }
   if (attempt.held) return attempt;
   const { holder } = attempt;

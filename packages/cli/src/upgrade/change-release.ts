@@ -93,7 +93,7 @@ async function tryRelease(order: ReleaseOrder, ports: ChangePorts): Promise<void
   await staysWell(order, ports);
 }
 
-const wellWithinMs = 180_000;
+const healthyTimeoutMs = 180_000;
 /** An agent that ends again and again answers for a moment each time. */
 const wellForMs = 10_000;
 
@@ -112,7 +112,7 @@ async function staysWell({ to, sha256 }: ReleaseOrder, { agents, clock }: Change
     return wellSinceMs !== null && clock.now() - wellSinceMs >= wellForMs;
   };
   const what = 'the node to be healthy with the new release';
-  await until(isSteady, { clock, withinMs: wellWithinMs, everyMs: 1000, what }).catch(
+  await until(isSteady, { clock, timeoutMs: healthyTimeoutMs, everyMs: 1000, what }).catch(
     (cause: unknown) => {
       throw new UserError(`${messageOf(cause)}: ${last}`, { cause });
     },
@@ -129,7 +129,7 @@ const installKept = (release: string): Promise<void> => runInstall(keptIn(releas
 /** Runs the `install` of an unpacked release. @throws UserError with its reason, in one line */
 export async function runInstall(directory: string, ...options: readonly string[]): Promise<void> {
   const argv = [join(directory, 'install'), ...options] as const;
-  await runCommand(argv, { deadlineMs: installMs }).catch((cause: unknown) => {
+  await runCommand(argv, { timeoutMs: installMs }).catch((cause: unknown) => {
     const said = messageOf(cause);
     const reason = /^✗ (.+)$/m.exec(said)?.[1] ?? said.replaceAll(/\s*\n\s*/g, '; ');
     throw new UserError(reason, { cause });
@@ -182,7 +182,7 @@ export async function unpackRelease(archive: string, below: string): Promise<str
   const content = join(below, 'content');
   await mkdir(content);
   const options = ['--extract', '--gzip', '--no-same-owner', `--directory=${content}`];
-  await runTar([...options, `--file=${archive}`], { deadlineMs: installMs });
+  await runTar([...options, `--file=${archive}`], { timeoutMs: installMs });
   const [top, ...others] = await readdir(content);
   const directory = join(content, top ?? '');
   if (others.length === 0 && existsSync(join(directory, 'release.json'))) return directory;

@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { Terminal } from '../../../testkit/src/terminal.ts';
 
 /** Starting a program takes long on a busy machine. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 const program = fileURLToPath(new URL('../testing/wizard-pages.ts', import.meta.url));
 const manual = new URL('../../../../docs/install.md', import.meta.url);
@@ -44,7 +44,7 @@ test(
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
     expect(terminal.written).not.toMatch(/\u001b\[[\d;]*m/);
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test(
@@ -92,7 +92,7 @@ test(
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test(
@@ -107,7 +107,7 @@ test(
     expect(await terminal.end()).toBe(3);
     expect(terminal.text).toContain('✗ stopped\n  nothing was written or changed');
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test(
@@ -135,7 +135,7 @@ test(
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test.each([
@@ -168,5 +168,5 @@ test.each([
     expect(/timing_publish_\w+: \d+/.exec(terminal.text)?.[0] ?? null).toBe(kept);
     expect(terminal.text).toContain('roa_aggregate_threshold: 95');
   },
-  patienceMs,
+  timeoutMs,
 );

@@ -4,7 +4,7 @@ import type { Ip } from '../model/ip.ts';
 import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
 import { sessionAndSerial } from '../model/notification.ts';
 import { onVolume } from '../paths.ts';
-import { patienceMs } from '../policy.ts';
+import { timeoutsMs } from '../policy.ts';
 import { readableToAll, type VolumeFiles } from '../ports/files.ts';
 import type { Agents, Clock, Ports } from '../ports/ports.ts';
 import { until } from './until.ts';
@@ -47,7 +47,7 @@ export async function awaitPublished(
   };
   await until(isPublished, {
     clock,
-    withinMs: patienceMs.published,
+    timeoutMs: timeoutsMs.published,
     what: 'Krill to publish its changes',
     hint: 'see "krillmanager status" and "krillmanager logs krill"',
     progress: () => `${rounds} ${awaited.length}`,
@@ -90,7 +90,7 @@ export async function awaitServed(
   try {
     await until(isServed, {
       clock,
-      withinMs: patienceMs.published,
+      timeoutMs: timeoutsMs.published,
       everyMs: 500,
       what: `all nodes to serve serial ${version.serial} over RRDP and rsync`,
       hint,

@@ -15,10 +15,10 @@ interface Scene {
 
 /** A cluster of three, known only from its pool. The third node answers at the given attempt. */
 async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
-  const patience: (number | undefined)[] = [];
-  const facts = async (ip: Ip, withinMs?: number) => {
-    if (ip === h3) patience.push(withinMs);
-    return ip === h3 && patience.length < answersAt
+  const timeouts: (number | undefined)[] = [];
+  const facts = async (ip: Ip, timeoutMs?: number) => {
+    if (ip === h3) timeouts.push(timeoutMs);
+    return ip === h3 && timeouts.length < answersAt
       ? null
       : factsOf(ip, ip === h3 ? { addresses } : {});
   };
@@ -38,14 +38,14 @@ async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
     clock: { now: () => 0, sleep: async () => undefined },
   } as unknown as Ports;
   const ownFacts = async () => factsOf(h1);
-  return { patience, seen: await observe({ ports, self: h1, nodes, ownFacts }) };
+  return { timeouts, seen: await observe({ ports, self: h1, nodes, ownFacts }) };
 }
 
 describe('a node that will be removed', () => {
   test('is asked three times, and has time to answer', async () => {
-    const { seen, patience } = await look({ nodes: [h1, h2], answersAt: 3 });
+    const { seen, timeouts } = await look({ nodes: [h1, h2], answersAt: 3 });
     expect(seen.facts.has(h3)).toBe(true);
-    expect(patience).toEqual([10_000, 10_000, 10_000]);
+    expect(timeouts).toEqual([10_000, 10_000, 10_000]);
   });
 
   test('that does not answer in this time counts as silent', async () => {

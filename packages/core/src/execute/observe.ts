@@ -8,7 +8,7 @@ import { onVolume, paths, volumeName } from '../paths.ts';
 import { leavingNodes } from '../plan/plan-members.ts';
 import { recruitText } from '../plan/steps/join.ts';
 import { isKrillCertified, readKrillState } from '../plan/steps/krill.ts';
-import { agentUnit, patienceMs } from '../policy.ts';
+import { agentUnit, timeoutsMs } from '../policy.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
@@ -124,7 +124,7 @@ export async function observe(observation: Observation): Promise<Observed> {
 
 async function statusOf(ip: Ip, { ports: { agents, clock }, nodes, asksAgents }: Observation) {
   const isNeeded = asksAgents && nodes.includes(ip);
-  const endMs = clock.now() + patienceMs.agentAnswer;
+  const endMs = clock.now() + timeoutsMs.agentAnswer;
   for (;;) {
     const status = await agents.status(ip);
     if (status !== null || !isNeeded || clock.now() >= endMs) return status;
@@ -194,11 +194,11 @@ async function meet(
   clusterId: string | undefined,
   { agents, clock }: Ports,
 ) {
-  const fetchFacts = async (ip: Ip, withinMs: number | undefined) => {
-    const facts = await agents.facts(ip, withinMs);
+  const fetchFacts = async (ip: Ip, timeoutMs: number | undefined) => {
+    const facts = await agents.facts(ip, timeoutMs);
     if (facts !== null) return { facts, isPlain: false };
     // Only a server outside this cluster lacks a certificate. It is enrolled, or refused.
-    const claim = (await agents.plainFacts(ip, withinMs))?.unverified;
+    const claim = (await agents.plainFacts(ip, timeoutMs))?.unverified;
     const isOutside =
       claim !== undefined && (claim.cluster === null || claim.cluster.id !== clusterId);
     return isOutside ? { facts: claim, isPlain: true } : null;
@@ -206,14 +206,14 @@ async function meet(
   const asked = nodes.map(async (ip) => {
     // A leaving node that does not answer is removed by force, and keeps all its cluster data.
     const leaves = leaving.includes(ip);
-    const withinMs = leaves ? patienceMs.lastWord : undefined;
-    let answer = await fetchFacts(ip, withinMs);
+    const timeoutMs = leaves ? timeoutsMs.lastWord : undefined;
+    let answer = await fetchFacts(ip, timeoutMs);
     // A member may be down. A new server must be observed, even if it is slow.
     const matters = leaves || !known.includes(ip);
     for (let again = 2; again > 0 && answer === null && matters; again -= 1) {
       // The agent may be starting.
       if (leaves) await clock.sleep(askAgainMs);
-      answer = await fetchFacts(ip, withinMs);
+      answer = await fetchFacts(ip, timeoutMs);
     }
     return answer === null ? [] : [{ ip, ...answer, skewMs: answer.facts.clockMs - clock.now() }];
   });

@@ -28,7 +28,7 @@ export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock
         await mount.mount(volume);
         await until(isReadable, {
           clock,
-          withinMs: readableMs,
+          timeoutMs: readableMs,
           what: 'the volume to be readable',
           hint: 'see "gluster volume status", then run this command again',
         });

@@ -23,22 +23,22 @@ function scene(trueFromMs: number) {
 describe('waiting', () => {
   test('ends at once if the condition is already true', async () => {
     const { asked, ask, clock } = scene(0);
-    await until(ask, { clock, withinMs: 0, what: 'nothing' });
+    await until(ask, { clock, timeoutMs: 0, what: 'nothing' });
     expect(asked).toEqual([0]);
   });
 
   test('asks four times a second, or as often as told', async () => {
     const quarter = scene(700);
-    await until(quarter.ask, { clock: quarter.clock, withinMs: 1000, what: 'it' });
+    await until(quarter.ask, { clock: quarter.clock, timeoutMs: 1000, what: 'it' });
     expect(quarter.asked).toEqual([0, 250, 500, 750]);
     const told = scene(200);
-    await until(told.ask, { clock: told.clock, withinMs: 1000, what: 'it', everyMs: 100 });
+    await until(told.ask, { clock: told.clock, timeoutMs: 1000, what: 'it', everyMs: 100 });
     expect(told.asked).toEqual([0, 100, 200]);
   });
 
   test('asks once more at the deadline, then reports the time and the condition', async () => {
     const { asked, ask, clock } = scene(Number.POSITIVE_INFINITY);
-    const waiting = until(ask, { clock, withinMs: 60_000, what: 'the tide', everyMs: 30_000 });
+    const waiting = until(ask, { clock, timeoutMs: 60_000, what: 'the tide', everyMs: 30_000 });
     await expect(waiting).rejects.toMatchObject({
       message: 'waited 60 s for the tide, without success',
       hint: 'run the same command again: it goes on from here',
@@ -50,18 +50,18 @@ describe('waiting', () => {
   test('continues as long as there is progress', async () => {
     const slow = scene(5000);
     const progress = () => Math.floor(slow.clock.now() / 800);
-    await until(slow.ask, { clock: slow.clock, withinMs: 1000, what: 'it', progress });
+    await until(slow.ask, { clock: slow.clock, timeoutMs: 1000, what: 'it', progress });
     const stuck = scene(5000);
     const until2000 = () => Math.min(stuck.clock.now(), 2000);
     await expect(
-      until(stuck.ask, { clock: stuck.clock, withinMs: 1000, what: 'it', progress: until2000 }),
+      until(stuck.ask, { clock: stuck.clock, timeoutMs: 1000, what: 'it', progress: until2000 }),
     ).rejects.toThrow('waited 1 s for it, without any progress');
     expect(stuck.clock.now()).toBe(3000);
   });
 
   test('may have its own hint', async () => {
     const { ask, clock } = scene(1);
-    const waiting = until(ask, { clock, withinMs: 0, what: 'it', hint: 'row' });
+    const waiting = until(ask, { clock, timeoutMs: 0, what: 'it', hint: 'row' });
     await expect(waiting).rejects.toMatchObject({ hint: 'row' });
   });
 
@@ -76,8 +76,8 @@ describe('waiting', () => {
         return answer;
       };
       const failing = (why: string): void => void told.push(why);
-      const patience = { clock, withinMs: 500, what: 'it', failing };
-      return { told, ended: until(ask, patience).catch((error: unknown) => error) };
+      const waitOptions = { clock, timeoutMs: 500, what: 'it', failing };
+      return { told, ended: until(ask, waitOptions).catch((error: unknown) => error) };
     };
 
     test('treats an error as "not yet" and reports it', async () => {
@@ -104,7 +104,7 @@ describe('waiting', () => {
   test('ends if the question itself fails', async () => {
     const { clock } = scene(0);
     const ask = () => Promise.reject(new Error('gone'));
-    await expect(until(ask, { clock, withinMs: 1000, what: 'it' })).rejects.toThrow('gone');
+    await expect(until(ask, { clock, timeoutMs: 1000, what: 'it' })).rejects.toThrow('gone');
   });
 });
 
@@ -114,7 +114,7 @@ test('a long wait asks less often, and ends soon all the same', async () => {
     nowMs += ms;
   };
   const isDone = async () => ++questions > 0 && nowMs >= 100_000;
-  await until(isDone, { clock: { now: () => nowMs, sleep }, withinMs: 200_000, what: 'a heal' });
+  await until(isDone, { clock: { now: () => nowMs, sleep }, timeoutMs: 200_000, what: 'a heal' });
   expect(questions).toBeLessThan(80);
   expect(nowMs).toBeLessThanOrEqual(102_000);
 });

@@ -1,9 +1,9 @@
 import { messageOf, UserError } from '../model/user-error.ts';
 import type { Clock } from '../ports/ports.ts';
 
-export interface Patience {
+export interface WaitOptions {
   readonly clock: Clock;
-  readonly withinMs: number;
+  readonly timeoutMs: number;
   /** Completes "waited 60 s for …". */
   readonly what: string;
   readonly hint?: string;
@@ -22,19 +22,19 @@ export interface Patience {
  * @throws UserError with exit code 5 if the time limit passes; it contains the error of the last
  *   question, if that failed.
  */
-export async function until(ask: () => Promise<boolean>, patience: Patience): Promise<void> {
-  const { clock, withinMs, progress } = patience;
+export async function until(ask: () => Promise<boolean>, waitOptions: WaitOptions): Promise<void> {
+  const { clock, timeoutMs, progress } = waitOptions;
   const beganMs = clock.now();
   let movedAtMs = beganMs;
   let last = progress?.();
   for (;;) {
-    const answer = await answerTo(ask, patience);
+    const answer = await answerTo(ask, waitOptions);
     if (answer === true) return;
     const now = progress?.();
     if (now !== last) movedAtMs = clock.now();
     last = now;
-    if (clock.now() >= movedAtMs + withinMs) throw inVain(patience, answer);
-    await clock.sleep(pauseMs(patience, clock.now() - beganMs));
+    if (clock.now() >= movedAtMs + timeoutMs) throw inVain(waitOptions, answer);
+    await clock.sleep(pauseMs(waitOptions, clock.now() - beganMs));
   }
 }
 
@@ -42,20 +42,20 @@ export async function until(ask: () => Promise<boolean>, patience: Patience): Pr
  * Questions cost the servers CPU that the awaited work needs, a heal most of all. So they come less
  * often in a long wait, which then ends a tenth later at most.
  */
-const pauseMs = ({ everyMs, longestPauseMs = everyMs ?? 2000 }: Patience, waitedMs: number) =>
+const pauseMs = ({ everyMs, longestPauseMs = everyMs ?? 2000 }: WaitOptions, waitedMs: number) =>
   Math.max(everyMs ?? 250, Math.min(250 * Math.floor(waitedMs / 2500), longestPauseMs));
 
 /** Waits as `until` does, but the time limit is no error. If the time is too short, the next request reports it. */
 export async function waitAWhile(
   ask: () => Promise<boolean>,
-  { clock, withinMs, everyMs = 1000 }: Pick<Patience, 'clock' | 'withinMs' | 'everyMs'>,
+  { clock, timeoutMs, everyMs = 1000 }: Pick<WaitOptions, 'clock' | 'timeoutMs' | 'everyMs'>,
 ): Promise<void> {
-  const endMs = clock.now() + withinMs;
+  const endMs = clock.now() + timeoutMs;
   while (!(await ask().catch(() => false)) && clock.now() < endMs) await clock.sleep(everyMs);
 }
 
 /** The answer, or the error if errors count as "not yet". */
-async function answerTo(ask: () => Promise<boolean>, { failing }: Patience) {
+async function answerTo(ask: () => Promise<boolean>, { failing }: WaitOptions) {
   try {
     return await ask();
   } catch (cause) {
@@ -65,10 +65,10 @@ async function answerTo(ask: () => Promise<boolean>, { failing }: Patience) {
   }
 }
 
-function inVain(patience: Patience, last: false | { cause: unknown }): UserError {
-  const { withinMs, what, hint, progress } = patience;
+function inVain(waitOptions: WaitOptions, last: false | { cause: unknown }): UserError {
+  const { timeoutMs, what, hint, progress } = waitOptions;
   const end = progress === undefined ? 'without success' : 'without any progress';
-  const waited = `waited ${Math.round(withinMs / 1000)} s for ${what}, ${end}`;
+  const waited = `waited ${Math.round(timeoutMs / 1000)} s for ${what}, ${end}`;
   const rest = {
     hint: hint ?? 'run the same command again: it goes on from here',
     exitCode: 5,

@@ -64,7 +64,7 @@ export interface Desired {
   readonly release: Release;
   readonly serving: ServingSpec;
   readonly managers: number;
-  readonly slaveDeadlineSeconds: number;
+  readonly slaveTimeoutSeconds: number;
   readonly adminToken?: Secret;
   /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
   readonly krillSecrets?: Secret;

@@ -29,4 +29,4 @@ export function durationText(ms: number): string {
  * Whether this time is less than the limit, both in milliseconds. A negative time means that the
  * clock was set back, so the real time is unknown.
  */
-export const isFresh = (agoMs: number, withinMs: number): boolean => agoMs >= 0 && agoMs < withinMs;
+export const isFresh = (agoMs: number, maxAgeMs: number): boolean => agoMs >= 0 && agoMs < maxAgeMs;

@@ -19,7 +19,7 @@ export function planMembers(observed: Observed, desired: Desired): readonly Step
 
 /** Every node writes its record, this one too. The token is shared only if other nodes join. */
 function planJoining(observed: Observed, desired: Desired): readonly Step[] {
-  const { self, nodes, slaveDeadlineSeconds: deadlineSeconds } = desired;
+  const { self, nodes, slaveTimeoutSeconds: deadlineSeconds } = desired;
   const missing = nodes.filter((ip) => swarmNodeOf(observed, ip) === null);
   const open = observed.contents?.joinOpen ?? false;
   const awaiting = missing.map((node): Step => ({ kind: 'member.await', node, deadlineSeconds }));

@@ -20,15 +20,15 @@ export interface Clock {
 /** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
 export interface Agents extends PlainAgents {
   /** These two are authenticated. So only this server and the members of its cluster answer. */
-  facts(ip: Ip, withinMs?: number): Promise<NodeFacts | null>;
-  status(ip: Ip, withinMs?: number): Promise<NodeStatus | null>;
+  facts(ip: Ip, timeoutMs?: number): Promise<NodeFacts | null>;
+  status(ip: Ip, timeoutMs?: number): Promise<NodeStatus | null>;
   /** Tells the agent at `ip` that `node` is repaired. Its status shows whether it has followed. */
   readmit(ip: Ip, node: Ip): Promise<void>;
 }
 
 /** Over port 9655, which needs no certificate and proves nothing. */
 export interface PlainAgents {
-  plainFacts(ip: Ip, withinMs?: number): Promise<Unverified<NodeFacts> | null>;
+  plainFacts(ip: Ip, timeoutMs?: number): Promise<Unverified<NodeFacts> | null>;
   plainStatus(ip: Ip): Promise<Unverified<NodeStatus> | null>;
   /**
    * Returns the server's facts. If it is in no cluster, it also learns the address family of its
@@ -101,7 +101,7 @@ export interface Ports {
   readonly certificates: Certificates;
   readonly krillData: KrillData;
   /** Takes the locks of a Krill that has stopped, or that stops within this time. */
-  readonly holdKrill: (withinMs: number) => Promise<KrillLocks>;
+  readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
   /** Lets each of these CAs join anew those parents that have no certificate for its key. */
   readonly rejoinParents: (cas: readonly string[], say: (line: string) => void) => Promise<void>;
   /** Makes a backup in a directory of this server, unless another one is being made. */

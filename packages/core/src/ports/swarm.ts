@@ -49,8 +49,8 @@ export interface ServiceState {
 
 /** The Swarm as the local dockerd sees it. Methods that need a manager fail elsewhere. */
 export interface Swarm {
-  /** @param withinMs how long to wait for dockerd's answer; the default deadline if absent */
-  membership(withinMs?: number): Promise<SwarmMembership>;
+  /** @param timeoutMs how long to wait for dockerd's answer; the default deadline if absent */
+  membership(timeoutMs?: number): Promise<SwarmMembership>;
   /**
    * No-op if this node already manages a Swarm. The advertise and data path addresses are fixed.
    * @param addressPool from which the Swarm's own networks get their addresses

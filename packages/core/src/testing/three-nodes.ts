@@ -49,7 +49,7 @@ export const desired: Desired = {
   release,
   serving: servingSpec(settings, release, (template) => `rendered ${template}`),
   managers: 3,
-  slaveDeadlineSeconds: 600,
+  slaveTimeoutSeconds: 600,
 };
 
 export const hash = servingHash(desired.serving);

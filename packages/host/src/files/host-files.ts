@@ -31,7 +31,7 @@ const syncMs = 600_000;
 
 /** Node has no call for a whole file system. */
 export async function syncFileSystem(path: string): Promise<void> {
-  await runCommand(['sync', '--file-system', path], { deadlineMs: syncMs });
+  await runCommand(['sync', '--file-system', path], { timeoutMs: syncMs });
 }
 
 const whole = { recursive: true, force: true } as const;

@@ -9,7 +9,7 @@ import { runCommand } from '../run.ts';
 export async function removeLinks(directory: string): Promise<readonly string[]> {
   const { stdout } = await runCommand(
     ['find', directory, '!', '-type', 'f,d', '-delete', '-type', 'l', '-printf', '%P\\0'],
-    { deadlineMs: hourMs },
+    { timeoutMs: hourMs },
   );
   return stdout.split('\0').slice(0, -1);
 }

@@ -71,5 +71,5 @@ ${chain('output', 'daddr', outgoing)}
 
 /** Replaces the rules in one transaction. It writes to no disk. */
 export async function applyNftRules(rules: string): Promise<void> {
-  await runCommand(['nft', '-f', '-'], { input: rules, deadlineMs: 10_000 });
+  await runCommand(['nft', '-f', '-'], { input: rules, timeoutMs: 10_000 });
 }

@@ -41,7 +41,7 @@ export const thisHolder = (command: string): LockHolder => ({
 /** flock's exit code if another process holds the lock. */
 const heldByAnother = 1;
 /** An hour: a flock killed on a hanging volume blocks the volume's client (docs/adr/0003). */
-const answerDeadlineMs = hourMs;
+const answerTimeoutMs = hourMs;
 
 /**
  * A lock between processes on a local disk, or between hosts on GlusterFS. If the volume hangs, the
@@ -68,7 +68,7 @@ export const lockFile = (path: string, holder: LockHolder): NamedLock => ({
  */
 async function locked({ fd }: FileHandle): Promise<boolean> {
   const argv = ['flock', '--exclusive', '--nonblock', '0'] as const;
-  const options = { stdin: fd, accept: [heldByAnother], deadlineMs: answerDeadlineMs };
+  const options = { stdin: fd, accept: [heldByAnother], timeoutMs: answerTimeoutMs };
   return (await runCommand(argv, options)).exitCode === 0;
 }
 

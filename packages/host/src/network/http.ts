@@ -6,9 +6,9 @@ import { mebibyte } from '@krillmanager/core';
 
 export interface HttpQuestion extends RequestOptions {
   /** For the whole answer. */
-  readonly withinMs: number;
+  readonly timeoutMs: number;
   /** A server that is down is detected earlier. */
-  readonly connectsWithinMs?: number;
+  readonly connectTimeoutMs?: number;
   /** One MiB if absent. */
   readonly largestBytes?: number;
   readonly body?: string;
@@ -26,21 +26,21 @@ export interface HttpAnswer {
 /** A short request, over a connection of its own. @throws Error unless the whole answer comes in time */
 export async function askHttp(url: string, question: HttpQuestion): Promise<HttpAnswer> {
   const {
-    withinMs,
-    connectsWithinMs,
+    timeoutMs,
+    connectTimeoutMs,
     largestBytes = mebibyte,
     body,
     inspect,
     ...options
   } = question;
-  const signal = AbortSignal.timeout(withinMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   const asked = (url.startsWith('https:') ? https : http)(url, {
     agent: false,
     ...options,
     signal,
   });
-  if (connectsWithinMs !== undefined) {
-    const gone = setTimeout(() => asked.destroy(new Error('no connection')), connectsWithinMs);
+  if (connectTimeoutMs !== undefined) {
+    const gone = setTimeout(() => asked.destroy(new Error('no connection')), connectTimeoutMs);
     const met = (): void => clearTimeout(gone);
     asked.once('close', met).once('socket', (socket) => socket.once('connect', met));
   }
@@ -54,7 +54,7 @@ export async function askHttp(url: string, question: HttpQuestion): Promise<Http
     return { status, headers, body: await readAtMost(answer, largestBytes) };
   } catch (cause) {
     asked.destroy();
-    throw signal.aborted ? new Error(`no answer within ${withinMs / 1000} s`, { cause }) : cause;
+    throw signal.aborted ? new Error(`no answer within ${timeoutMs / 1000} s`, { cause }) : cause;
   }
 }
 

@@ -28,13 +28,13 @@ export async function migrateConnections(): Promise<boolean> {
   }
 }
 
-const deadlineMs = 2000;
+const timeoutMs = 2000;
 
 /** This server's resolver answers; empty if it is slow. @throws Error if there is no address */
 export const resolveName = (name: string): Promise<readonly string[]> =>
   Promise.race([
     lookup(name, { all: true }).then((found) => found.map(({ address }) => address)),
-    sleep(deadlineMs, [], { ref: false }),
+    sleep(timeoutMs, [], { ref: false }),
   ]);
 
 /** This server's address on its route to another one; undefined if there is no route. */

@@ -2,7 +2,7 @@ import { hourMs, type ProxySettings, proxyEnvironment, UserError } from '@krillm
 import { runCommand } from '../run.ts';
 
 /** rclone itself ends much earlier if the other side does not answer. */
-const deadlineMs = 6 * hourMs;
+const timeoutMs = 6 * hourMs;
 
 /** The shell's exit code for a missing program. */
 const notFound = 127;
@@ -34,7 +34,7 @@ export async function rclone(
 ): Promise<string> {
   const input = names.map((name) => `${name}\n`).join('');
   const accept = [1, 2, 3, 4, 5, 6, 7, 8, 9, notFound];
-  const options = { input, accept, deadlineMs, environment: proxyEnvironment(proxy) };
+  const options = { input, accept, timeoutMs, environment: proxyEnvironment(proxy) };
   const start = ['sh', '-c', `${isSecret ? 'umask 077; ' : ''}exec rclone "$@"`, 'sh'] as const;
   const run = (...more: readonly string[]) =>
     runCommand([...start, ...usual, ...more, ...argv], options);

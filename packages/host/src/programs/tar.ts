@@ -14,7 +14,7 @@ interface TarOptions {
   /** Exit codes that are no failure, beside 0. */
   readonly accept?: readonly number[];
   /** Without it, tar may take any time. */
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -24,9 +24,9 @@ interface TarOptions {
  */
 export async function runTar(
   argv: readonly string[],
-  { input, take = text, accept = [], deadlineMs }: TarOptions = {},
+  { input, take = text, accept = [], timeoutMs }: TarOptions = {},
 ): Promise<string> {
-  const late = deadlineMs === undefined ? undefined : AbortSignal.timeout(deadlineMs);
+  const late = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
   const tar = spawn('tar', argv, {
     cwd: '/',
     ...childSession(),
@@ -46,7 +46,7 @@ export async function runTar(
     take(tar.stdout),
   ]).catch((cause: unknown) => {
     if (!late?.aborted) throw cause;
-    throw new UserError(`tar did not finish within ${Number(deadlineMs) / 1000} s`, { cause });
+    throw new UserError(`tar did not finish within ${Number(timeoutMs) / 1000} s`, { cause });
   });
   if (code !== 0 && !accept.includes(code ?? -1)) {
     throw new UserError(`tar: ${said.trim() || `exit code ${code}`}`);

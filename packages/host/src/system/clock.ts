@@ -18,7 +18,7 @@ export async function readTimeSync(
 ): Promise<{ hasService: boolean; isSynchronised: boolean }> {
   const argv = ['timedatectl', 'show', '--property=NTP', '--property=NTPSynchronized'] as const;
   // It needs D-Bus, which a small server may lack.
-  const { stdout } = await runCommand(argv, { deadlineMs: 20_000 }).catch(() => ({ stdout: '' }));
+  const { stdout } = await runCommand(argv, { timeoutMs: 20_000 }).catch(() => ({ stdout: '' }));
   // systemd does not know ntpsec as a time service. And at its start, ntpsec tells the kernel an
   // error so small that systemd calls the clock synchronised. So it is asked itself.
   const ntpd = await askOwnNtpServer(ntpPort);

@@ -3,7 +3,7 @@ import type { Units } from '@krillmanager/core';
 import { syncFileSystem } from '../files/host-files.ts';
 import { type Argv, runCommand } from '../run.ts';
 
-const unitDeadlineMs = 90_000;
+const unitTimeoutMs = 90_000;
 
 export const systemctl = (...words: readonly string[]): Argv => ['systemctl', ...words];
 
@@ -13,7 +13,7 @@ const notActive = [1, 2, 3, 4];
 /** Controls systemd through `systemctl`. @throws UserError with systemctl's message. */
 export function systemdUnits(): Units {
   const run = async (...words: readonly string[]): Promise<void> =>
-    void (await runCommand(systemctl(...words), { deadlineMs: unitDeadlineMs }));
+    void (await runCommand(systemctl(...words), { timeoutMs: unitTimeoutMs }));
   const change = async (how: 'enable' | 'disable', unit: string): Promise<void> => {
     await run(how, '--now', unit);
     // systemctl does not write its links to the disk.
@@ -39,7 +39,7 @@ export type SystemdState = 'READY=1' | 'WATCHDOG=1' | 'STOPPING=1' | `STATUS=${s
  */
 export async function notifySystemd(state: SystemdState): Promise<void> {
   if (process.env['NOTIFY_SOCKET'] === undefined) return;
-  await runCommand(['systemd-notify', state], { deadlineMs: 5000 });
+  await runCommand(['systemd-notify', state], { timeoutMs: 5000 });
 }
 
 /** What {@link rememberedSince} reads from the machine. */

@@ -67,7 +67,7 @@ async function findWithParentElsewhere(data: string, address: string): Promise<r
     '"parent_handle"',
     top,
   ] as const;
-  const { stdout } = await runCommand(argv, { accept: [1], deadlineMs: hourMs });
+  const { stdout } = await runCommand(argv, { accept: [1], timeoutMs: hourMs });
   const found = new Set<string>();
   for (const file of stdout.split('\0').slice(0, -1)) {
     const text = await readFile(file, 'latin1');

@@ -17,7 +17,7 @@ import { isIssuing, readPending } from '../tasks.ts';
 /** A CA issues one manifest for each change. Krill needs more than 100 ms for a change. */
 const mostPerSecond = 10;
 /** Krill goes on issuing manifests while the data is copied to the volume. */
-const copiedWithinSeconds = 3600;
+const maxCopySeconds = 3600;
 const clocksDifferMs = 60_000;
 
 /** Milliseconds since the epoch. */
@@ -43,7 +43,7 @@ export async function raiseManifests(
   { madeAtMs, nowMs, issuedBeforeMs }: Times,
   write: (path: string, content: Buffer) => Promise<void> = writeFile,
 ): Promise<void> {
-  const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + copiedWithinSeconds;
+  const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + maxCopySeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
     for (const revision of revisions) revision.number += mostPerSecond * seconds;
     // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
@@ -64,7 +64,7 @@ export async function raiseManifests(
       revisions.filter((each) => !keepsEarlier || Date.parse(each.next_update) > endMs),
       endMs,
     );
-    raise(revisions, Math.max(0, ...served) + mostPerSecond * copiedWithinSeconds);
+    raise(revisions, Math.max(0, ...served) + mostPerSecond * maxCopySeconds);
     followDates(revisions, latest);
     await write(join(data, file), content());
   }

@@ -20,7 +20,9 @@ test('two servers with one state directory, copied, get two names and wait for e
   const stateDirs = ['a', 'b'].map((name) => join(root, name));
   for (const made of [dir, ...stateDirs]) mkdirSync(made);
   for (const at of stateDirs) writeFileSync(join(at, 'barrier-name'), 'server-1\n');
-  barriers = stateDirs.map((at) => peerBarrier({ dir, name: undefined, deadline: 60 }, at, log));
+  barriers = stateDirs.map((at) =>
+    peerBarrier({ dir, name: undefined, timeoutSeconds: 60 }, at, log),
+  );
   while (barriers.some((barrier) => barrier.report().peers !== 1)) await sleep(50);
   // On a busy machine, a warning about the slow directory may come first.
   const first = warnings.find((text) => text !== "the barrier's directory: does not answer");

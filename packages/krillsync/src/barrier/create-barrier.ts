@@ -12,12 +12,12 @@ import { PeerBarrier } from './peer-barrier.ts';
 
 /** The barrier of a daemon that shares a directory with other nodes. The caller has to close it. */
 export function peerBarrier(choice: BarrierChoice, stateDir: string, log: Log): PeerBarrier {
-  const { dir, deadline, peersFile, name = ownName(stateDir) } = choice;
+  const { dir, timeoutSeconds, peersFile, name = ownName(stateDir) } = choice;
   log.info('waiting for the others at a barrier', { dir, name });
   return new PeerBarrier({
     name,
     newName: () => (choice.name === undefined ? storeNewName(stateDir) : newName(choice.name)),
-    deadlineMs: deadline * 1000,
+    timeoutMs: timeoutSeconds * 1000,
     exchange: new MarkerProcess({ dir, peersFile, log }),
     clock: {
       now: () => performance.now(),

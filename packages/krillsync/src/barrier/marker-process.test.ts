@@ -30,10 +30,10 @@ afterEach(() => {
   barriers = [];
 });
 
-function node(name: string, deadlineMs: number, argv?: readonly [string, ...string[]]) {
+function node(name: string, timeoutMs: number, argv?: readonly [string, ...string[]]) {
   const exchange = new MarkerProcess({ dir, log, ...(argv ? { argv } : {}) });
   const newName = () => `${name}${barriers.length}`;
-  const barrier = new PeerBarrier({ name, newName, deadlineMs, exchange, clock, log });
+  const barrier = new PeerBarrier({ name, newName, timeoutMs, exchange, clock, log });
   barriers.push(barrier);
   return barrier;
 }
@@ -65,7 +65,7 @@ test('a listed node is waited for although its marker rests', async () => {
   const only = new PeerBarrier({
     name: 'a',
     newName: () => 'c',
-    deadlineMs: 500,
+    timeoutMs: 500,
     exchange,
     clock,
     log,

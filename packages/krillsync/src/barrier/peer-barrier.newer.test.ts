@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Superseded } from '../krillsync-error.ts';
-import { barrierScene, deadlineMs, session } from '../testing/barrier-scene.ts';
+import { barrierScene, session, timeoutMs } from '../testing/barrier-scene.ts';
 
 describe('a newer version on another node', () => {
   test('replaces the current one if the source offers it here too', async () => {
@@ -25,7 +25,7 @@ describe('a newer version on another node', () => {
     b.stage(2);
     await time.pass(100);
     const shown = a.stage(1);
-    await time.pass(deadlineMs - 500);
+    await time.pass(timeoutMs - 500);
     expect(shown.afterMs).toBeUndefined();
     await time.pass(700);
     expect(shown.time).toBe(1000);
@@ -38,7 +38,7 @@ describe('a newer version on another node', () => {
     b.stage(2);
     await time.pass(100);
     const shown = a.stage(1, () => new Promise<boolean>(() => {}));
-    await time.pass(deadlineMs + 100);
+    await time.pass(timeoutMs + 100);
     expect(shown.time).toBe(1000);
   });
 
@@ -59,7 +59,7 @@ describe('a newer version on another node', () => {
     keepsMoving();
     await time.pass(3000);
     const shown = a.stage(1, async () => true);
-    await time.pass(deadlineMs + 100);
+    await time.pass(timeoutMs + 100);
     expect(shown.time).toBe(1000);
   });
 
@@ -75,6 +75,6 @@ describe('a newer version on another node', () => {
       if (outcome.error !== undefined) outcome = a.stage(serial - 1, async () => true);
     }
     expect(outcome.time).toBe(1000);
-    expect(time.now() - began).toBeLessThan(deadlineMs + 1000);
+    expect(time.now() - began).toBeLessThan(timeoutMs + 1000);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { barrierScene, deadlineMs, session } from '../testing/barrier-scene.ts';
+import { barrierScene, session, timeoutMs } from '../testing/barrier-scene.ts';
 
 /** When each node has a version in place, and when nodes die or hang. */
 const story = fc.record({
@@ -34,9 +34,9 @@ test('no node waits longer than the deadline, or publishes earlier a version tha
         const dead = deaths[i] ?? null;
         if (dead !== null) continue;
         const at = shownAt[i] ?? Infinity;
-        expect(at - ready).toBeLessThanOrEqual(deadlineMs + 100);
+        expect(at - ready).toBeLessThanOrEqual(timeoutMs + 100);
         const lacking = readyMs.filter((other, j) => (deaths[j] ?? null) === null && other > at);
-        if (lacking.length > 0) expect(at - ready).toBeGreaterThanOrEqual(deadlineMs - slack);
+        if (lacking.length > 0) expect(at - ready).toBeGreaterThanOrEqual(timeoutMs - slack);
       }
     }),
     { seed: 1, numRuns: 100 },

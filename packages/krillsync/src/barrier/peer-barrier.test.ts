@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { peerLiveMs } from '../limits.ts';
-import { barrierScene, deadlineMs, session } from '../testing/barrier-scene.ts';
+import { barrierScene, session, timeoutMs } from '../testing/barrier-scene.ts';
 
 describe('a version is shown', () => {
   test('after every node has it, on all nodes', async () => {
@@ -34,7 +34,7 @@ describe('a version is shown', () => {
     const [a] = [node('a'), node('b')];
     await time.pass(3000);
     const shown = a.stage(1);
-    await time.pass(deadlineMs - 100);
+    await time.pass(timeoutMs - 100);
     expect(shown.afterMs).toBeUndefined();
     await time.pass(200);
     expect(shown.time).toBe(1000);
@@ -46,7 +46,7 @@ describe('a version is shown', () => {
     const [a, b] = [node('a'), node('b')];
     await time.pass(3000);
     a.stage(1);
-    await time.pass(deadlineMs + 100);
+    await time.pass(timeoutMs + 100);
     const second = a.stage(2);
     await time.pass(300);
     expect(second.afterMs).toBeLessThan(200);
@@ -67,7 +67,7 @@ describe('a version is shown', () => {
     const [a, b] = [node('a'), node('b')];
     await time.pass(3000);
     a.stage(1);
-    await time.pass(deadlineMs + 100);
+    await time.pass(timeoutMs + 100);
     const waits: (number | undefined)[] = [];
     for (let serial = 2; serial < 8; serial += 1) {
       const shown = a.stage(serial);
@@ -127,8 +127,8 @@ describe('a version is shown', () => {
     a.exchange.isHung = true;
     await time.pass(6000);
     const shown = a.stage(1);
-    await time.pass(deadlineMs + 100);
-    expect(shown.afterMs).toBeLessThanOrEqual(deadlineMs + 50);
+    await time.pass(timeoutMs + 100);
+    expect(shown.afterMs).toBeLessThanOrEqual(timeoutMs + 50);
     expect(a.barrier.report().alone).toBe(1);
     b.barrier.close();
   });

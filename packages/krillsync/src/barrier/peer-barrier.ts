@@ -32,7 +32,7 @@ export interface PeerBarrierOptions {
   /** Creates a new name that no other server has. */
   readonly newName: () => string;
   /** Milliseconds. */
-  readonly deadlineMs: number;
+  readonly timeoutMs: number;
   readonly exchange: MarkerExchange;
   readonly clock: BarrierClock;
   readonly log: Log;
@@ -68,14 +68,14 @@ export class PeerBarrier implements Barrier {
   }
 
   async staged(ours: Proposal, wait: Wait): Promise<number> {
-    const { exchange, clock, deadlineMs } = this.#options;
+    const { exchange, clock, timeoutMs } = this.#options;
     // One more second, so that the time still holds when all nodes have heard of it.
     const proposal = { ...ours, time: Math.max(ours.time, wait.earliest() + 1) };
     this.#say(proposal);
-    if (clock.now() - this.#since >= 2 * deadlineMs) this.#since = clock.now();
+    if (clock.now() - this.#since >= 2 * timeoutMs) this.#since = clock.now();
     exchange.hurry(true);
     try {
-      await this.#allHaveIt(proposal, wait, this.#since + deadlineMs);
+      await this.#allHaveIt(proposal, wait, this.#since + timeoutMs);
     } finally {
       exchange.hurry(false);
     }
@@ -127,7 +127,7 @@ export class PeerBarrier implements Barrier {
         if (!newer) this.#board.leave(missing);
         return;
       }
-      if (newer && (await withinMs(hasMoved(), until - clock.now(), clock, stop))) {
+      if (newer && (await withTimeout(hasMoved(), until - clock.now(), clock, stop))) {
         this.#superseded += 1;
         const { session, serial } = proposal;
         log.debug('dropped for a newer version', { session, serial, newer: newer.serial });
@@ -168,7 +168,7 @@ export class PeerBarrier implements Barrier {
 }
 
 /** False if the answer takes too long: reading the source may hang too. */
-async function withinMs(
+async function withTimeout(
   answer: Promise<boolean>,
   ms: number,
   clock: BarrierClock,

@@ -35,7 +35,7 @@ describe('options that depend on others', () => {
     ${'-s /state'}                              | ${{ rrdpDir: '/state/rrdp', rsyncDir: '/state/rsync' }}
     ${'-s /state --rrdp-dir /rrdp'}             | ${{ rrdpDir: '/rrdp', rsyncDir: '/state/rsync' }}
     ${'--watch'}                                | ${{ rsyncInterval: 30, rrdpNotifyDelay: 0 }}
-    ${'--watch --barrier-dir /b'}               | ${{ barrier: { dir: '/b', name: undefined, deadline: 5 } }}
+    ${'--watch --barrier-dir /b'}               | ${{ barrier: { dir: '/b', name: undefined, timeoutSeconds: 5 } }}
     ${'--max-removal 20'}                       | ${{ removalRule: { percent: 20, least: 1 } }}
     ${'--watch --metrics :9657'}                | ${{ metricsAt: { host: '127.0.0.1', port: 9657 } }}
     ${'--watch --metrics [::1]:9657'}           | ${{ metricsAt: { host: '::1', port: 9657 } }}

@@ -5,7 +5,7 @@ import { CommanderError } from 'commander';
 import { isMarkerName } from '../barrier/marker-directory.ts';
 import type { RemovalRule } from '../checks/hold.ts';
 import { KrillsyncError, messageOf } from '../krillsync-error.ts';
-import { barrierDeadlineSeconds } from '../limits.ts';
+import { barrierTimeoutSeconds } from '../limits.ts';
 import { type NotificationUri, parseNotificationUri, withoutCredentials } from '../rrdp/uri.ts';
 import { defineOptions, type Flags, type Screen } from './define-options.ts';
 import { overlapOf } from './separate-directories.ts';
@@ -25,7 +25,7 @@ export interface BarrierChoice {
   /** Undefined: a name is created. */
   readonly name: string | undefined;
   /** Seconds. */
-  readonly deadline: number;
+  readonly timeoutSeconds: number;
   readonly peersFile?: string;
 }
 
@@ -161,7 +161,7 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
   return {
     dir: resolve(barrierDir),
     name: barrierName,
-    deadline: barrierDeadline ?? barrierDeadlineSeconds,
+    timeoutSeconds: barrierDeadline ?? barrierTimeoutSeconds,
     ...(barrierPeers !== undefined && { peersFile: resolve(barrierPeers) }),
   };
 }

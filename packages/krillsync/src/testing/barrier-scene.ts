@@ -4,7 +4,7 @@ import { SharedMarkers } from './shared-markers.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 export const session = '6683bc19-26ec-41f4-9db4-d296686e8e08';
-export const deadlineMs = 5000;
+export const timeoutMs = 5000;
 const log = { error() {}, warn() {}, info() {}, debug() {} };
 
 /** Nodes with barriers that share a directory, in virtual time. */
@@ -14,7 +14,7 @@ export function barrierScene(lagMs = 20) {
   const node = (name: string) => {
     const newName = () => `${name}-new`;
     const exchange = markers.exchange();
-    const barrier = new PeerBarrier({ name, newName, deadlineMs, exchange, clock: time, log });
+    const barrier = new PeerBarrier({ name, newName, timeoutMs, exchange, clock: time, log });
     const stop = new AbortController();
     /** The outcome and its time. Both are undefined while the node waits. */
     const stage = (serial: number, hasMoved: Wait['hasMoved'] = async () => false, at = 1000) => {

@@ -17,7 +17,7 @@ interface Log {
 }
 
 /** While following, how long a line waits for an older one of another log. */
-const patienceMs = 200;
+const timeoutMs = 200;
 
 /**
  * The log on this node; null if the service has not run here and the log is not followed.
@@ -53,7 +53,7 @@ export async function localLog(
   };
   const wanted = tail === null ? past() : lastOf(past, tail);
   const news = (): readonly LogStream[] => logs.map((log) => log.follow());
-  return follow ? both(wanted, () => merged(news(), patienceMs)) : wanted;
+  return follow ? both(wanted, () => merged(news(), timeoutMs)) : wanted;
 }
 
 /** The access log of the service; null if it has none on this node. */
@@ -67,11 +67,11 @@ async function accessLogHere(
 }
 
 /** @throws the error of one source, once the others have ended */
-async function* merged(sources: readonly LogStream[], patienceMs: number): LogStream {
+async function* merged(sources: readonly LogStream[], timeoutMs: number): LogStream {
   const failures: unknown[] = [];
   const failed = (_source: LogStream, error: unknown) => failures.push(error);
   if (sources.length === 1 && sources[0] !== undefined) return yield* sources[0];
-  yield* mergeByTime({ sources, patienceMs, failed });
+  yield* mergeByTime({ sources, timeoutMs, failed });
   if (failures.length > 0) throw failures[0];
 }
 

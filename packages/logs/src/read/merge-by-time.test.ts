@@ -21,13 +21,13 @@ async function* source(
 
 async function merged(
   scripts: Readonly<Record<string, readonly (string | number)[]>>,
-  patienceMs: number,
+  timeoutMs: number,
 ): Promise<string> {
   const sources = Object.entries(scripts).map(([from, script]) => source(from, script));
   const words: string[] = [];
   const failures: string[] = [];
   const failed = (_source: unknown, error: unknown) => failures.push(`(${String(error)})`);
-  for await (const entries of mergeByTime({ sources, patienceMs, failed })) {
+  for await (const entries of mergeByTime({ sources, timeoutMs, failed })) {
     words.push(...entries.map(({ at, from }) => `${at}${from}`));
   }
   return [...words, ...failures].join(' ');
@@ -56,7 +56,7 @@ describe('logs of several nodes', () => {
     const sources = Object.entries(scripts).map(([from, script]) => source(from, script));
     const seen: string[] = [];
     const startedAt = performance.now();
-    const entries = mergeByTime({ sources, patienceMs: 50, failed: () => undefined });
+    const entries = mergeByTime({ sources, timeoutMs: 50, failed: () => undefined });
     for await (const some of entries) {
       seen.push(...some.map(({ at }) => at));
       if (seen.includes('d')) break;

@@ -11,7 +11,7 @@ interface Lane<T> {
 interface Merge<T> {
   readonly sources: readonly AsyncIterable<readonly T[]>[];
   /** How long an entry waits for an older one of another source; Infinity: until its end. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly failed: (source: AsyncIterable<readonly T[]>, error: unknown) => void;
 }
 
@@ -20,7 +20,7 @@ const atOnce = 1000;
 
 /** Merges all entries by time, as far as they arrive in time. */
 export async function* mergeByTime<T extends { readonly at: string }>(merge: Merge<T>) {
-  const { sources, patienceMs, failed } = merge;
+  const { sources, timeoutMs, failed } = merge;
   let wake = Promise.withResolvers<void>();
   const left = new AbortController();
   const lanes = sources.map((source): Lane<T> => {
@@ -32,10 +32,10 @@ export async function* mergeByTime<T extends { readonly at: string }>(merge: Mer
   });
   try {
     while (lanes.some(({ open }) => open)) {
-      const ready = takeOldest(lanes, performance.now() - patienceMs);
+      const ready = takeOldest(lanes, performance.now() - timeoutMs);
       if (ready.length > 0) yield ready;
       else {
-        await woken(wake.promise, patienceLeft(lanes, patienceMs));
+        await woken(wake.promise, remainingMs(lanes, timeoutMs));
         wake = Promise.withResolvers<void>();
       }
     }
@@ -103,16 +103,16 @@ function oldestOf<T extends { readonly at: string }>(lanes: readonly Lane<T>[]):
 }
 
 /** The time until the first waiting entry has waited long enough. */
-function patienceLeft<T>(lanes: readonly Lane<T>[], patienceMs: number): number {
+function remainingMs<T>(lanes: readonly Lane<T>[], timeoutMs: number): number {
   const waiting = lanes.filter(({ entries, next }) => next < entries.length);
   const cameAt = Math.min(...waiting.map((lane) => lane.cameAt));
-  return Math.max(0, cameAt + patienceMs - performance.now());
+  return Math.max(0, cameAt + timeoutMs - performance.now());
 }
 
-async function woken(wake: Promise<void>, withinMs: number): Promise<void> {
-  if (withinMs === Infinity) return wake;
+async function woken(wake: Promise<void>, timeoutMs: number): Promise<void> {
+  if (timeoutMs === Infinity) return wake;
   const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, withinMs);
+  const timer = setTimeout(resolve, timeoutMs);
   await Promise.race([wake, promise]);
   clearTimeout(timer);
 }

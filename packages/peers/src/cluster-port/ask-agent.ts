@@ -6,7 +6,7 @@ import { localStore } from '@krillmanager/host';
 import { type Dial, dial } from './cluster-port.ts';
 import { readIdentity } from './identity.ts';
 
-const beginsWithinMs = 5000;
+const beginTimeoutMs = 5000;
 /** If a node loses its power during an answer, the connection is given up after about 10 s. */
 const silentMs = 5000;
 
@@ -14,7 +14,7 @@ const silentMs = 5000;
 export function askAgent(
   way: Dial,
   path: string,
-  answerMs: number = beginsWithinMs,
+  answerMs: number = beginTimeoutMs,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const asked = request({ ...dial(way), path });

@@ -38,7 +38,7 @@ export async function removeWithoutGfid(
     ...['-empty', '!', '-newerct', '15 seconds ago'],
   ];
   // Both codes mean that an entry is gone meanwhile.
-  const options = { accept: [1, 123], deadlineMs: 5 * minuteMs };
+  const options = { accept: [1, 123], timeoutMs: 5 * minuteMs };
   const empty = (await runCommand(['find', brick, ...search, '-print0'], options)).stdout;
   const dump = await runCommand(['xargs', '-0r', ...dumpGfid], { ...options, input: empty });
   const withGfid = new Set(dump.stdout.match(/(?<=^# file: ).+/gm));

@@ -34,7 +34,7 @@ async function markAll(ids: readonly string[], brick: string): Promise<void> {
     const find = ['find', brick, '-path', `${recordsOf(brick)}*`, '-prune', '-o', ...of] as const;
     // 1: a file is gone meanwhile.
     const onEach = (...argv: readonly string[]) =>
-      runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], deadlineMs: 5 * minuteMs });
+      runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], timeoutMs: 5 * minuteMs });
     for (const id of ids) {
       const { stdout: failure } = await onEach(
         'sh',

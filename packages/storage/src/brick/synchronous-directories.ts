@@ -14,7 +14,7 @@ export function synchronousDirectories(top: string) {
         ['find', view, ...order, '-type', 'd', '-exec', 'chattr', '-f', change, '{}', '+'],
         {
           accept: [1],
-          deadlineMs: hourMs,
+          timeoutMs: hourMs,
         },
       ),
     );

@@ -68,7 +68,7 @@ export async function repairBricks(
     missing = await stillMissing(machine, settings, missing);
     return missing.length === 0;
   };
-  await waitAWhile(areBack, { clock: machine.clock, withinMs: returnTimeoutMs, everyMs: 2000 });
+  await waitAWhile(areBack, { clock: machine.clock, timeoutMs: returnTimeoutMs, everyMs: 2000 });
   return { back: begun.filter((each) => !missing.includes(each)), missing };
 }
 

@@ -130,7 +130,7 @@ const records = '/var/lib/glusterd';
 const identityFile = `${records}/glusterd.info`;
 /** Each program of GlusterFS that starts while this exists talks to glusterd over TLS only. */
 const secureAccess = `${records}/secure-access`;
-const unitDeadlineMs = 90_000;
+const unitTimeoutMs = 90_000;
 
 /** Sends SIGTERM to all processes of the unit, because bricks may outlast a stopped glusterd. */
 const endAllArgv: Argv = ['systemctl', 'kill', unit];
@@ -178,7 +178,7 @@ export async function takePlace(
   });
   // If this server restarts while a peer accepts it, that peer never counts it as a member.
   const isMember = async () => (await recorded(files, 'vols')).length > 0 && (await isAccepted());
-  await waitAWhile(isMember, { clock: systemClock, withinMs: acceptedWithinMs, everyMs: 500 });
+  await waitAWhile(isMember, { clock: systemClock, timeoutMs: acceptTimeoutMs, everyMs: 500 });
   // glusterd looks for the brick's directory only when it reads the volume from its own records.
   // Before that, it refuses to fill the brick.
   await whileStopped(run, async () => undefined);
@@ -194,7 +194,7 @@ async function writePeers(peers: PoolRecord['members'], files: Pick<HostFiles, '
 }
 
 /** The peers usually accept it, and tell their volumes, within a few seconds. */
-const acceptedWithinMs = 120_000;
+const acceptTimeoutMs = 120_000;
 
 /** "Peer in Cluster" of glusterd's friend state machine (glusterd-sm.h). */
 const peerInCluster = 3;
@@ -202,11 +202,11 @@ const peerInCluster = 3;
 /** Changes glusterd's records while neither it nor a brick runs. */
 async function whileStopped(run: Run, change: () => Promise<void>): Promise<void> {
   await run(endAllArgv, { accept: [1] });
-  await run(systemctl('stop', unit), { deadlineMs: unitDeadlineMs });
+  await run(systemctl('stop', unit), { timeoutMs: unitTimeoutMs });
   await change();
   // systemd limits the unit to six starts an hour.
   await run(systemctl('reset-failed', unit), { accept: [1] });
-  await run(systemctl('start', unit), { deadlineMs: unitDeadlineMs });
+  await run(systemctl('start', unit), { timeoutMs: unitTimeoutMs });
 }
 
 /**

@@ -2,20 +2,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UserError } from '@krillmanager/core';
 import { execa } from 'execa';
 import { type CliOutput, type Element, errnos, parseCliOutput } from './parse-answers.ts';
-import { busyDeadlineMs, busyJitterMs, busyPauseMs, killMarginMs } from './policy.ts';
+import { busyJitterMs, busyPauseMs, busyTimeoutMs, killMarginMs } from './policy.ts';
 
 /** Runs a command line, program first. Returns its output and its exit code. */
 export type RunGluster = (
   argv: readonly string[],
-  limits: { readonly deadlineMs: number },
+  limits: { readonly timeoutMs: number },
 ) => Promise<{ readonly stdout: string; readonly exitCode: number }>;
 
 /** Runs this machine's gluster. The C locale keeps the numbers readable for the parser. */
-export const runGluster: RunGluster = async ([program = '', ...argv], { deadlineMs }) => {
+export const runGluster: RunGluster = async ([program = '', ...argv], { timeoutMs }) => {
   const { stdout, exitCode } = await execa(program, argv, {
     env: { LC_ALL: 'C' },
     stdin: 'ignore',
-    timeout: deadlineMs,
+    timeout: timeoutMs,
     killSignal: 'SIGKILL',
     // "heal info" starts another program, which would outlive gluster and delay us.
     killDescendants: true,
@@ -45,7 +45,8 @@ export async function askGluster(run: RunGluster, question: Question): Promise<E
     const output = await once(run, question);
     if (output.opRet === 0) return output.body;
     if (question.accept?.includes(output.opErrno)) return null;
-    if (performance.now() - began > patienceWith(output, question)) throw refusal(question, output);
+    if (performance.now() - began > retryTimeoutMs(output, question))
+      throw refusal(question, output);
     await sleep(busyPauseMs + Math.random() * busyJitterMs);
   }
 }
@@ -59,17 +60,17 @@ const isBehind = /^(Locking|Staging|Pre Validation) failed on (?!localhost|local
 const isBrickInUse = /Source brick must be stopped|contained by an existing brick/;
 
 /** In milliseconds from the first attempt. */
-function patienceWith(output: CliOutput, { busyMs = busyDeadlineMs }: Question): number {
+function retryTimeoutMs(output: CliOutput, { busyMs = busyTimeoutMs }: Question): number {
   if (output.opErrno === errnos.busy) return busyMs;
   if (isBrickInUse.test(output.opErrstr)) return -1;
   // A peer that has just joined or restarted is connected before it knows the pool and the volume.
-  return isBehind.test(output.opErrstr) ? busyDeadlineMs : -1;
+  return isBehind.test(output.opErrstr) ? busyTimeoutMs : -1;
 }
 
 /** In script mode gluster asks no questions. `--timeout` is gluster's own deadline. */
 export const runXml = (run: RunGluster, argv: readonly string[], seconds: number) =>
   run(['gluster', '--mode=script', '--xml', `--timeout=${seconds}`, ...argv], {
-    deadlineMs: seconds * 1000 + killMarginMs,
+    timeoutMs: seconds * 1000 + killMarginMs,
   });
 
 async function once(run: RunGluster, { what, argv, seconds }: Question): Promise<CliOutput> {

@@ -20,7 +20,7 @@ import {
   parseVolume,
 } from './parse-answers.ts';
 import {
-  busyChangeDeadlineMs,
+  busyChangeTimeoutMs,
   changeSeconds,
   fewToHeal,
   healQuestionSeconds,
@@ -36,7 +36,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
   const question = (what: string, argv: readonly string[], accept: readonly number[] = []) =>
     askGluster(run, { what, argv, seconds: questionSeconds, accept });
   const change = async (what: string, argv: readonly string[], accept: readonly number[] = []) => {
-    const busyMs = busyChangeDeadlineMs;
+    const busyMs = busyChangeTimeoutMs;
     await askGluster(run, { what, argv, seconds: changeSeconds, accept, busyMs });
   };
 
@@ -72,7 +72,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
     volume,
     setOptions,
     version: async () => {
-      const limits = { deadlineMs: questionSeconds * 1000 };
+      const limits = { timeoutMs: questionSeconds * 1000 };
       // Prints prose even with `--xml`: "glusterfs 10.3" and more lines.
       const { stdout } = await run(['gluster', '--version'], limits);
       const [, version] = (stdout.split('\n')[0] ?? '').split(' ');

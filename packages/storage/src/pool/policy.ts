@@ -17,11 +17,11 @@ export const changeSeconds = 120;
 /** The time between gluster's own deadline and ours, after which we kill it. */
 export const killMarginMs = 5_000;
 /** For a question. A transaction locks the whole pool, usually for less than a second. */
-export const busyDeadlineMs = 30_000;
+export const busyTimeoutMs = 30_000;
 /**
  * For a change. If a glusterd is lost during a transaction, its lock stays. The timer of the other
  * peers releases it after 180 s (mgmt_v3).
  */
-export const busyChangeDeadlineMs = 200_000;
+export const busyChangeTimeoutMs = 200_000;
 export const busyPauseMs = 200;
 export const busyJitterMs = 800;

@@ -26,7 +26,7 @@ export async function checkBrickAtBoot(
   const nodes = settings?.nodes ?? [];
   if (identity === null || (await units.isActive('glusterd.service'))) return;
   const findSelf = () => ownAddress(nodes, machine.addresses());
-  await waitAWhile(async () => findSelf() !== null, { clock, withinMs: addressMs, everyMs });
+  await waitAWhile(async () => findSelf() !== null, { clock, timeoutMs: addressMs, everyMs });
   const self = findSelf();
   if (self === null) return;
   const { check, routes } = revertWatch(machine, true, (text) => {
@@ -45,9 +45,9 @@ export async function checkBrickAtBoot(
   try {
     for (let found = await check(); found !== null; found = await check()) {
       const { isReverted, silent, running, booting } = found;
-      const patienceMs = isReverted ? revertedMs : silent > 0 && running === 0 ? silentMs : 0;
+      const timeoutMs = isReverted ? revertedMs : silent > 0 && running === 0 ? silentMs : 0;
       // Other booting nodes need an answer, too.
-      if (monotonicMs() - beganMs >= patienceMs)
+      if (monotonicMs() - beganMs >= timeoutMs)
         return await clock.sleep(booting > 0 ? 4 * everyMs : 0);
       await clock.sleep(everyMs);
     }

@@ -169,7 +169,7 @@ async function saveOutvoted({ local, clock }: RevertPorts): Promise<void> {
   const copy = `${partial}/data-${timeInName(new Date(clock.now()))}`;
   await withoutLinks(paths.brick, (view) =>
     runCommand(['cp', '-rp', `${view}/${onVolume.krillData}`, copy], {
-      deadlineMs: 5 * minuteMs,
+      timeoutMs: 5 * minuteMs,
     }),
   );
   await local.sync(copy);

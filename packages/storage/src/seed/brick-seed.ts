@@ -50,7 +50,7 @@ export function brickSeed({
     /** @throws Error if the archive might fill the volume, which Krill needs meanwhile */
     pack: async (id: string): Promise<void> => {
       // Exit code 1, of both programs: Krill has changed a file meanwhile. The heal brings that one.
-      const options = { accept: [1], deadlineMs: hourMs };
+      const options = { accept: [1], timeoutMs: hourMs };
       const { stdout } = await runCommand(['du', '-sk', join(brick, onVolume.krill)], options);
       const { bavail, bsize } = await statfs(brick);
       if (1024 * Number.parseInt(stdout, 10) > bavail * bsize)

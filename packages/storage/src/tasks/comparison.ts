@@ -79,7 +79,7 @@ export function comparisonTasks({
     name: 'comparison-result',
     roles: membersOnly,
     everyMs: 5000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: hasReplicas,
     run: async () => {
       last = await readComparison(local);
@@ -99,7 +99,7 @@ export function comparisonTasks({
     roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs: () => (last?.awaitsHeal ? 0 : dayMs),
-    deadlineMs: 2 * hourMs,
+    timeoutMs: 2 * hourMs,
     isNeeded: async (view) =>
       hasReplicas(view) && last !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => last?.atMs ?? null,
@@ -112,7 +112,7 @@ export function comparisonTasks({
     name: 'comparison-for-symptom',
     roles: membersOnly,
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
-    deadlineMs: 2 * hourMs,
+    timeoutMs: 2 * hourMs,
     isNeeded: (view) => hasReplicas(view) && hasSymptom() && !shared.isDegraded && !awaitsPermit(),
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),

@@ -39,7 +39,7 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
     name: 'glusterd',
     roles: membersOnly,
     everyMs,
-    deadlineMs: 10 * minuteMs,
+    timeoutMs: 10 * minuteMs,
     // An operator may work on the disk of a drained server.
     isNeeded: async (view) =>
       selfOf(view) !== null &&

@@ -1,13 +1,13 @@
-import { fault, isFresh, membersOnly, minuteMs, patienceMs, volumeName } from '@krillmanager/core';
+import { fault, isFresh, membersOnly, minuteMs, timeoutsMs, volumeName } from '@krillmanager/core';
 import type { Findings, Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** A write of Krill changes the number for a moment. That is no progress. */
-const returnsWithinMs = 2 * minuteMs;
+const returnTimeoutMs = 2 * minuteMs;
 
 const notHealing = fault(
   'copies-not-healing',
-  `all bricks run, but their healing has stood still for ${patienceMs.heal / minuteMs} minutes`,
+  `all bricks run, but their healing has stood still for ${timeoutsMs.heal / minuteMs} minutes`,
   `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
 );
 
@@ -29,7 +29,7 @@ export function keepHealing({
 
   const run = async (): Promise<Findings> => {
     const [found, nowMs] = [shared.storage.bricks, monotonicMs()];
-    const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnsWithinMs);
+    const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnTimeoutMs);
     if (isOver || found?.healPending === 0) standstill = null;
     // A brick that is down is a fault of its own.
     if (found !== null && found.online === found.count && found.healPending !== 0) {
@@ -37,7 +37,7 @@ export function keepHealing({
       if (standstill.entries === found.healPending) standstill.seenMs = nowMs;
       await startDaemons();
     }
-    return standstill !== null && standstill.seenMs - standstill.sinceMs >= patienceMs.heal
+    return standstill !== null && standstill.seenMs - standstill.sinceMs >= timeoutsMs.heal
       ? { faults: [notHealing] }
       : {};
   };
@@ -45,7 +45,7 @@ export function keepHealing({
     name: 'healing',
     roles: membersOnly,
     everyMs: minuteMs / 4,
-    deadlineMs: 10 * minuteMs,
+    timeoutMs: 10 * minuteMs,
     run,
   };
 }

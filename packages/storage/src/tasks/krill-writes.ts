@@ -17,7 +17,7 @@ export function syncKrillWrites({ krillCan, krillOnBrick, release }: Ports): Tas
     roles: membersOnly,
     everyMs: dayMs,
     retryMs: minuteMs,
-    deadlineMs: hourMs,
+    timeoutMs: hourMs,
     isNeeded: hasSettings,
     dependsOn: async (view) => `${settingsOf(view).release} ${await krillOnBrick.identity()}`,
     run: async (view) => {

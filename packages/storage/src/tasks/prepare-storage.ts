@@ -32,7 +32,7 @@ export const prepareStorage = (ports: PreparationPorts): Task => ({
   name: 'prepare-storage',
   roles: membersOnly,
   everyMs: minuteMs,
-  deadlineMs: 10 * minuteMs,
+  timeoutMs: 10 * minuteMs,
   isNeeded: () => !ports.shared.isGlusterPrepared,
   retryMs: minuteMs,
   run: async () => void (await prepareGluster(ports)),

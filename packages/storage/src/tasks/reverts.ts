@@ -1,7 +1,7 @@
 import type { Fault } from '@krillmanager/core';
 import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { hasSettings, seenWithinMs, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 export const revertTasks = ({
@@ -14,13 +14,13 @@ export const revertTasks = ({
     name: 'brick-stamps',
     roles: membersOnly,
     everyMs: minuteMs,
-    deadlineMs: 15 * minuteMs,
+    timeoutMs: 15 * minuteMs,
     isNeeded: (view) => hasSettings(view) && settingsOf(view).nodes.length > 1,
     // A revert is found only if the stamps have risen since the snapshot. A node that returns may be reverted.
     dependsOn: async () =>
       JSON.stringify([
         await served.rrdp(),
-        Object.values(link.seen().nodes).map((node) => node && node.seenMs < seenWithinMs),
+        Object.values(link.seen().nodes).map((node) => node && node.seenMs < heartbeatTimeoutMs),
       ]),
     run: async () => void (await checkReverts()),
   },
@@ -28,7 +28,7 @@ export const revertTasks = ({
     name: 'outvoted-data',
     roles: membersOnly,
     everyMs: 10_000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     run: async () => ({ faults: (await local.list(paths.outvoted)).map(outvoted) }),
   },
 ];

@@ -26,7 +26,7 @@ type SeedPorts = Pick<
 /** `init` uses a seed within seconds. */
 const unusedMs = 10 * minuteMs;
 /** A client marks a file a second after its last write. */
-const markedWithinMs = 5000;
+const markTimeoutMs = 5000;
 
 /** Follows the order of an `init` that seeds a new brick, and deletes a seed that is left over. */
 export function seedBrick(ports: SeedPorts): Task {
@@ -56,7 +56,7 @@ export function seedBrick(ports: SeedPorts): Task {
   /** The order is older than the seed. While it has its mark, so have all later changes. */
   const requireMarks = async ({ lost }: SeedOrder): Promise<void> => {
     const isMarked = () => brickSeed.isMarked(onVolume.seedOrder, lost);
-    await waitAWhile(isMarked, { clock, withinMs: markedWithinMs });
+    await waitAWhile(isMarked, { clock, timeoutMs: markTimeoutMs });
     if (!(await isMarked())) throw new Error(`the former brick on ${lost} still gets changes`);
   };
 
@@ -82,7 +82,7 @@ export function seedBrick(ports: SeedPorts): Task {
     name: 'seed',
     roles: membersOnly,
     everyMs: 0,
-    deadlineMs: 2 * hourMs,
+    timeoutMs: 2 * hourMs,
     isNeeded: async ({ volume }) =>
       (volume !== null && !shared.storage.allRun) || brickSeed.exists(),
     run: async ({ volume, addresses }) => {

@@ -16,7 +16,7 @@ export const watchSplitBrain = ({
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,
   everyMs: minuteMs / 4,
-  deadlineMs: 15 * minuteMs,
+  timeoutMs: 15 * minuteMs,
   run: async () => {
     const removed = await brick.removeWithoutGfid(() => actions.permits('entry-delete'));
     if (removed.length > 0)

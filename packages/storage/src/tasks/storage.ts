@@ -38,7 +38,7 @@ export function storageTasks(
     name: 'storage',
     roles: membersOnly,
     everyMs: () => (isSettled ? storagePollMs : faultyMs),
-    deadlineMs: 15 * minuteMs,
+    timeoutMs: 15 * minuteMs,
     retryMs: faultyMs,
     run: async (view) => {
       const seen = await pollStorage(ports, view, isChosen('lowest-address', view));
@@ -69,7 +69,7 @@ export function storageTasks(
     name: 'admitted',
     roles: membersOnly,
     everyMs: 0,
-    deadlineMs: minuteMs,
+    timeoutMs: minuteMs,
     run: async (view) => ({ faults: unfinishedInit(view, admitted) }),
   };
   return [poll, checkAdmitted];

@@ -64,12 +64,12 @@ function parseStat(line: string) {
 }
 
 /** Limits the looks, because each reads files of every process, and requests may be frequent. */
-const looksInPatience = 9;
+const checksPerTimeout = 9;
 
 /** Remembers between looks how long each process has been held. */
 export function heldWatch(
   look: () => Promise<readonly HeldProcess[]>,
-  patienceMs: number,
+  timeoutMs: number,
   monotonicMs: () => number,
 ) {
   let held: readonly HeldProcess[] = [];
@@ -81,13 +81,13 @@ export function heldWatch(
     /** The name of a process that has been held for too long; null if there is none. */
     tooLong: async (): Promise<string | null> => {
       const now = monotonicMs();
-      if (now - lookedAtMs >= patienceMs / looksInPatience) {
+      if (now - lookedAtMs >= timeoutMs / checksPerTimeout) {
         lookedAtMs = now;
         held = await look();
         since = new Map(held.map(({ id }) => [id, since.get(id) ?? now]));
       }
       const isOverdue = ({ id }: HeldProcess): boolean =>
-        !left.has(id) && now - (since.get(id) ?? now) >= patienceMs;
+        !left.has(id) && now - (since.get(id) ?? now) >= timeoutMs;
       return held.find(isOverdue)?.name ?? null;
     },
     /** Call it after remounting the volume for these processes. They cause no other remount. */

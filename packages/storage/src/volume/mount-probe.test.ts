@@ -4,26 +4,26 @@ import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { comesBack, copiesProbe, type ProbeResult, parseClients } from './mount-probe.ts';
 
-const patienceMs = 15_000;
+const stallTimeoutMs = 15_000;
 
 test.each<[string, (ms: number) => ProbeResult, boolean, boolean, number]>([
   ['answers', () => 'answers', true, true, 0],
   ['its client is dead', () => 'dead', false, false, 0],
   ['its client is connecting', (ms) => (ms < 4000 ? 'dead' : 'answers'), true, true, 4000],
-  ['its client stays without bricks', () => 'dead', true, false, patienceMs],
-  ['its client hangs', () => 'silent', true, false, patienceMs + 500],
+  ['its client stays without bricks', () => 'dead', true, false, stallTimeoutMs],
+  ['its client hangs', () => 'silent', true, false, stallTimeoutMs + 500],
 ])('a mount: %s', async (_what, answerAt, lives, expected, tookMs) => {
   let now = 0;
-  const probe = async (deadlineMs: number) => {
+  const probe = async (timeoutMs: number) => {
     const answer = answerAt(now);
-    if (answer === 'silent') now += deadlineMs;
+    if (answer === 'silent') now += timeoutMs;
     return answer;
   };
   const sleep = async (ms: number) => {
     now += ms;
   };
   const watch = { probe, served: async () => lives, monotonicMs: () => now, sleep };
-  expect(await comesBack(watch, patienceMs)).toBe(expected);
+  expect(await comesBack(watch, stallTimeoutMs)).toBe(expected);
   expect(now).toBe(tookMs);
 });
 
@@ -37,7 +37,7 @@ test('a client that dies while it is waited for', async () => {
       now += ms;
     },
   };
-  expect(await comesBack(watch, patienceMs)).toBe(false);
+  expect(await comesBack(watch, stallTimeoutMs)).toBe(false);
   expect(now).toBe(2000);
 });
 

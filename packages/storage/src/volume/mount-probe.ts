@@ -1,4 +1,4 @@
-import { type Argv, DeadlineError, runCommand, within } from '@krillmanager/host';
+import { type Argv, CommandTimeoutError, runCommand, within } from '@krillmanager/host';
 
 /** Whether a file system answers. `dead`: an immediate error, without a client or its bricks. */
 export type ProbeResult = 'answers' | 'dead' | 'silent';
@@ -15,11 +15,11 @@ function carefulRunner() {
     // A later caller waits for the hanging program, because it may end at any moment.
     const ended = hanging?.then(() => true);
     if (ended !== undefined && (await within(givenMs, ended)) === null) return null;
-    const deadlineMs = Math.max(1, Math.round(until - performance.now()));
+    const timeoutMs = Math.max(1, Math.round(until - performance.now()));
     try {
-      return await runCommand(argv, { deadlineMs, accept });
+      return await runCommand(argv, { timeoutMs, accept });
     } catch (error) {
-      if (!(error instanceof DeadlineError)) throw error;
+      if (!(error instanceof CommandTimeoutError)) throw error;
       hanging = error.ended.then(() => {
         hanging = null;
       });
@@ -29,17 +29,17 @@ function carefulRunner() {
 }
 
 /** Asks a file system for its statistics. No cache can answer this question. */
-export function mountProbe(path: string): (deadlineMs: number) => Promise<ProbeResult> {
+export function mountProbe(path: string): (timeoutMs: number) => Promise<ProbeResult> {
   const run = carefulRunner();
-  return async (deadlineMs) => {
-    const asked = await run(['stat', '--file-system', path], deadlineMs, [1]);
+  return async (timeoutMs) => {
+    const asked = await run(['stat', '--file-system', path], timeoutMs, [1]);
     if (asked === null) return 'silent';
     return asked.exitCode === 0 ? 'answers' : 'dead';
   };
 }
 
 interface MountWatch {
-  readonly probe: (deadlineMs: number) => Promise<ProbeResult>;
+  readonly probe: (timeoutMs: number) => Promise<ProbeResult>;
   readonly served: () => Promise<boolean>;
   readonly monotonicMs: () => number;
   readonly sleep: (ms: number) => Promise<unknown>;
@@ -52,10 +52,10 @@ const againMs = 500;
  * or is not connected yet, gives the same error as a dead one. As long as its process lives, this
  * function waits for it.
  */
-export async function comesBack(watch: MountWatch, patienceMs: number): Promise<boolean> {
+export async function comesBack(watch: MountWatch, timeoutMs: number): Promise<boolean> {
   const { probe, served, monotonicMs, sleep } = watch;
-  const until = monotonicMs() + patienceMs;
-  for (let leftMs = patienceMs; leftMs > 0; leftMs = until - monotonicMs()) {
+  const until = monotonicMs() + timeoutMs;
+  for (let leftMs = timeoutMs; leftMs > 0; leftMs = until - monotonicMs()) {
     const answer = await probe(leftMs);
     if (answer === 'answers') return true;
     if (answer === 'dead' && !(await served())) return false;
@@ -64,7 +64,7 @@ export async function comesBack(watch: MountWatch, patienceMs: number): Promise<
   return false;
 }
 
-const answerDeadlineMs = 3000;
+const answerTimeoutMs = 3000;
 /** grep's exit codes if nothing matched, and if a file could not be read. */
 const grepAnswers = [1, 2];
 
@@ -78,7 +78,7 @@ export function copiesProbe(mountPoint: string): () => Promise<readonly string[]
   // A link to the graph in use.
   const active = `${mountPoint}/.meta/graphs/active`;
   const argv: Argv = ['sh', '-c', readClients, 'sh', active];
-  return async () => parseClients((await run(argv, answerDeadlineMs, grepAnswers))?.stdout ?? '');
+  return async () => parseClients((await run(argv, answerTimeoutMs, grepAnswers))?.stdout ?? '');
 }
 
 /**

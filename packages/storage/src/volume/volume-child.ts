@@ -33,7 +33,7 @@ export function parseLine<T>(line: string): T | null {
 }
 
 /** For a very busy machine. It does not depend on the volume. */
-const startDeadlineMs = 30_000;
+const startTimeoutMs = 30_000;
 
 export type VolumeChild = ReturnType<typeof startVolumeChild>;
 
@@ -84,14 +84,14 @@ export function startVolumeChild([program, ...rest]: Argv) {
     isAlive: (): boolean => over === null,
     /**
      * The child's reply; a failure if the child ends first, and null if there is no reply in time.
-     * @param deadlineMs counted from when the child accepts requests
+     * @param timeoutMs counted from when the child accepts requests
      */
-    ask: async (request: VolumeRequest, deadlineMs: number): Promise<VolumeReply | null> => {
-      await within(startDeadlineMs, started);
+    ask: async (request: VolumeRequest, timeoutMs: number): Promise<VolumeReply | null> => {
+      await within(startTimeoutMs, started);
       if (over !== null) return over;
       const reply = nextReply();
       child.stdin.write(`${JSON.stringify(request)}\n`);
-      return await within(deadlineMs, reply);
+      return await within(timeoutMs, reply);
     },
   };
 }

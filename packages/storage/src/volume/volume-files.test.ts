@@ -121,7 +121,7 @@ test('a child that is slow to start does not count as a volume that hangs', asyn
     '-c',
     `sleep 1; ${started}; read request; sleep 0.1; ${started}`,
   ] as const;
-  expect(await volumeFiles({ root, child: slow, deadlineMs: 900 }).read('x')).toBeNull();
+  expect(await volumeFiles({ root, child: slow, timeoutMs: 900 }).read('x')).toBeNull();
 });
 
 test('a child that is killed in the middle of a reply is a dead child', async () => {
@@ -139,13 +139,13 @@ test('a child that sends too much is killed and replaced', async () => {
 });
 
 describe('a volume that hangs', () => {
-  const deadlineMs = 2000;
+  const timeoutMs = 2000;
   let pipe: string;
   beforeEach(async () => {
     pipe = join(root, 'pipe');
     await promisify(execFile)('mkfifo', [pipe]);
     await writeFile(join(root, 'file'), 'there');
-    files = volumeFiles({ root, child: childOf(root), deadlineMs });
+    files = volumeFiles({ root, child: childOf(root), timeoutMs });
   });
 
   test('delays a call up to the deadline, does not block the event loop, and can answer again', async () => {
@@ -157,7 +157,7 @@ describe('a volume that hangs', () => {
     const before = Date.now();
     await expect(files.read('pipe')).rejects.toThrow('no answer within 2 s');
     clearInterval(ticking);
-    expect(Date.now() - before).toBeLessThan(deadlineMs + 5000);
+    expect(Date.now() - before).toBeLessThan(timeoutMs + 5000);
     expect(ticks).toBeGreaterThan(10);
     expect(await files.read('file')).toBe('there');
   });

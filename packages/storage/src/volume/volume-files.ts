@@ -14,10 +14,10 @@ export interface VolumeFilesOptions {
   /** The command that runs {@link runVolumeChild} for this root. */
   readonly child: Argv;
   /** The time limit of one call in milliseconds; 5 s if absent. */
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
 }
 
-const callDeadlineMs = 5000;
+const callTimeoutMs = 5000;
 /** Each hanging process uses memory. After this many, the next would hang too. */
 const stuckAtMost = 3;
 
@@ -38,7 +38,7 @@ export function volumeFiles(options: VolumeFilesOptions): VolumeFiles {
   };
 }
 
-function asker({ root, child, deadlineMs = callDeadlineMs }: VolumeFilesOptions) {
+function asker({ root, child, timeoutMs = callTimeoutMs }: VolumeFilesOptions) {
   const stuck = new Set<VolumeChild>();
   let current: VolumeChild | null = null;
 
@@ -54,10 +54,10 @@ function asker({ root, child, deadlineMs = callDeadlineMs }: VolumeFilesOptions)
       throw unanswered(root, request, `${stuck.size} earlier calls hang`);
     if (current === null || !current.isAlive()) current = startVolumeChild(child);
     const asked = current;
-    const reply = await asked.ask(request, deadlineMs);
+    const reply = await asked.ask(request, timeoutMs);
     if (reply === null) {
       if (asked.isAlive()) abandon(asked);
-      throw unanswered(root, request, `no answer within ${deadlineMs / 1000} s`);
+      throw unanswered(root, request, `no answer within ${timeoutMs / 1000} s`);
     }
     if ('failed' in reply) throw unanswered(root, request, reply.failed);
     return reply.value;

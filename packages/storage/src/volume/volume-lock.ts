@@ -4,7 +4,7 @@ import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
 import { startVolumeChild, unanswered, type VolumeChild } from './volume-child.ts';
 import type { VolumeFilesOptions } from './volume-files.ts';
 
-const lockDeadlineMs = 15_000;
+const lockTimeoutMs = 15_000;
 const retryEveryMs = 100;
 /** Taking both files again costs calls on the volume. No brick restarts twice within this time. */
 const usualFreshMs = 5000;
@@ -59,13 +59,13 @@ type Take = (file: string) => Promise<RefusedLock | null>;
 /** Null if this process now holds the file. */
 function asker(
   keeper: VolumeChild,
-  { root, deadlineMs = lockDeadlineMs }: VolumeFilesOptions,
+  { root, timeoutMs = lockTimeoutMs }: VolumeFilesOptions,
   holder: LockHolder,
 ): Take {
   return async (path) => {
     const request = { op: 'lock', args: [path, holder] } as const;
-    const reply = await keeper.ask(request, deadlineMs);
-    if (reply === null) throw unanswered(root, request, `no answer within ${deadlineMs / 1000} s`);
+    const reply = await keeper.ask(request, timeoutMs);
+    if (reply === null) throw unanswered(root, request, `no answer within ${timeoutMs / 1000} s`);
     if ('failed' in reply) throw unanswered(root, request, reply.failed);
     return reply.value as RefusedLock | null;
   };
@@ -75,7 +75,7 @@ function renewer(
   keeper: VolumeChild,
   take: Take,
   files: readonly string[],
-  { deadlineMs = lockDeadlineMs, freshMs }: VolumeFilesOptions & { readonly freshMs: number },
+  { timeoutMs = lockTimeoutMs, freshMs }: VolumeFilesOptions & { readonly freshMs: number },
 ): () => Promise<void> {
   let renewedAt = performance.now();
   return async () => {
@@ -86,7 +86,7 @@ function renewer(
       // A contender may hold one file for a moment, until it fails at the other one.
       for (let other = await take(file); other !== null; other = await take(file)) {
         const who = other.holder === null ? 'another' : `"${other.holder.command}"`;
-        if (performance.now() - startedAt > deadlineMs) throw lost(`${who} has taken it`);
+        if (performance.now() - startedAt > timeoutMs) throw lost(`${who} has taken it`);
         await pause(retryEveryMs);
       }
     }

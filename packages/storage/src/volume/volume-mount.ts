@@ -14,15 +14,15 @@ import { heldProcesses, heldWatch } from './held-processes.ts';
 import { comesBack, copiesProbe, mountProbe } from './mount-probe.ts';
 import { askServer, prepareMountPoint, volumeServer } from './volume-server.ts';
 
-const answerDeadlineMs = 3000;
+const answerTimeoutMs = 3000;
 /** For one last question to a mount that other processes have found silent for much longer. */
 const lastWordMs = 1000;
 /** The loss of another server stalls the volume for 5 to 6 s: no reason to mount it again. */
-const patienceMs = 15_000;
+const stallTimeoutMs = 15_000;
 /** A killed process normally ends within a second, on a very busy machine within half a minute. */
 const releaseMs = 45_000;
 /** Longer than the unit's TimeoutSec, so that systemd ends the attempt first and reports why. */
-const unitDeadlineMs = 60_000;
+const unitTimeoutMs = 60_000;
 
 const unit = 'var-lib-krillmanager-volume.mount';
 const volumeType = 'fuse.glusterfs';
@@ -52,7 +52,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   const state = async (): Promise<MountState> => {
     if ((await mounted())?.type !== volumeType) return notMounted;
     const [answer, sinceMs, holds] = await Promise.all([
-      probe(answerDeadlineMs),
+      probe(answerTimeoutMs),
       since(),
       held.tooLong(),
     ]);
@@ -61,7 +61,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   };
 
   const stop = async (): Promise<void> => {
-    await runCommand(systemctl('stop', unit), { deadlineMs: unitDeadlineMs });
+    await runCommand(systemctl('stop', unit), { timeoutMs: unitTimeoutMs });
     // If the volume was remounted while the old mount was in use, the new mount covers the old one.
     while ((await mounted()) !== null) await runCommand(lazyUnmountArgv(path));
   };
@@ -75,7 +75,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
     if (there !== null) {
       assertOurs(there, volume);
       const hanging = await clientsOf(path);
-      if ((await held.tooLong()) === null && (await comesBack(watch, patienceMs))) return;
+      if ((await held.tooLong()) === null && (await comesBack(watch, stallTimeoutMs))) return;
       await endClients(path, hanging);
       held.done();
       await runCommand(abortArgv(path), { accept: [notMountedCode] });
@@ -85,7 +85,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
     await prepareMountPoint(path, async () => (await mounted()) !== null);
     await askServer(unit, await volumeServer(await hostNames().named(), ownAddresses()), volume);
     await runCommand(systemctl('reset-failed', unit), { accept: [1] });
-    await runCommand(systemctl('start', unit), { deadlineMs: unitDeadlineMs });
+    await runCommand(systemctl('start', unit), { timeoutMs: unitTimeoutMs });
     const now = await mounted();
     if (now === null) throw new UserError(`${unit} is started, but nothing is mounted at ${path}`);
     assertOurs(now, volume);

@@ -4,10 +4,10 @@ import type { StandStill } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../krill-process.ts';
 
 /** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
-const atMostMs = 10_000;
+const timeoutMs = 10_000;
 const lookEveryMs = 5;
 
-/** Stops Krill as a power cut would, but for a moment. Krill goes on after `atMostMs` at the latest. */
+/** Stops Krill as a power cut would, but for a moment. Krill goes on after `timeoutMs` at the latest. */
 export const standStillOf =
   (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): StandStill =>
   async () => {
@@ -19,7 +19,7 @@ export const standStillOf =
       still = false;
       return wasStill;
     };
-    const late = setTimeout(release, atMostMs);
+    const late = setTimeout(release, timeoutMs);
     krill.freeze();
     try {
       // A thread that writes to the volume stops only after this call.

@@ -24,7 +24,7 @@ interface Krill extends Pick<Supervision, 'api'> {
 }
 
 /** With thousands of CAs, Krill's task takes longer. It still finds each manifest that is due. */
-const patienceMs = minuteMs;
+const timeoutMs = minuteMs;
 
 /** The same for every Krill, by the means with which `restore` prepares older data (docs/adr/0035). */
 export const reissueCas =
@@ -43,7 +43,7 @@ export const reissueCas =
       }
     }
     const tasks = [issuingTasks.cas, ...(all.includes(anchor) ? [issuingTasks.anchor] : [])];
-    const late = AbortSignal.timeout(patienceMs);
+    const late = AbortSignal.timeout(timeoutMs);
     try {
       await runTasksNow(data, tasks, AbortSignal.any([over, late]));
     } catch (error) {

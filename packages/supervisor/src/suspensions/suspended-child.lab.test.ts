@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '
 import { type KrillTransport, krillApi, overSocket } from '@krillmanager/krill-api';
 import { ChildCertificates, readCertifiedKeys } from '@krillmanager/krill-data';
 import { placesBelow } from '../paths.ts';
-import { patienceMs } from '../testing/killable.ts';
+import { timeoutMs } from '../testing/killable.ts';
 import { krillBuild } from '../testing/krill-build.ts';
 import { LoneKrill } from '../testing/lone-krill.ts';
 import { StaleSuspensions } from './stale-suspensions.ts';
@@ -21,7 +21,7 @@ const ofChild = `--ca ${parent} --child ${child}`;
 const never = new AbortController().signal;
 const nothing = { faults: [], notes: [] };
 
-jest.setTimeout(patienceMs);
+jest.setTimeout(timeoutMs);
 
 async function run(...lines: string[]): Promise<void> {
   for (const line of lines) {
@@ -59,7 +59,7 @@ const recordFile = () => `${krill.root}/child-repair.json`;
 /** As a new supervisor. */
 function supervisor(through = (send: KrillTransport) => send) {
   const places = { ...placesBelow(krill.root), data: krill.data, childRepair: recordFile() };
-  const api = krillApi(through(overSocket(krill.socket, patienceMs)));
+  const api = krillApi(through(overSocket(krill.socket, timeoutMs)));
   const can = { keepsUnsuspended: krill.program !== unpatched };
   const suspensions = new StaleSuspensions({ places, api, can, say: () => undefined }, never);
   return async () => {

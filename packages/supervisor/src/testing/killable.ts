@@ -13,7 +13,7 @@ import { compileCache } from './staged-supervisor.ts';
 const built = krillBuild();
 export const { programs } = built;
 /** The first start of a test bed makes some forty keys, and the machine may be busy. */
-export const patienceMs = 300_000;
+export const timeoutMs = 300_000;
 
 /** The nth write to a path that contains the text. */
 export type Write = readonly [nth: number, text: string];
@@ -23,7 +23,7 @@ const socketOf = (root: string) => ({ KRILL_CLI_SERVER: `unix://${root}/tmp/kril
 export const runKrillc = (root: string, line: string) =>
   runProgram(`${programs}/krillc`, line.split(' '), {
     env: socketOf(root),
-    deadlineMs: patienceMs,
+    timeoutMs,
   });
 
 /** Counts from now on. It holds for the program that runs in `root`, or for the next one. */
@@ -68,7 +68,7 @@ export function startKillable(root: string, argv: readonly string[]) {
         isReached = runs() && (await condition());
         return isReached || !runs();
       };
-      await waitUntil(isOver, () => `${condition}\n${said}`, patienceMs);
+      await waitUntil(isOver, () => `${condition}\n${said}`, timeoutMs);
       return isReached;
     },
     kill: async (): Promise<void> => {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { askHttp } from '@krillmanager/host';
-import { patienceMs } from './killable.ts';
+import { timeoutMs } from './killable.ts';
 import type { LoneKrill } from './lone-krill.ts';
 
 export interface WritingCall {
@@ -21,7 +21,7 @@ const krillc = (line: string, last?: (krill: LoneKrill) => Promise<string>): Wri
 export const post = (path: string): WritingCall => ({
   name: `POST ${path}`,
   send: ({ socket: socketPath }) =>
-    askHttp(`http://localhost${path}`, { socketPath, method: 'POST', withinMs: patienceMs }).then(
+    askHttp(`http://localhost${path}`, { socketPath, method: 'POST', timeoutMs }).then(
       ({ status }) => status === 200,
       () => false,
     ),

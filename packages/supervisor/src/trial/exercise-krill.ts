@@ -19,7 +19,7 @@ import { krillCapabilities } from '../krill-capabilities.ts';
 import { isUnwritten, readPublication } from '../publication.ts';
 import { reissueCas } from '../reissue/reissue-cas.ts';
 
-const patienceMs = 10 * minuteMs;
+const timeoutMs = 10 * minuteMs;
 
 interface Krill {
   readonly places: { readonly data: string };
@@ -56,7 +56,7 @@ export async function exerciseKrill(
       const reissue = reissueCas({ ...krill, can: krillCapabilities(), renewalMs }, wanted);
       for (const error of (await reissue([ca], async () => undefined)).values()) throw error;
       // With many CAs, Krill's task takes longer than the supervisor waits.
-      const endMs = performance.now() + patienceMs;
+      const endMs = performance.now() + timeoutMs;
       while (await isOutdated(places.data, ca, renewalMs)) {
         if (performance.now() > endMs) throw new Error('Krill does not renew it');
         await pause(restsAfterMs, undefined, { signal: wanted });
@@ -91,7 +91,7 @@ const restsAfterMs = 3000;
 
 /** Waits until Krill has no change left to publish, and reads its snapshot. */
 async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promise<void> {
-  const endMs = performance.now() + patienceMs;
+  const endMs = performance.now() + timeoutMs;
   for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
     const now = await readPublication(api, places);
     if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');

@@ -56,7 +56,7 @@ export async function rehearseKrill(
     const withRoa = await exerciseKrill({ places: { data }, api }, settings, publishing, wanted);
     return { refusal: null, warnings, withRoa };
   };
-  const outcome = await withScratchKrill({ keys, work, withinMs: hourMs, onLine }, tryAll);
+  const outcome = await withScratchKrill({ keys, work, timeoutMs: hourMs, onLine }, tryAll);
   if ('value' in outcome) return outcome.value;
   const { failure, exit } = outcome;
   return { refusal: exit === null ? failure : `it exits: ${lastError ?? exit}`, warnings: [] };

@@ -33,7 +33,7 @@ interface Scratch {
   readonly keys: KrillKeys;
   /** An empty directory, the same as for `scratchKeys`. */
   readonly work: string;
-  readonly withinMs: number;
+  readonly timeoutMs: number;
   readonly environment?: Readonly<Record<string, string>>;
   readonly onLine: (line: string) => void;
 }
@@ -45,7 +45,7 @@ type Outcome<T> =
 
 /** Starts a Krill, uses it, and kills it. `onLine` has got its whole log when this returns. */
 export async function withScratchKrill<T>(
-  { keys, work, withinMs, ...options }: Scratch,
+  { keys, work, timeoutMs, ...options }: Scratch,
   use: (api: KrillApi, wanted: AbortSignal) => Promise<T>,
 ): Promise<Outcome<T>> {
   const configuration = join(work, 'krill.conf');
@@ -53,8 +53,8 @@ export async function withScratchKrill<T>(
   const krill = startKrill(configuration, options);
   const over = new AbortController();
   void krill.ended.then(() => over.abort());
-  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(withinMs)]);
-  const api = krillApi(overSocket(socketIn(work), withinMs, 512 * mebibyte));
+  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(timeoutMs)]);
+  const api = krillApi(overSocket(socketIn(work), timeoutMs, 512 * mebibyte));
   try {
     const used = awaitAnswer(api.health, wanted).then(() => use(api, wanted));
     return { value: await unless(wanted, used) };

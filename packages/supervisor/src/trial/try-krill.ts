@@ -57,7 +57,7 @@ async function runKrill({ settings }: KrillTrial, secrets: KrillKeys, work: stri
     {
       keys: forTrial(keys),
       work,
-      withinMs: trialMs,
+      timeoutMs: trialMs,
       environment: krillEnvironment(settings),
       onLine: (line) => log.push(line),
     },

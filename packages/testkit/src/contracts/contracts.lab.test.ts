@@ -53,8 +53,8 @@ const socketOf = ({ docker }: LabHostStatus) => ({ socketPath: docker ?? '' });
 
 const glusterOn =
   (host: LabHost): RunGluster =>
-  async (argv, { deadlineMs }) => {
-    const { stdout, code } = await lab.tryExec(host, argv, { deadlineMs });
+  async (argv, { timeoutMs }) => {
+    const { stdout, code } = await lab.tryExec(host, argv, { timeoutMs });
     return { stdout, exitCode: code ?? -1 };
   };
 

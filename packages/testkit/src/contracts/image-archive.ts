@@ -44,7 +44,7 @@ async function librariesOf(files: readonly string[]): Promise<readonly string[]>
 }
 
 async function must(program: string, argv: readonly string[]): Promise<string> {
-  const finished = await runProgram(program, argv, { env: process.env, deadlineMs: 60_000 });
+  const finished = await runProgram(program, argv, { env: process.env, timeoutMs: 60_000 });
   if (finished.code === 0) return finished.stdout;
   throw new Error(`${program} ${argv.join(' ')}: ${finished.stderr}`);
 }

@@ -6,7 +6,7 @@ import type { Fault } from './faults.ts';
 
 const usualMinutes = 8;
 /** The cluster gets this long to mend a fault itself, before the command is run that `status` names. */
-const patienceMs = 45_000;
+const timeoutMs = 45_000;
 
 /** Commands that lose nothing. The drill's faults never need `restore` or `recover`. */
 const cures =
@@ -59,7 +59,7 @@ export async function awaitRecovery(
 
 /** A drained node never comes back by itself. */
 const isDue = (line: string, sinceMs: number): boolean =>
-  Date.now() - sinceMs > (line.includes('undrain') ? 5000 : patienceMs);
+  Date.now() - sinceMs > (line.includes('undrain') ? 5000 : timeoutMs);
 
 function problemsIn(status: StatusJson | string): readonly string[] {
   if (typeof status === 'string') return [status];

@@ -1,7 +1,7 @@
 import { minuteMs } from '@krillmanager/core';
 import type { Entry, Violation } from './history.ts';
 
-const withinMs = { usual: 45_000, atLeader: 60_000 };
+const timeoutMs = { usual: 45_000, atLeader: 60_000 };
 const slowerTimes = 3;
 
 /** How long changes took around one lasting fault, in milliseconds. */
@@ -50,7 +50,7 @@ export const describeWaits = ({ before, during, late }: Waits): string =>
 /** Rule 7. Times vary without a fault, too. So medians are compared, and the slowest changes. */
 export function* changesGoOn(entries: readonly Entry[]): Iterable<Violation> {
   for (const { fault, atMs, isAtLeader, before, during, late } of waitsIn(entries)) {
-    const limitMs = isAtLeader ? withinMs.atLeader : withinMs.usual;
+    const limitMs = isAtLeader ? timeoutMs.atLeader : timeoutMs.usual;
     if (!Number.isFinite(slowest(before)))
       yield { atMs, what: `a change was not served before ${fault}` };
     if (slowest(during) > limitMs) {

@@ -6,7 +6,7 @@ const ca = 'benchmark-0';
 const prefix = '10.0.0.0/24';
 
 /** The audit takes a change for one that is on its way for two minutes, and rests for two more. */
-const namedWithinMs = 6 * minuteMs;
+const reportTimeoutMs = 6 * minuteMs;
 
 const krillc = ({ cluster, hosts }: Scene, line: string) =>
   cluster.krillc(hosts[0], ...line.split(' '));
@@ -18,7 +18,7 @@ async function judgeStatus({ cluster, hosts: [host], history }: Scene): Promise<
   const isNamed = await eventually(
     async () => (await cluster.status(host)).faults?.some(({ code }) => code === 'roas-invalid'),
     Boolean,
-    namedWithinMs,
+    reportTimeoutMs,
   ).catch(() => false);
   history.record({ kind: 'disagreed', isNamed: isNamed === true });
 }

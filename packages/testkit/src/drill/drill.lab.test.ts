@@ -66,9 +66,9 @@ test('while the volume hangs, the agent answers, is ready, and its heartbeats go
 
 test('drain moves Krill away, and undrain takes the server back', async () => {
   const krill = cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
-  await lab.exec(krill, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
+  await lab.exec(krill, ['krillmanager', 'drain'], { timeoutMs: 5 * minuteMs });
   expect((await cluster.status(krill)).krill.node).not.toBe(cluster.ip(krill));
-  await lab.exec(krill, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
+  await lab.exec(krill, ['krillmanager', 'undrain'], { timeoutMs: 5 * minuteMs });
 });
 
 testSplitBrain(cluster);
@@ -85,7 +85,7 @@ test('a restore shares only sound files with the former data, and these can be r
   const saved = await payloads();
   await lab.sh('h1', 'krillmanager backup /root/shared.tgz');
   await corrupt(1);
-  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { deadlineMs: 8 * minuteMs });
+  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { timeoutMs: 8 * minuteMs });
   expect(await payloads()).toEqual(saved);
   const hashes = (host: LabHost) =>
     lab.sh(host, `cd ${krill}; sha256sum data/${file(1)} data*/${file(2)}`);
@@ -122,7 +122,7 @@ testIfFull('data that an earlier release has damaged is named, and its cure last
   );
   const [, empty, ip = '', command = ''] = named ?? [];
   expect(empty).toBe(file);
-  await lab.sh(cluster.hostOf(ip), `${command} --yes`, { deadlineMs: 5 * minuteMs });
+  await lab.sh(cluster.hostOf(ip), `${command} --yes`, { timeoutMs: 5 * minuteMs });
   expect(await payloads()).toEqual(saved);
 });
 
@@ -142,7 +142,7 @@ test('two servers are lost for good: recover goes on with every ROA', async () =
   // The restored data has to outlast the power cut of h1.
   await lab.kill(...hosts);
   await lab.boot('h1');
-  await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { deadlineMs: 8 * minuteMs });
+  await lab.exec('h1', ['krillmanager', 'recover', '--yes'], { timeoutMs: 8 * minuteMs });
   expect((await cluster.awaitHealthy()).nodes).toMatchObject([{ ip: cluster.ip('h1') }]);
   const wanted = [...before, '10.0.0.0/24 => AS64998'].toSorted().join();
   await eventually(payloads, (found) => found.join() === wanted, minuteMs);

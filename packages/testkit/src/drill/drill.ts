@@ -261,7 +261,7 @@ export class Drill {
 
   async #command(host: LabHost, line: string, isCure: boolean): Promise<boolean> {
     const argv = line.split(' ');
-    const { code, stderr } = await this.#cluster.lab.tryExec(host, argv, { deadlineMs: 600_000 });
+    const { code, stderr } = await this.#cluster.lab.tryExec(host, argv, { timeoutMs: 600_000 });
     const failure = code === 0 ? {} : { error: stderr.slice(-1000) };
     this.history.record({ kind: 'command', host, line, isCure, ...failure });
     return code === 0;

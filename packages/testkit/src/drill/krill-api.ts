@@ -7,7 +7,7 @@ import type { Cluster } from '../proof/cluster.ts';
 export class Refused extends Error {}
 
 /** Krill's API, through the NGINX of one node. `krillc` would sync the disk, and hide lost writes. */
-export function krillApi(cluster: Cluster, host: LabHost, token: string, withinMs = 30_000) {
+export function krillApi(cluster: Cluster, host: LabHost, token: string, timeoutMs = 30_000) {
   const ca = readFileSync(cluster.authority);
   const ask = async <T>(method: string, path: string, sent?: unknown): Promise<T> => {
     const { status, body } = await askHttp(`https://${cluster.ip(host)}/api/v1/${path}`, {
@@ -15,8 +15,8 @@ export function krillApi(cluster: Cluster, host: LabHost, token: string, withinM
       ca,
       servername: 'krill.lab',
       headers: { host: 'krill.lab', authorization: `Bearer ${token}` },
-      withinMs,
-      connectsWithinMs: 2000,
+      timeoutMs,
+      connectTimeoutMs: 2000,
       body: JSON.stringify(sent) ?? '',
     });
     if (status === 200) return JSON.parse(body.toString() || 'null');

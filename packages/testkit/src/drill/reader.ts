@@ -11,7 +11,7 @@ import type { History } from './history.ts';
 
 const everyMs = 300;
 /** A starved server may be slow. Validators wait longer than this. */
-const withinMs = 20_000;
+const timeoutMs = 20_000;
 const hangsAfterMs = 10_000;
 const sampleEveryMs = 10_000;
 
@@ -71,7 +71,7 @@ export class Reader {
       try {
         const [version] = await Promise.all([
           this.#followRrdp(),
-          this.#timed(listModules(this.#ip, withinMs)),
+          this.#timed(listModules(this.#ip, timeoutMs)),
         ]);
         await this.#sample(version);
         if (this.#isUp || wasExcused || this.#excuses > 0) continue;
@@ -95,7 +95,7 @@ export class Reader {
     this.#sampledAtMs = Date.now();
     const answered = { kind: 'answered', host: this.#host } as const;
     this.#history.record({ ...answered, transport: 'RRDP', ...rrdp });
-    const options = { env: { PATH: process.env['PATH'] }, deadlineMs: withinMs };
+    const options = { env: { PATH: process.env['PATH'] }, timeoutMs };
     const argv = ['--recursive', '--list-only', `rsync://${this.#ip}/repo/`];
     const { code, stdout } = await this.#timed(runProgram('rsync', argv, options));
     const rsync = code === 0 && this.#versionByRoas.get(roaNames(stdout));
@@ -128,7 +128,7 @@ export class Reader {
       ca: this.#ca,
       servername: 'rrdp.lab',
       headers: { host: 'rrdp.lab' },
-      withinMs,
+      timeoutMs,
       largestBytes: Number.POSITIVE_INFINITY,
     });
     if (status !== 200) throw new Error(`${path}: status ${status}`);

@@ -8,7 +8,7 @@ import type { History } from './history.ts';
 import type { Random } from './random.ts';
 
 /** Krill repeats a task that has failed after five minutes. */
-const agreeWithinMs = 7 * 60_000;
+const agreementTimeoutMs = 7 * 60_000;
 /** FORT validates once a minute. */
 const twoRunsOfFortMs = 130_000;
 
@@ -108,7 +108,7 @@ export class Validators {
       if (!isSame) await sleep(1000);
       return isSame;
     };
-    await eventually(agrees, Boolean, agreeWithinMs).catch(() => undefined);
+    await eventually(agrees, Boolean, agreementTimeoutMs).catch(() => undefined);
     this.#history.record({ kind: 'validated', by, ...differences });
   }
 }

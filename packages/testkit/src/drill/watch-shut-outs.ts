@@ -27,7 +27,7 @@ export function watchShutOuts(
   const ask = async (host: LabHost): Promise<void> => {
     const { body } = await askHttp(`http://${cluster.ip(host)}:${agentPort}/status`, {
       headers: { [clusterHeader]: id },
-      withinMs: 10_000,
+      timeoutMs: 10_000,
     });
     const { shutOut }: Told = JSON.parse(body.toString());
     if (shutOut === undefined || over.signal.aborted || seen.has(JSON.stringify(shutOut))) return;

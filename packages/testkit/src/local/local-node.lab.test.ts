@@ -6,7 +6,7 @@ import { runProgram } from '../run-program.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 
 const env = { ...process.env, XDG_STATE_HOME: temporaryDirectory() };
-const sh = (line: string) => runProgram('sh', ['-c', line], { env, deadlineMs: 8 * minuteMs });
+const sh = (line: string) => runProgram('sh', ['-c', line], { env, timeoutMs: 8 * minuteMs });
 const quickstart = join(import.meta.dirname, '../../../../scripts/quickstart');
 
 jest.setTimeout(10 * minuteMs);

@@ -108,7 +108,7 @@ test('a new server with the same rclone.conf restores it', async () => {
   await serveStore();
   await cluster.initWith([]);
   const restore = `rclone copy ${copy} /root; krillmanager restore --yes /root/backup-*.tgz`;
-  await lab.sh('h1', restore, { deadlineMs: 5 * minuteMs });
+  await lab.sh('h1', restore, { timeoutMs: 5 * minuteMs });
   await cluster.awaitHealthy();
   await cluster.trust('h1');
   const { vrps } = await cluster.validate('h1', 'rpki-client', 'rrdp');

@@ -122,7 +122,7 @@ test('a backup is restored', async () => {
   await awaitHealed();
   await lab.sh('h1', 'krillmanager backup /root/backup.tgz');
   const later = await addRoa();
-  await lab.sh('h1', 'krillmanager restore --yes /root/backup.tgz', { deadlineMs: 10 * minuteMs });
+  await lab.sh('h1', 'krillmanager restore --yes /root/backup.tgz', { timeoutMs: 10 * minuteMs });
   await awaitVrps((origins) => origins.length > 0 && !origins.includes(later));
 });
 

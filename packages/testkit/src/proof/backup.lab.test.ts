@@ -29,7 +29,7 @@ const backUp = async (...options: readonly string[]): Promise<Backup> =>
   JSON.parse(await lab.exec('h1', ['krillmanager', 'backup', '--json', ...options]));
 
 const restore = (file: string): Promise<string> =>
-  lab.exec('h1', ['krillmanager', 'restore', '--yes', file], { deadlineMs: 5 * minuteMs });
+  lab.exec('h1', ['krillmanager', 'restore', '--yes', file], { timeoutMs: 5 * minuteMs });
 
 /** Runs a validator until it has this number of payloads. */
 const sees = async (party: RelyingParty, count: number): Promise<Validation> =>

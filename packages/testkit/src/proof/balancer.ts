@@ -37,7 +37,7 @@ export class Balancer {
     const [host = 'h1'] = hosts;
     writeFileSync(`${file}.pem`, await cluster.lab.exec(host, ['cat', ...certificate]));
     writeFileSync(file, adapted(configuration(turn), { ip, cluster, hosts, pem: `${file}.pem` }));
-    const options = { env: process.env, deadlineMs: 10_000 };
+    const options = { env: process.env, timeoutMs: 10_000 };
     const { code, stderr } = await runProgram('haproxy', ['-c', '-f', file], options);
     if (code !== 0 || stderr !== '') throw new Error(`haproxy -c: ${code} ${stderr}`);
     const running = spawn('haproxy', ['-db', '-f', file], { stdio: 'ignore' });

@@ -36,7 +36,7 @@ export async function changedRelease(version: string, fault: keyof typeof faults
     const argv = ['-euc', script, 'bash', archive, work, version, faults[fault], file];
     const { code, stdout, stderr } = await runProgram('bash', argv, {
       env: process.env,
-      deadlineMs: 300_000,
+      timeoutMs: 300_000,
     });
     if (code !== 0) throw new Error(`no release ${version}: ${stderr}`);
     return { name: stdout.trim(), file };

@@ -17,8 +17,7 @@ jest.setTimeout(10 * minuteMs);
 beforeAll(() => cluster.form(['h1']));
 afterAll(() => lab.down());
 
-const sh = (script: string, host: LabHost = 'h1') =>
-  lab.sh(host, script, { deadlineMs: timeoutMs });
+const sh = (script: string, host: LabHost = 'h1') => lab.sh(host, script, { timeoutMs });
 const outputOf = (command: string) => sh(`${command} 2>&1 || true`);
 const awaitOutput = (command: string, pattern: RegExp) =>
   eventually(

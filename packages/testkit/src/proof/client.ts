@@ -8,7 +8,7 @@ export interface ContinuousClient {
   stop(): Promise<{ readonly requests: number; readonly failures: readonly string[] }>;
 }
 
-const deadlineMs = 3000;
+const defaultTimeoutMs = 3000;
 
 /** Fetches the notification over HTTPS, each time on a new connection. */
 export function fetchContinuously(ip: string, authority: string): ContinuousClient {
@@ -43,10 +43,10 @@ function askContinuously(what: string, ask: () => Promise<string>): ContinuousCl
 }
 
 /** @throws Error unless the daemon sends its greeting, its modules and the end of the list. */
-export function listModules(ip: string, withinMs = deadlineMs): Promise<string> {
+export function listModules(ip: string, timeoutMs = defaultTimeoutMs): Promise<string> {
   return new Promise((resolve, reject) => {
     let said = '';
-    const socket = connect({ host: ip, port: 873, timeout: withinMs });
+    const socket = connect({ host: ip, port: 873, timeout: timeoutMs });
     socket.once('data', () => socket.write('@RSYNCD: 31.0\n#list\n'));
     socket.on('data', (chunk) => {
       said += chunk.toString('latin1');
@@ -71,7 +71,7 @@ export function fetchNotification(ip: string, ca: Buffer): Promise<string> {
         path: '/rrdp/notification.xml',
         ca,
         agent: false,
-        timeout: deadlineMs,
+        timeout: defaultTimeoutMs,
       },
       (answer) => {
         let body = '';

@@ -197,7 +197,7 @@ describe('a second init', () => {
 describe('two at once', () => {
   const init = async (host: LabHost) => {
     const argv = ['krillmanager', 'init'];
-    return { host, ...(await lab.tryExec(host, argv, { deadlineMs: 2 * minuteMs })) };
+    return { host, ...(await lab.tryExec(host, argv, { timeoutMs: 2 * minuteMs })) };
   };
   const refused = (runs: readonly Awaited<ReturnType<typeof init>>[]) =>
     runs.find(({ code }) => code === 4);

@@ -17,7 +17,7 @@ import { eventually } from './until.ts';
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];
 const rsyncFollowsMs = 90_000;
-const quickstartDeadlineMs = 30 * 60_000;
+const quickstartTimeoutMs = 30 * 60_000;
 
 /** The promised fields of `krillmanager status --json`. */
 export interface StatusJson {
@@ -84,7 +84,7 @@ export class Cluster {
     const { dir, net, net6 } = this.#place;
     const finished = await runProgram(`${root}scripts/quickstart`, ['--nodes', String(nodes)], {
       env: { ...process.env, LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6 },
-      deadlineMs: quickstartDeadlineMs,
+      timeoutMs: quickstartTimeoutMs,
     });
     if (finished.code === 0) return finished.stdout;
     throw new Error(`quickstart: ${finished.code}\n${finished.stderr}\n${finished.stdout}`);
@@ -142,10 +142,10 @@ export class Cluster {
    * Resolves once the host reports no problem. Otherwise it fails with the problems and the hanging
    * processes.
    */
-  async awaitHealthy(host: LabHost = 'h1', withinMs = 180_000): Promise<StatusJson> {
+  async awaitHealthy(host: LabHost = 'h1', timeoutMs = 180_000): Promise<StatusJson> {
     const isWell = ({ ok }: StatusJson): boolean => ok;
     try {
-      return await eventually(() => this.status(host), isWell, withinMs, complaintsOf);
+      return await eventually(() => this.status(host), isWell, timeoutMs, complaintsOf);
     } catch (error) {
       throw new Error(`${(error as Error).message}; hangs: ${await this.#hanging()}`);
     }
@@ -156,7 +156,7 @@ export class Cluster {
     const { hosts } = await this.lab.status();
     const script = 'ps -eo stat=,pid=,etimes=,wchan:24=,args= | grep "^[DZ]" | cut -c 1-120';
     const found = hosts.map(async ({ name }) => {
-      const { stdout } = await this.lab.tryExec(name, ['sh', '-c', script], { deadlineMs: 10_000 });
+      const { stdout } = await this.lab.tryExec(name, ['sh', '-c', script], { timeoutMs: 10_000 });
       return stdout
         .split('\n')
         .filter((line) => line !== '')
@@ -185,7 +185,7 @@ export class Cluster {
   }
 
   initWith(slaves: readonly LabHost[], ...options: readonly string[]): Promise<string> {
-    return this.lab.exec('h1', this.initArgv(slaves, options), { deadlineMs: 600_000 });
+    return this.lab.exec('h1', this.initArgv(slaves, options), { timeoutMs: 600_000 });
   }
 
   initArgv(slaves: readonly LabHost[], options: readonly string[] = []): readonly string[] {

@@ -17,7 +17,7 @@ let faulty: LabHost;
 jest.setTimeout(12 * minuteMs);
 
 const command = (line: string) =>
-  lab.sh('h1', `krillmanager ${line}`, { deadlineMs: 10 * minuteMs });
+  lab.sh('h1', `krillmanager ${line}`, { timeoutMs: 10 * minuteMs });
 const faults = async () => JSON.stringify((await cluster.status('h1')).faults);
 const awaitFault = (pattern: RegExp) =>
   eventually(faults, (text) => pattern.test(text), 3 * minuteMs);

@@ -30,11 +30,11 @@ afterAll(() => lab.down());
 const codeOf = (host: LabHost, path: string): Promise<string> =>
   lab.sh(host, `curl -s -o /dev/null -w '%{http_code}' localhost:9655${path}`);
 
-const answers = (host: LabHost, path: string, code: string, withinMs = minuteMs) =>
+const answers = (host: LabHost, path: string, code: string, timeoutMs = minuteMs) =>
   eventually(
     () => codeOf(host, path),
     (found) => found === code,
-    withinMs,
+    timeoutMs,
   );
 
 test('the server that runs Krill is drained, rebooted and undrained, and no request fails', async () => {
@@ -42,7 +42,7 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
   const session = await sessionAt(cluster, 'h1');
   const adding = addRoas(cluster, others);
   await expectUndisturbed('drain', cluster, hosts, () =>
-    lab.exec(krills, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs }),
+    lab.exec(krills, ['krillmanager', 'drain'], { timeoutMs: 5 * minuteMs }),
   );
   expect((await cluster.status('h1')).krill.node).not.toBe(cluster.ip(krills));
   expect([await codeOf(krills, '/ready'), await codeOf(krills, '/cluster')]).toEqual([
@@ -52,7 +52,7 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
   await expectUndisturbed('reboot and undrain', cluster, others, async () => {
     await lab.reboot(krills);
     await answers(krills, '/ready', '503');
-    await lab.exec(krills, ['krillmanager', 'undrain'], { deadlineMs: 5 * minuteMs });
+    await lab.exec(krills, ['krillmanager', 'undrain'], { timeoutMs: 5 * minuteMs });
   });
   await answers(krills, '/ready', '200');
   await cluster.awaitHealthy();
@@ -69,7 +69,7 @@ testIfFull('drain and undrain that are killed can be run again', async () => {
     const argv = ['krillmanager', command, '--json'];
     await expectUndisturbed(`${command}, killed and again`, cluster, hosts, async () => {
       await killCommand(lab, host, argv, { said: '"event":"started"' });
-      await lab.exec(host, argv, { deadlineMs: 5 * minuteMs });
+      await lab.exec(host, argv, { timeoutMs: 5 * minuteMs });
     });
     await answers(host, '/ready', ready);
   }
@@ -79,7 +79,7 @@ testIfFull('drain and undrain that are killed can be run again', async () => {
 test('a second server is refused while one is drained', async () => {
   const [one = 'h1', two = 'h2'] = others;
   await answers(one, '/cluster', '200', 5 * minuteMs);
-  await lab.exec(one, ['krillmanager', 'drain'], { deadlineMs: 5 * minuteMs });
+  await lab.exec(one, ['krillmanager', 'drain'], { timeoutMs: 5 * minuteMs });
   const { code, stderr } = await lab.tryExec(two, ['krillmanager', 'drain', '--yes']);
   expect({ code, stderr }).toMatchObject({
     code: 1,

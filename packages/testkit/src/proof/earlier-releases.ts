@@ -12,7 +12,7 @@ export async function earlierRelease(
   commit: EarlierRelease,
   { optimised = false } = {},
 ): Promise<string> {
-  const options = { env: process.env, deadlineMs: 15 * 60_000 };
+  const options = { env: process.env, timeoutMs: 15 * 60_000 };
   const program = `${root}/scripts/earlier-release`;
   const argv = optimised ? [commit] : ['--trial', commit];
   const { code, stdout, stderr } = await runProgram(program, argv, options);

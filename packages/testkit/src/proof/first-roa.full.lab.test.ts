@@ -32,7 +32,7 @@ beforeAll(async () => {
 afterAll(() => lab.down());
 
 const init = (host: LabHost): Promise<string> =>
-  lab.exec(host, ['krillmanager', 'init'], { deadlineMs: 600_000 });
+  lab.exec(host, ['krillmanager', 'init'], { timeoutMs: 600_000 });
 
 /** What `status` says comes next. The command ends with 0, because nothing is wrong. */
 const next = async (): Promise<string> =>

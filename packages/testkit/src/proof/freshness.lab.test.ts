@@ -24,7 +24,7 @@ jest.setTimeout(6 * minuteMs);
 async function get(host: LabHost, name = 'rrdp.lab', path = notification): Promise<string> {
   const route = ['--noproxy', '*', '--resolve', `${name}:443:${cluster.ip(host)}`];
   const argv = ['-s', '--cacert', cluster.authority, '-w', '%{http_code} %header{etag}', ...route];
-  const options = { env: process.env, deadlineMs: minuteMs };
+  const options = { env: process.env, timeoutMs: minuteMs };
   return (await runProgram('curl', [...argv, `https://${name}${path}`], options)).stdout;
 }
 

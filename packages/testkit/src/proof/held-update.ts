@@ -5,7 +5,7 @@ import type { Cluster } from './cluster.ts';
 import { runningFort } from './relying-party.ts';
 import { eventually } from './until.ts';
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 /**
  * A CA of the test bed with its manifest, its CRL and ten ROAs. No other CA has ROAs in its
  * network.
@@ -45,10 +45,10 @@ export function describeHeldUpdate(cluster: Cluster): void {
       await cluster.krillc('h1', 'pubserver', 'publishers', 'remove', '--publisher', victim.ca);
       const isNoticed = (all: typeof found) =>
         all.every(({ problems }) => problems.some((problem) => noticed.test(problem)));
-      await eventually(nodes, isNoticed, patienceMs);
+      await eventually(nodes, isNoticed, timeoutMs);
       fort = runningFort(cluster.repositoryAt(cluster.ip('h1')), 18_323);
-      await eventually(fort.vrps, (vrps) => vrps.length === before.length, patienceMs);
-    }, 3 * patienceMs);
+      await eventually(fort.vrps, (vrps) => vrps.length === before.length, timeoutMs);
+    }, 3 * timeoutMs);
 
     afterAll(() => fort?.stop());
 
@@ -95,7 +95,7 @@ export function describeHeldUpdate(cluster: Cluster): void {
     test('reaches a running FORT that has fetched during the hold', async () => {
       const left = await vrpsOn('h1');
       const found = async () => (await fort?.vrps())?.join();
-      await eventually(found, (vrps) => vrps === left.join(), 1.5 * patienceMs);
+      await eventually(found, (vrps) => vrps === left.join(), 1.5 * timeoutMs);
     });
 
     test('leaves a CA whose ROAs the audit and status name, until it is deleted', async () => {
@@ -105,9 +105,9 @@ export function describeHeldUpdate(cluster: Cluster): void {
       const lacking = cas.filter(({ missing }) => missing.length > 0);
       expect([code, lacking]).toMatchObject([1, [{ handle: victim.ca, valid: 0, configured: 10 }]]);
       const faults = async () => (await cluster.status('h1')).faults?.map((each) => each.code);
-      await eventually(faults, (codes) => codes?.includes('roas-invalid') === true, patienceMs);
+      await eventually(faults, (codes) => codes?.includes('roas-invalid') === true, timeoutMs);
       await cluster.krillc('h1', 'delete', '--ca', victim.ca);
-      await eventually(audit, (ended) => ended.code === 0, patienceMs);
+      await eventually(audit, (ended) => ended.code === 0, timeoutMs);
     });
   });
 }

@@ -35,7 +35,7 @@ async function inHost<T>(code: string): Promise<T> {
 const filesCode = `
   const child = [process.execPath, '--disable-warning=ExperimentalWarning', '--eval',
     'import(${source('storage/src/volume/run-volume-child.ts')}).then((m) => m.runVolumeChild("${volume}", { mounted: true }))'];
-  const files = volumeFiles({ root: '${volume}', child, deadlineMs: 6000 });
+  const files = volumeFiles({ root: '${volume}', child, timeoutMs: 6000 });
   const access = { mode: 0o600, uid: 0, gid: 0 };`;
 
 const pidOf = async (program: string) =>

@@ -119,7 +119,7 @@ async function mountAsStranger(): Promise<string> {
     cat "$1/log"`;
   const scratch = temporaryDirectory();
   const argv = ['--mount', '--propagation=private', 'bash', '-euc', script, 'stranger', scratch];
-  const { stdout } = await runProgram('unshare', argv, { env: process.env, deadlineMs: 30_000 });
+  const { stdout } = await runProgram('unshare', argv, { env: process.env, timeoutMs: 30_000 });
   rmSync(scratch, { recursive: true, force: true });
   return stdout;
 }

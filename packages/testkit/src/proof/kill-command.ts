@@ -22,5 +22,5 @@ export async function killCommand(
     until grep -q '${said}' /root/said; do kill -0 $command; sleep 0.05; done
     sleep ${seconds}
     kill -KILL $command`;
-  await lab.sh(host, script, { deadlineMs: 5 * 60_000 });
+  await lab.sh(host, script, { timeoutMs: 5 * 60_000 });
 }

@@ -182,7 +182,7 @@ describe('a former cluster of one server, as the mirror of another publication s
         rsync: { extra },
         nginx: { server: 'add_header X-Site one;' },
       }),
-      deadlineMs: 5 * minuteMs,
+      timeoutMs: 5 * minuteMs,
     });
   const members = '[members]\npath = /publish/rsync/current/';
 

@@ -114,7 +114,7 @@ async function rsyncState(ip: string): Promise<string> {
     const argv = ['-rt', '--contimeout=5', '--timeout=20', `rsync://${ip}/repo/`, `${dir}/`];
     const { code, stderr } = await runProgram('rsync', argv, {
       env: process.env,
-      deadlineMs: 60_000,
+      timeoutMs: 60_000,
     });
     if (code !== 0) throw new Error(`rsync from ${ip} ended with ${code}: ${stderr}`);
     return stateOfTree(dir);

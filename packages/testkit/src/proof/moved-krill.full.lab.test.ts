@@ -86,7 +86,7 @@ test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async (
 
 test('a Krill 0.13.1 takes its place', async () => {
   const restore = ['krillmanager', 'restore', '--yes', '/root/krill-0.13.1.tar.xz'];
-  await lab.exec('h1', restore, { deadlineMs: 5 * minuteMs });
+  await lab.exec('h1', restore, { timeoutMs: 5 * minuteMs });
   await isPublished();
 });
 

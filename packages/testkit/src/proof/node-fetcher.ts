@@ -5,7 +5,7 @@ export interface Answer {
   readonly body: Buffer;
 }
 
-const deadlineMs = 10_000;
+const timeoutMs = 10_000;
 /** A node without power does not even refuse a connection. */
 const connectMs = 2000;
 /** An unreachable node is not used for this time, as with a load balancer's health check. */
@@ -52,7 +52,7 @@ export class NodeFetcher {
           path,
           ca: this.#ca,
           agent: this.#agents.get(ip),
-          timeout: deadlineMs,
+          timeout: timeoutMs,
         },
         (answer) => {
           const chunks: Buffer[] = [];

@@ -11,7 +11,7 @@ export interface Outage {
   readonly end: Operation;
 }
 
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 const everywhere = (script: string): Operation => {
   return ({ lab }, hosts) => Promise.all(hosts.map((host) => lab.sh(host, script)));
@@ -29,7 +29,7 @@ export const noSwarm: Outage = {
     await filter('I')(cluster, hosts);
     // The leader notices only after a while that it has no quorum.
     const asking = () => cluster.lab.tryExec('h1', ['timeout', '5', 'docker', 'node', 'ls']);
-    await eventually(asking, ({ code }) => code !== 0, patienceMs);
+    await eventually(asking, ({ code }) => code !== 0, timeoutMs);
   },
   end: filter('D'),
 };
@@ -48,13 +48,13 @@ export const noKrill: Outage = {
   begin: async (cluster) => {
     await scaleKrill(cluster, 0);
     const krill = async () => (await cluster.status('h1')).krill.node;
-    await eventually(krill, (node) => node === null, patienceMs);
+    await eventually(krill, (node) => node === null, timeoutMs);
   },
   // After an outage of the Swarm, a manager may refuse for a moment.
   end: (cluster) =>
     eventually(
       () => scaleKrill(cluster, 1),
       (said) => said !== '',
-      patienceMs,
+      timeoutMs,
     ),
 };

@@ -30,7 +30,7 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const scratch = temporaryDirectory();
 const secretsFile = '/etc/krillmanager/secrets.toml';
 const ca = 'benchmark-0';
-const slow = { deadlineMs: 10 * minuteMs };
+const slow = { timeoutMs: 10 * minuteMs };
 
 jest.setTimeout(20 * minuteMs);
 

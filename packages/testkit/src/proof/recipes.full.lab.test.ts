@@ -65,7 +65,7 @@ async function runPlaybook(): Promise<readonly number[]> {
   const { code, stdout, stderr } = await runProgram(
     'sh',
     ['-c', `(${script}) </dev/null 2>&1 | cat`],
-    { env, deadlineMs: 25 * minuteMs },
+    { env, timeoutMs: 25 * minuteMs },
   );
   if (code !== 0 || stdout.match(/unreachable=0 +failed=0/g)?.length !== 3)
     throw new Error(stdout + stderr);

@@ -17,11 +17,11 @@ let added: readonly string[] = [];
 
 jest.setTimeout(20 * minuteMs);
 
-const bricksComplete = (host: LabHost, withinMs = 2 * minuteMs) =>
+const bricksComplete = (host: LabHost, timeoutMs = 2 * minuteMs) =>
   eventually(
     () => cluster.status(host),
     ({ copiesWhole }) => copiesWhole,
-    withinMs,
+    timeoutMs,
   );
 
 beforeAll(async () => {
@@ -31,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => lab.down());
 
 const recover = (...options: readonly string[]) =>
-  lab.tryExec('h1', ['krillmanager', 'recover', ...options], { deadlineMs: 10 * minuteMs });
+  lab.tryExec('h1', ['krillmanager', 'recover', ...options], { timeoutMs: 10 * minuteMs });
 
 const left: readonly LabHost[] = ['h1', 'h4'];
 
@@ -95,7 +95,7 @@ test('old servers that boot together start no Krill, stop serving, and say why',
 });
 
 test('after replace-keys, an old server keeps serving with a fault, and may not start Krill', async () => {
-  await lab.exec('h1', ['krillmanager', 'replace-keys', '--yes'], { deadlineMs: 10 * minuteMs });
+  await lab.exec('h1', ['krillmanager', 'replace-keys', '--yes'], { timeoutMs: 10 * minuteMs });
   await cluster.awaitHealthy('h1');
   await cluster.trust('h1');
   // It forgets what it has heard, as if it had been off until now.

@@ -28,7 +28,7 @@ export interface Validation {
   readonly end: string;
 }
 
-const deadlineMs = 120_000;
+const timeoutMs = 120_000;
 const cargoTool = join(import.meta.dirname, '../../../../scripts/cargo-tool');
 let routinatorDirectory: string | undefined;
 
@@ -79,7 +79,7 @@ export class RelyingParty {
     const finished = await runProgram(program, argv, {
       // No proxy of the user's leads to the lab.
       env: { PATH: process.env['PATH'], HOME: this.#scratch, SSL_CERT_FILE: authority },
-      deadlineMs,
+      timeoutMs,
       ...(stop && { stop }),
     });
     const log = finished.stderr + finished.stdout;

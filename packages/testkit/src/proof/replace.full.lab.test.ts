@@ -70,7 +70,7 @@ test('a restore leaves hard links, which each new brick has to get', async () =>
     2 * minuteMs,
   );
   await lab.sh('h1', 'krillmanager backup /root/shared.tgz');
-  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { deadlineMs: 8 * minuteMs });
+  await lab.sh('h1', 'krillmanager restore --yes /root/shared.tgz', { timeoutMs: 8 * minuteMs });
   await healed('h1');
   await expectHardLink('h2');
 });
@@ -115,7 +115,7 @@ test.each(isFull ? replacements : replacements.slice(0, 2))(
       if (by !== 'h4') await renew(by);
       if (killedAt !== undefined) await killCommand(lab, on, [...argv, '--json'], inStep(killedAt));
       const startedMs = Date.now();
-      await lab.exec(on, argv, { deadlineMs: 10 * minuteMs });
+      await lab.exec(on, argv, { timeoutMs: 10 * minuteMs });
       tookMs = Date.now() - startedMs;
     }).finally(adding.stop);
     const added = await adding.stop();

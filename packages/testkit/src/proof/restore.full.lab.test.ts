@@ -31,7 +31,7 @@ async function backUp(host: LabHost, file: string): Promise<number> {
   const argv = ['krillmanager', 'backup', '--json', '--yes', file];
   let printed = '';
   await expectUndisturbed('backup', cluster, hosts, async () => {
-    printed = await lab.exec(host, argv, { deadlineMs: 10 * minuteMs });
+    printed = await lab.exec(host, argv, { timeoutMs: 10 * minuteMs });
   });
   return JSON.parse(printed).objects;
 }
@@ -41,7 +41,7 @@ const restoreArgv = (file: string) => ['krillmanager', 'restore', '--yes', file]
 /** Restores while clients ask every host, and Krill on h3. No request of relying parties may fail. */
 async function restore(host: LabHost, file: string): Promise<void> {
   await expectUndisturbed('restore', cluster, hosts, async () => {
-    const away = await krillAway(lab.exec(host, restoreArgv(file), { deadlineMs: 10 * minuteMs }));
+    const away = await krillAway(lab.exec(host, restoreArgv(file), { timeoutMs: 10 * minuteMs }));
     process.stdout.write(`Krill was away for ${away} s\n`);
   });
 }
@@ -162,7 +162,7 @@ test('on new servers, clients go on with the token, authority and anchor that th
   await cluster.prepare(hosts, smallTestbed.configuration);
   await cluster.init();
   await lab.sh('h1', 'base64 -d >/root/last.tgz', { stdin: archive });
-  const said = await lab.exec('h1', restoreArgv('/root/last.tgz'), { deadlineMs: 10 * minuteMs });
+  const said = await lab.exec('h1', restoreArgv('/root/last.tgz'), { timeoutMs: 10 * minuteMs });
   expect(said).toContain(`${before.length} of ${before.length} ROAs valid`);
   await cluster.trust('h1');
   for (const [file, content] of known) expect(readFileSync(file)).toEqual(content);

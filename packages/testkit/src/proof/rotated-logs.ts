@@ -4,7 +4,7 @@ import type { LabHost } from '../lab.ts';
 import type { Cluster } from './cluster.ts';
 import { eventually } from './until.ts';
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 const log = `${paths.accessLogs}/nginx.log`;
 
 export async function rotateLogs({ lab }: Cluster, hosts: readonly LabHost[]): Promise<void> {
@@ -13,7 +13,7 @@ export async function rotateLogs({ lab }: Cluster, hosts: readonly LabHost[]): P
     await lab.sh(host, `echo '192.0.2.1 [2020-01-01T00:00:00.000+00:00] rrdp.lab' >${log}`);
     const request = `curl -sk -o /dev/null https://rrdp.lab/rotated; head -1 ${log}`;
     const isNew = (line: string): boolean => line.includes('/rotated');
-    await eventually(() => lab.sh(host, request), isNew, patienceMs);
+    await eventually(() => lab.sh(host, request), isNew, timeoutMs);
   };
   await Promise.all(hosts.map(rotate));
 }
@@ -27,7 +27,7 @@ export function describeRotatedLogs(cluster: Cluster, hosts: readonly LabHost[])
     const newest = () => lab.sh('h3', 'pgrep --newest --full "^nginx: worker"').then(Number);
     const before = await lab.sh('h3', 'pgrep --full "^nginx: worker"');
     await lab.sh('h3', `pkill -${signal} --full "^nginx: master"`);
-    await eventually(newest, (pid) => !before.split('\n').includes(`${pid}`), patienceMs);
+    await eventually(newest, (pid) => !before.split('\n').includes(`${pid}`), timeoutMs);
   }
 
   describe('after the logs were rotated', () => {

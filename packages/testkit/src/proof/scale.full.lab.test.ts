@@ -20,7 +20,7 @@ const registry = isFull ? { cas: 1000, roas: 7 } : { cas: 110, roas: 14 };
 const roasInOneCall = isFull ? 4000 : 1000;
 /** In the log of each node. */
 const requests = isFull ? 1_000_000 : 100_000;
-const patienceMs = (isFull ? 10 : 4) * minuteMs;
+const timeoutMs = (isFull ? 10 : 4) * minuteMs;
 /** The number of payloads that relying parties have at first. */
 let served = 0;
 /** How long there is one change per second. */
@@ -31,7 +31,7 @@ jest.setTimeout(30 * minuteMs);
 beforeAll(async () => {
   await cluster.form(hosts);
   await putRegistry(lab, registry);
-  await cluster.awaitHealthy('h1', patienceMs);
+  await cluster.awaitHealthy('h1', timeoutMs);
 }, 60 * minuteMs);
 
 afterAll(() => lab.down());
@@ -42,7 +42,7 @@ const validated = () =>
     hosts.map(async (host) => (await cluster.validate(host, 'rpki-client', 'rrdp')).vrps.length),
   );
 const everywhere = (count: number) =>
-  eventually(validated, (all) => all.every((its) => its === count), patienceMs);
+  eventually(validated, (all) => all.every((its) => its === count), timeoutMs);
 
 describe(`a registry of ${objectsOf(registry)} objects`, () => {
   test('is served by each node', async () => {
@@ -51,7 +51,7 @@ describe(`a registry of ${objectsOf(registry)} objects`, () => {
       // The agent takes the registry's trust anchor at its next look.
       () => cluster.trust('h1').then(validated),
       (all) => new Set(all).size === 1 && Number(all[0]) >= least,
-      patienceMs,
+      timeoutMs,
     );
     served = Number(counts[0]);
   });

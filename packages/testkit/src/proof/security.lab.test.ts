@@ -13,7 +13,7 @@ const cluster = new Cluster(place);
 const { lab } = cluster;
 const nodes: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const withSecret = `--join-secret-file=${paths.joinSecret}`;
-const long = { deadlineMs: 10 * minuteMs };
+const long = { timeoutMs: 10 * minuteMs };
 
 jest.setTimeout(20 * minuteMs);
 

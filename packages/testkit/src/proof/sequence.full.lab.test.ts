@@ -23,7 +23,7 @@ afterAll(() => lab.down());
 /** Changes the cluster to this list from a host that stays, and checks the result. */
 async function become(master: LabHost, others: readonly LabHost[]): Promise<void> {
   const argv = cluster.initArgv(others, ['--yes']);
-  await lab.exec(master, argv, { deadlineMs: 15 * minuteMs });
+  await lab.exec(master, argv, { timeoutMs: 15 * minuteMs });
   const hosts = [master, ...others].toSorted();
   await allIsWell(hosts);
   await bricksAreRight(master, hosts);
@@ -82,7 +82,7 @@ describe('nodes come and go', () => {
   let removed: LabHost;
 
   test('one server', async () => {
-    await lab.exec('h1', ['krillmanager', 'init'], { deadlineMs: 10 * minuteMs });
+    await lab.exec('h1', ['krillmanager', 'init'], { timeoutMs: 10 * minuteMs });
     await cluster.trust('h1');
     const published = () => cluster.vrpsOn('h1');
     await eventually(published, (vrps) => vrps.length === roas, 3 * minuteMs);
@@ -130,7 +130,7 @@ describe('nodes come and go', () => {
     await lab.kill(lost);
     const staying = slaves.map((ip) => cluster.hostOf(ip)).filter((host) => host !== lost);
     await lab.exec('h1', cluster.initArgv([...staying, removed], ['--yes']), {
-      deadlineMs: 15 * minuteMs,
+      timeoutMs: 15 * minuteMs,
     });
     await lab.boot(lost);
     const serves = `docker ps -q --filter name=krillmanager | wc -l; docker info -f '{{.Swarm.LocalNodeState}}'`;

@@ -10,7 +10,7 @@ import { eventually } from './until.ts';
 
 /** How long the stopped part of the cluster stays away. */
 const awayMs = 8000;
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 /** Clients send requests to every node over both transports all the time. No request may fail. */
 export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): void {
@@ -59,7 +59,7 @@ export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): vo
     test.each(['nginx', 'rsyncd'])('while %s is replaced, node by node', async (part) => {
       const before = await containers(part);
       await untouched(`another ${part}`, () =>
-        lab.exec('h1', ['krillmanager', 'restart', part], { deadlineMs: patienceMs }),
+        lab.exec('h1', ['krillmanager', 'restart', part], { timeoutMs }),
       );
       const after = await containers(part);
       expect(after.filter((id) => before.includes(id))).toEqual([]);
@@ -67,7 +67,7 @@ export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): vo
         () =>
           everywhere('docker ps -a --format "{{.Names}}" | grep -c "[.]old$\\|[.]next$" || true'),
         (counts) => counts.every((count) => count.trim() === '0'),
-        patienceMs,
+        timeoutMs,
       );
     });
 
@@ -88,10 +88,10 @@ export function describeServing(cluster: Cluster, hosts: readonly LabHost[]): vo
     const target = `${cluster.authority}.transfer`;
     const transfer = runProgram('rsync', [...slow, target], {
       env: process.env,
-      deadlineMs: patienceMs,
+      timeoutMs,
     });
     await pause(1000);
-    await lab.exec('h1', ['krillmanager', 'restart', 'rsyncd'], { deadlineMs: patienceMs });
+    await lab.exec('h1', ['krillmanager', 'restart', 'rsyncd'], { timeoutMs });
     expect((await transfer).code).toBe(0);
     await cluster.awaitHealthy();
   });

@@ -29,7 +29,7 @@ async function outcomes(): Promise<string> {
       ),
     ),
   );
-  const { status } = await askHttp(`http://${ip}:9655/ready`, { withinMs: 5000 });
+  const { status } = await askHttp(`http://${ip}:9655/ready`, { timeoutMs: 5000 });
   return [...results, status].join(' ');
 }
 const serving = 'answer answer 200';

@@ -51,7 +51,7 @@ export function describeSurvival(cluster: Cluster, hosts: readonly LabHost[]): v
 
     test('a restore, as they were at the backup', async () => {
       const restore = ['krillmanager', 'restore', '--yes', '/root/saved.tgz'];
-      await lab.exec('h1', restore, { deadlineMs: 4 * minuteMs });
+      await lab.exec('h1', restore, { timeoutMs: 4 * minuteMs });
       await expectVrps(hosts);
       await cluster.awaitHealthy();
     });

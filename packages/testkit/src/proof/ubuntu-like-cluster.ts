@@ -25,7 +25,7 @@ export class UbuntuLikeCluster extends Cluster {
       ufw --force enable; systemctl enable ufw
       echo '{ "features": { "containerd-snapshotter": true } }' >/etc/docker/daemon.json
       sync -f /etc; systemctl restart docker`;
-    await this.lab.sh(host, script, { deadlineMs: 180_000 });
+    await this.lab.sh(host, script, { timeoutMs: 180_000 });
     await super.install(host);
   }
 

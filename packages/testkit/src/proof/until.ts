@@ -8,18 +8,18 @@ import { isNativeError } from 'node:util/types';
 export async function waitUntil(
   holds: () => boolean | Promise<boolean>,
   what: string | (() => string) = String(holds),
-  withinMs = 110_000,
+  timeoutMs = 110_000,
 ): Promise<void> {
-  const deadlineMs = performance.now() + withinMs;
+  const deadline = performance.now() + timeoutMs;
   for (;;) {
     const askedMs = performance.now();
     if (await holds()) return;
     const nowMs = performance.now();
-    if (nowMs > deadlineMs) {
-      throw new Error(`not within ${withinMs} ms: ${typeof what === 'string' ? what : what()}`);
+    if (nowMs > deadline) {
+      throw new Error(`not within ${timeoutMs} ms: ${typeof what === 'string' ? what : what()}`);
     }
     // A costly question, such as "status", must leave the processor to what it waits for.
-    await pause(Math.min(20 + 3 * (nowMs - askedMs), 1500, deadlineMs - nowMs));
+    await pause(Math.min(20 + 3 * (nowMs - askedMs), 1500, deadline - nowMs));
   }
 }
 
@@ -30,7 +30,7 @@ export async function waitUntil(
 export async function eventually<T>(
   ask: () => Promise<T>,
   satisfies: (answer: T) => boolean,
-  withinMs: number,
+  timeoutMs: number,
   told: (answer: T) => string = JSON.stringify,
 ): Promise<T> {
   let answer!: T;
@@ -41,7 +41,7 @@ export async function eventually<T>(
       return !isNativeError(answer) && satisfies(answer);
     },
     () => (isNativeError(answer) ? answer.message : told(answer)),
-    withinMs,
+    timeoutMs,
   );
   return answer;
 }

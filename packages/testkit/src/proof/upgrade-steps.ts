@@ -38,7 +38,7 @@ async function undisturbed(work: () => Promise<unknown>, stopsVolume = false): P
 }
 
 const upgrade = (...words: readonly string[]) =>
-  lab.exec('h1', ['krillmanager', 'upgrade', ...words], { deadlineMs: 10 * minuteMs });
+  lab.exec('h1', ['krillmanager', 'upgrade', ...words], { timeoutMs: 10 * minuteMs });
 
 /** The release of each node's agent, and of the krillsync that runs there. */
 async function releases(): Promise<readonly string[]> {

@@ -27,7 +27,7 @@ export function clusterToUpgrade(place: LabPlace) {
   ];
 
   const upgrade = (...words: readonly string[]) =>
-    lab.tryExec('h1', ['krillmanager', 'upgrade', ...words], { deadlineMs: 15 * minuteMs });
+    lab.tryExec('h1', ['krillmanager', 'upgrade', ...words], { timeoutMs: 15 * minuteMs });
 
   /** Puts a changed release on the first host. */
   async function give(...of: Parameters<typeof changedRelease>): Promise<string> {

@@ -76,7 +76,7 @@ test('the wizard takes a fresh server to a running Krill', async () => {
 test('edit applies a changed text, and keeps the file before', async () => {
   const edit = (editor: string) =>
     lab.tryExec('h1', ['env', `EDITOR=${editor}`, 'krillmanager', 'edit', '--yes'], {
-      deadlineMs: 5 * minutes,
+      timeoutMs: 5 * minutes,
     });
   expect(await edit('true')).toMatchObject({ code: 0, stdout: 'Nothing changed.\n' });
   expect(await edit('false')).toMatchObject({ code: 1 });

@@ -7,7 +7,7 @@ import type { Lab } from '../lab.ts';
 import { inLabHost } from '../lab.ts';
 import { eventually } from '../proof/until.ts';
 
-const patienceMs = 30 * 60_000;
+const timeoutMs = 30 * 60_000;
 const program = fileURLToPath(new URL('./make-registry', import.meta.url));
 
 /**
@@ -58,13 +58,13 @@ export async function putRegistry(
   await Promise.all(
     hosts.map(async ({ name }) => {
       await lab.push(name, stdout.trim(), '/root/registry.tar');
-      await lab.sh(name, unpack, { deadlineMs: patienceMs });
+      await lab.sh(name, unpack, { timeoutMs });
     }),
   );
-  await lab.exec('h1', ['bash', '-euc', exchange], { deadlineMs: patienceMs });
+  await lab.exec('h1', ['bash', '-euc', exchange], { timeoutMs });
   for (const { name } of hosts) {
     await lab.exec(name, ['rm', '/root/registry.tar']);
     const served = () => lab.tryExec(name, ['bash', '-euc', acceptAndCompare]);
-    await eventually(served, ({ code }) => code === 0, patienceMs);
+    await eventually(served, ({ code }) => code === 0, timeoutMs);
   }
 }

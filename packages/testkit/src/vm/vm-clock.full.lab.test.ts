@@ -12,12 +12,12 @@ import { quickKeys } from '../registry/quick-keys.ts';
 import { temporaryDirectory } from '../temporary-directory.ts';
 import { LocalNginx } from '../web/local-nginx.ts';
 import { servingCertificates } from '../web/serving-certificates.ts';
-import { patienceMs, removeVm, soon, vm } from './vm.ts';
+import { removeVm, soon, timeoutMs, vm } from './vm.ts';
 
 // Krill, its supervisor, krillsync and systemd-timesyncd have the VM's clock. NGINX serves their files
 // on this machine. The validators have the true time, and keep their caches throughout.
 
-jest.setTimeout(2 * patienceMs);
+jest.setTimeout(2 * timeoutMs);
 
 const [ip, dir, places] = ['127.94.0.1', temporaryDirectory(), placesBelow('/')];
 const nginx = new LocalNginx(ip, dir);
@@ -90,7 +90,7 @@ async function validatorsAgree(): Promise<void> {
     await eventually(
       () => vrpsOf(each),
       (vrps) => vrps === wanted,
-      patienceMs,
+      timeoutMs,
     );
 }
 

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { ownPackage } from '../proof/cluster.ts';
 import { smallTestbed } from '../proof/small-testbed.ts';
-import { patienceMs, removeVm, soon, vm } from './vm.ts';
+import { removeVm, soon, timeoutMs, vm } from './vm.ts';
 
 const first = smallTestbed.cas * smallTestbed.roas;
 
-jest.setTimeout(3 * patienceMs);
+jest.setTimeout(3 * timeoutMs);
 // In real time, health checks and polling alone can saturate the emulated processor.
 process.env['VM_SLOWDOWN'] = '4';
 

@@ -7,7 +7,7 @@ import { runProgram } from '../run-program.ts';
 const program = fileURLToPath(new URL('../../../../scripts/vm', import.meta.url));
 const dir = '/var/tmp/krillmanager-vm';
 /** Software emulation is ten times slower than this machine, or more. */
-export const patienceMs = 20 * 60_000;
+export const timeoutMs = 20 * 60_000;
 
 /** Runs a command of scripts/vm. */
 export async function vm(
@@ -16,7 +16,7 @@ export async function vm(
   stdin?: string | Uint8Array,
 ): Promise<string> {
   const argv = [command, dir, ...(script === undefined ? [] : [script])];
-  const options = { env: process.env, deadlineMs: patienceMs, ...(stdin && { stdin }) };
+  const options = { env: process.env, timeoutMs, ...(stdin && { stdin }) };
   const { code, stdout, stderr } = await runProgram(program, argv, options);
   if (code !== 0) throw new Error(`vm ${command} ${script}: ${code}\n${stdout}${stderr}`);
   return stdout;
@@ -24,7 +24,7 @@ export async function vm(
 
 /** Repeats a script until it succeeds. Each attempt costs the emulated processor seconds. */
 export const soon = (script: string, satisfies: (said: string) => boolean = () => true) =>
-  eventually(() => sleep(10_000).then(() => vm('exec', script)), satisfies, patienceMs);
+  eventually(() => sleep(10_000).then(() => vm('exec', script)), satisfies, timeoutMs);
 
 export async function removeVm(): Promise<void> {
   await vm('kill');

@@ -17,7 +17,7 @@ export interface Asked {
   readonly curl?: readonly string[];
 }
 
-const deadlineMs = 60_000;
+const timeoutMs = 60_000;
 
 /**
  * Sends a request with curl, which is not our own client. @throws Error with curl's message if it
@@ -39,7 +39,7 @@ export async function fetched(uri: string, { ip, authority, curl = [] }: Asked):
     ...curl,
     uri,
   ];
-  const { code, stdout, stderr } = await runProgram('curl', argv, { env: process.env, deadlineMs });
+  const { code, stdout, stderr } = await runProgram('curl', argv, { env: process.env, timeoutMs });
   if (code !== 0) throw new Error(`curl ${uri} at ${ip}: ${code} ${stderr}`);
   return parsed(stdout);
 }

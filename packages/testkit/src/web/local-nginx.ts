@@ -18,7 +18,7 @@ const unpacked = join(
   'krillmanager/nginx/root/usr',
 );
 const templates = fileURLToPath(new URL('../../../../templates', import.meta.url));
-const startsWithinMs = 120_000;
+const startTimeoutMs = 120_000;
 
 /** The NGINX of a cluster's node, as a process on one loopback address. */
 export class LocalNginx {
@@ -68,7 +68,7 @@ export class LocalNginx {
         );
       },
       (answer) => answer?.status === 421,
-      startsWithinMs,
+      startTimeoutMs,
     );
   }
 
@@ -88,13 +88,13 @@ export class LocalNginx {
     const workers = async () => {
       const { stdout } = await runProgram('pgrep', ['-P', String(this.#nginx?.pid)], {
         env: process.env,
-        deadlineMs: startsWithinMs,
+        timeoutMs: startTimeoutMs,
       });
       return stdout.trim().split('\n');
     };
     const old = await workers();
     await cause();
-    await eventually(workers, (now) => !now.some((pid) => old.includes(pid)), startsWithinMs);
+    await eventually(workers, (now) => !now.some((pid) => old.includes(pid)), startTimeoutMs);
   }
 
   async stop(): Promise<void> {

@@ -10,7 +10,7 @@ import { fetched } from './fetched.ts';
 
 const tool = fileURLToPath(new URL('../../../../scripts/go-tool', import.meta.url));
 const [port, managementPort, dnsPort] = [14_000, 15_000, 14_053];
-const startsWithinMs = 20_000;
+const startTimeoutMs = 20_000;
 
 export interface PebbleOptions {
   /** The port on which it asks for challenges. */
@@ -83,7 +83,7 @@ export class Pebble {
     await eventually(
       () => this.#ask(this.directory),
       ({ status }) => status === 200,
-      startsWithinMs,
+      startTimeoutMs,
     );
   }
 

@@ -32,7 +32,7 @@ export class Publication {
     this.repository.commit();
     const tar = join(this.#scratch, 'publication.tar');
     const argv = ['-C', this.repository.dir, '-cf', tar, '.'];
-    await runProgram('tar', argv, { env: process.env, deadlineMs: 30_000 });
+    await runProgram('tar', argv, { env: process.env, timeoutMs: 30_000 });
     await Promise.all(this.#nodes.map((node) => this.#bring(node, tar)));
   }
 

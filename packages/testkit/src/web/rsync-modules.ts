@@ -94,7 +94,7 @@ const contents = (dir: string): Readonly<Record<string, string>> =>
 const rsync = (...argv: readonly string[]): Promise<Finished> =>
   runProgram('rsync', ['--contimeout=10', '--timeout=20', ...argv], {
     env: process.env,
-    deadlineMs: 40_000,
+    timeoutMs: 40_000,
   });
 
 /** Opens a connection to the module and then sends nothing more. */

@@ -15,7 +15,7 @@ interface Transfer {
 
 /** So slow that a tree takes many seconds and several switches happen meanwhile. */
 const { rsyncKibibytes } = counts;
-const withinMs = 1_200_000;
+const timeoutMs = 1_200_000;
 
 /** Tests rsync clients in mid-transfer while the tree switches again and again. */
 export function rsyncSwitches(scene: () => Scene): void {
@@ -40,7 +40,7 @@ export function rsyncSwitches(scene: () => Scene): void {
       expect(crossed.filter((count) => count > 1).length).toBeGreaterThanOrEqual(clients);
       await module.stop();
     },
-    withinMs,
+    timeoutMs,
   );
 }
 
@@ -69,7 +69,7 @@ async function fetchOnce(module: SwitchedModule, dir: string): Promise<Transfer>
     ['-rt', '--delete', ...limits, module.uri, dir],
     {
       env: process.env,
-      deadlineMs: withinMs,
+      timeoutMs,
     },
   );
   const crossed = module.serial - oldest - 1;

@@ -45,6 +45,6 @@ test.each([
   ['is not ill when all its places are taken, and nobody else is answered', '2', true],
 ])('an rsyncd %s', async (_what, places, healthy) => {
   const argv = [join(dir, 'healthcheck'), port, places];
-  const { code } = await runProgram('bash', argv, { env: process.env, deadlineMs: 20_000 });
+  const { code } = await runProgram('bash', argv, { env: process.env, timeoutMs: 20_000 });
   expect(code === 0).toBe(healthy);
 });

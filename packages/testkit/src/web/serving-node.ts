@@ -17,7 +17,7 @@ import type { ServingCertificates } from './serving-certificates.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 export const renderTemplate = templateRenderer(`${root}templates`);
-const healthyWithinMs = 60_000;
+const healthyTimeoutMs = 60_000;
 
 /** The path of Krill's publication in krillsync's container. */
 export const sourceDirectory = `${paths.volume}/${onVolume.krillData}/repo/rrdp`;
@@ -115,7 +115,7 @@ export class ServingNode {
       return state?.health === 'healthy';
     };
     try {
-      await eventually(isHealthy, (healthy) => healthy, healthyWithinMs);
+      await eventually(isHealthy, (healthy) => healthy, healthyTimeoutMs);
     } catch (error) {
       throw new Error(
         `${spec.name} on ${this.host}: ${String(error)}\n${await this.logs(spec.name)}`,

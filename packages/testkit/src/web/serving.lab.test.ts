@@ -246,7 +246,7 @@ describe('rsyncd', () => rsyncModules(scene));
 describe('rsync in mid-transfer', () => rsyncSwitches(scene));
 describe('caches', () => cachesInFront(scene, () => freshness));
 
-async function must(file: string, argv: readonly string[], deadlineMs: number): Promise<void> {
-  const { code, stderr } = await runProgram(file, argv, { env: process.env, deadlineMs });
+async function must(file: string, argv: readonly string[], timeoutMs: number): Promise<void> {
+  const { code, stderr } = await runProgram(file, argv, { env: process.env, timeoutMs });
   if (code !== 0) throw new Error(`${file} exits with ${code}\n${stderr}`);
 }

@@ -126,9 +126,9 @@ export function simulatedMachine(
     },
 
     krillData: krillDataOn(() => node.mount.tree, ports.files),
-    holdKrill: async (withinMs) => {
+    holdKrill: async (timeoutMs) => {
       const hasEnded = async () => world.krillAt() === undefined;
-      await until(hasEnded, { clock: ports.clock, withinMs, what: "Krill's locks" });
+      await until(hasEnded, { clock: ports.clock, timeoutMs, what: "Krill's locks" });
       const held = await lock('krill', 'restore').tryLock();
       if (!held.held) throw new Error("another command has Krill's locks");
       return { requireHeld: () => undefined, release: held.release };

@@ -71,7 +71,7 @@ interface Challenge extends Resource {
 }
 
 const nonceTries = 10;
-const pollMs = { usual: 1000, longest: 30_000, deadline: 300_000 } as const;
+const pollMs = { usual: 1000, longest: 30_000, timeout: 300_000 } as const;
 
 export type AcmeClient = ReturnType<typeof acmeClient>;
 
@@ -132,7 +132,7 @@ export function acmeClient(options: AcmeOptions) {
     url: string,
     pending: readonly string[],
   ): Promise<T> => {
-    const endMs = Date.now() + pollMs.deadline;
+    const endMs = Date.now() + pollMs.timeout;
     for (;;) {
       const answer = await post(url, null);
       const found = parsed<T>(answer);

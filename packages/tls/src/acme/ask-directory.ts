@@ -13,7 +13,7 @@ export interface Answer {
 
 export type Ask = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: object) => Promise<Answer>;
 
-const deadlineMs = 30_000;
+const timeoutMs = 30_000;
 
 /** Requests to an ACME directory. @param authority PEM of the only one to trust; null: the usual */
 export function askDirectory(authority: string | null, proxy: ProxySettings): Ask {
@@ -39,7 +39,7 @@ async function send(
     ...(body && { 'content-type': 'application/jose+json' }),
   };
   try {
-    const question = { method, headers, ...way, withinMs: deadlineMs };
+    const question = { method, headers, ...way, timeoutMs };
     const answer = await askHttp(url, { ...question, ...(body && { body: JSON.stringify(body) }) });
     return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
   } catch (cause) {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { bracketed, type Ip, messageOf } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 
-const deadlineMs = 3000;
+const timeoutMs = 3000;
 
 interface ChallengeCheck {
   /** Nodes whose NGINX answers, but not as the certificate authority expects. */
@@ -61,6 +61,6 @@ async function askChallenge(
 ): Promise<ChallengeAnswer> {
   const url = `http://${bracketed(ip)}:${port}/.well-known/acme-challenge/${token}`;
   const headers = { host: name, 'user-agent': 'krillmanager-agent' };
-  const { status, body } = await askHttp(url, { headers, withinMs: deadlineMs });
+  const { status, body } = await askHttp(url, { headers, timeoutMs });
   return { status, text: body.toString('latin1') };
 }

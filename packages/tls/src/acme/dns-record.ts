@@ -27,7 +27,7 @@ export async function withDnsRecord<T>(
   const name = followsCname ? await followCnames(asked) : asked;
   // The agent renews. A hook that works in `init` must not depend on the operator's shell.
   const environment = { ...(await unitEnvironment(agentUnit)), ...more };
-  const options = { deadlineMs: hookMs, environment, isolated: true };
+  const options = { timeoutMs: hookMs, environment, isolated: true };
   const call = (action: string) => runCommand([program, action, `${name}.`, value], options);
   await call('present');
   try {
@@ -69,7 +69,7 @@ async function untilVisible(name: string, value: string): Promise<void> {
     return records.some((record) => record.join('') === value);
   };
   const isEverywhere = async () => (await Promise.all(servers.map(isVisible))).every(Boolean);
-  await waitAWhile(isEverywhere, { clock: systemClock, withinMs: visibleMs, everyMs: askEveryMs });
+  await waitAWhile(isEverywhere, { clock: systemClock, timeoutMs: visibleMs, everyMs: askEveryMs });
 }
 
 /** The addresses of the name servers of the closest zone; empty if there is no answer. */

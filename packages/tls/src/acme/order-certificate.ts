@@ -31,7 +31,7 @@ import { nextTry, suggestedRenewal, usualRenewal } from './renewal-time.ts';
 
 const askRenewalEveryMs = 6 * hourMs;
 /** NGINX takes its new configuration within seconds of `init`. */
-const patienceMs = 600_000;
+const graceMs = 600_000;
 
 export interface OrderOptions {
   readonly say: (line: string) => void;
@@ -141,7 +141,7 @@ async function requireAnswers(
   const all = [...found.wrong, ...found.silent];
   const wouldFail = found.silent.length === nodes.length || found.wrong.length > 0;
   // This check may be wrong: a firewall can close port 80 on the cluster's addresses only.
-  if (wouldFail && waitedMs < patienceMs) {
+  if (wouldFail && waitedMs < graceMs) {
     throw new NotReady(`the ACME server is not asked yet: ${all.join('; ')}`, {
       hint: 'see "krillmanager status"; the agents go on trying',
     });

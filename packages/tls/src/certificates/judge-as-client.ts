@@ -101,7 +101,7 @@ interface ClientView {
   readonly trust: SecureContext;
 }
 
-const deadlineMs = 3000;
+const timeoutMs = 3000;
 
 /** @throws Error if there is no handshake */
 export const verifyServerAt = (host: string, port: number, view: ClientView): Promise<Shown> =>
@@ -139,8 +139,8 @@ async function handshake(
 ): Promise<Shown> {
   const options = { servername: name, secureContext: trust, rejectUnauthorized: false };
   const client = connect({ ...to, ...options });
-  client.setTimeout(deadlineMs, () =>
-    client.destroy(new Error(`no TLS handshake within ${deadlineMs} ms`)),
+  client.setTimeout(timeoutMs, () =>
+    client.destroy(new Error(`no TLS handshake within ${timeoutMs} ms`)),
   );
   try {
     await once(client, 'secureConnect');

@@ -77,7 +77,7 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
   };
   const explain = failsAs('certificate-not-issued', '', tryNow);
   return [
-    { ...common, name: 'acme', runsOn: 'leader', deadlineMs: 2 * hourMs, run: order, explain },
-    { ...common, name: 'acme-renewal', deadlineMs: 5 * minuteMs, run: readRenewal },
+    { ...common, name: 'acme', runsOn: 'leader', timeoutMs: 2 * hourMs, run: order, explain },
+    { ...common, name: 'acme-renewal', timeoutMs: 5 * minuteMs, run: readRenewal },
   ];
 }

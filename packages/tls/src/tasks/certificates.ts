@@ -27,7 +27,7 @@ export function renewCertificates(ports: RenewerPorts): Task {
     name: 'certificates',
     roles: allRoles,
     everyMs: 30_000,
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     runsOn: 'leader',
     isNeeded: (view) => publishedSettings(view) !== null,
     retryMs: 30_000,

@@ -23,7 +23,7 @@ export const followOwnCertificate = ({
   name: 'own-certificate',
   roles: allRoles,
   everyMs: 30_000,
-  deadlineMs: 5 * minuteMs,
+  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => publishedSettings(view)?.tls.mode === 'own',
   run: async (view) => {
     const settings = publishedSettings(view);

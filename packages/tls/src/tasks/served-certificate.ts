@@ -48,7 +48,7 @@ export function checkServedCertificate({
     name: 'served-certificate',
     roles: allRoles,
     everyMs: () => (wasFaulty ? againMs : everyMs),
-    deadlineMs: 5 * minuteMs,
+    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && isRunning(view),
     dependsOn: ({ memory }) => memory.loaded ?? '',
     run: async (view) => {

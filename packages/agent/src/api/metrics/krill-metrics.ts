@@ -11,7 +11,7 @@ import type { Answer } from '../serve.ts';
 import { metricsType } from './metrics-text.ts';
 
 /** Prometheus itself waits for 10 s. */
-const deadlineMs = 9000;
+const timeoutMs = 9000;
 
 /** On this address, this node's NGINX leads to Krill, wherever it runs (templates/nginx.conf). */
 const krillProxy = { host: '127.0.0.2', port: nginxHealthPort };
@@ -27,7 +27,7 @@ export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = kri
       agent: false,
       path: '/metrics',
       headers: { host: krillTlsName },
-      timeout: deadlineMs,
+      timeout: timeoutMs,
     };
     return new Promise((resolve) => {
       const fail = (why: string) =>
@@ -42,7 +42,7 @@ export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = kri
         answer.resume();
         return fail(`status ${answer.statusCode}`);
       });
-      asked.on('timeout', () => asked.destroy(new Error(`no answer within ${deadlineMs} ms`)));
+      asked.on('timeout', () => asked.destroy(new Error(`no answer within ${timeoutMs} ms`)));
       asked.on('error', (error) => fail(messageOf(error)));
       asked.end();
     });

@@ -1,7 +1,7 @@
 import type { History, HistoryEvent } from '../../status/history.ts';
 
 /** Clocks differ by a little, and each node looks once a minute. */
-const sameWithinMs = 120_000;
+const sameWindowMs = 120_000;
 
 /** What happened in the cluster, the newest first. Several nodes may have seen the same. */
 export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent[] {
@@ -21,7 +21,7 @@ const isSame = (a: HistoryEvent, b: HistoryEvent): boolean =>
   (a.kind === 'away' || a.kind === 'healing') &&
   a.kind === b.kind &&
   a.node === b.node &&
-  a.fromMs - (b.toMs ?? Number.POSITIVE_INFINITY) < sameWithinMs;
+  a.fromMs - (b.toMs ?? Number.POSITIVE_INFINITY) < sameWindowMs;
 
 const latest = (a: number | null, b: number | null) =>
   a === null || b === null ? null : Math.max(a, b);

@@ -63,8 +63,8 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
   const someLost = lossGauge(options.countRetransmissions);
   const known = new Map<Ip, { readonly report: HealthReport; readonly atMs: number }>();
 
-  const recent = (withinMs = reportValidMs) =>
-    [...known].filter(([, { atMs }]) => monotonicMs() - atMs <= withinMs);
+  const recent = (maxAgeMs = reportValidMs) =>
+    [...known].filter(([, { atMs }]) => monotonicMs() - atMs <= maxAgeMs);
   const isUp = (ip: Ip): boolean =>
     hears(ip) ||
     recent(witnessValidMs).some(([by, { report }]) => by !== ip && !report.unheard.includes(ip));

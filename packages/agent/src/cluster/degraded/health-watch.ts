@@ -108,7 +108,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     const next = [...exchange.reports()].find(([ip, each]) => each.hasKrill && !unfit.includes(ip));
     if (krill === undefined || next === undefined || !unfit.includes(self)) return;
     ports.actions.record('krill-stop', `stopping Krill here, so that it fails over to ${next[0]}`);
-    await runCommand(['docker', 'stop', krill.id], { deadlineMs: 60_000 }).catch((error) =>
+    await runCommand(['docker', 'stop', krill.id], { timeoutMs: 60_000 }).catch((error) =>
       warn(`Krill was not stopped: ${messageOf(error)}`),
     );
   });

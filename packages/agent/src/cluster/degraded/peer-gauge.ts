@@ -11,7 +11,7 @@ const slowPingMs = 300;
 const slowerTimes = 10;
 const downAfterTicks = 3;
 /** A reboot is one outage, and a second reboot is no fault either. */
-const flapping = { outages: 3, withinMs: 120_000, endsAfterMs: 45_000 };
+const flapping = { outages: 3, windowMs: 120_000, endsAfterMs: 45_000 };
 
 export interface BrickPinger {
   /** @returns false if the brick refuses, or its port is not known */
@@ -60,7 +60,7 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
     isDown = !isReached && (isDown || (isLossy && unanswered >= downAfterTicks));
     if (wasDown || !isDown || !hasWitness) return;
     const nowMs = monotonicMs();
-    outagesAtMs = [...outagesAtMs.filter((atMs) => nowMs - atMs < flapping.withinMs), nowMs];
+    outagesAtMs = [...outagesAtMs.filter((atMs) => nowMs - atMs < flapping.windowMs), nowMs];
   };
   const isFlapping = (): boolean =>
     outagesAtMs.length >= flapping.outages &&

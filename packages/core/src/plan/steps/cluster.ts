@@ -5,7 +5,7 @@ import { count } from '../../model/count.ts';
 import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
-import { agentUnit, certificateDays, patienceMs } from '../../policy.ts';
+import { agentUnit, certificateDays, timeoutsMs } from '../../policy.ts';
 import { readableToAll, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
 import { keepAppliedText, recordReplaced } from '../../records/applied-configuration.ts';
@@ -63,7 +63,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
       };
       await until(follows, {
         clock,
-        withinMs: patienceMs.newEpoch,
+        timeoutMs: timeoutsMs.newEpoch,
         what: `this server's agent to take over epoch ${cluster.epoch}`,
         hint: 'see "krillmanager logs agent", then run this command again',
       });

@@ -4,7 +4,7 @@ import type { RestoreRecord } from '../../model/cluster.ts';
 import { heldTogether } from '../../model/held-together.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
-import { patienceMs } from '../../policy.ts';
+import { timeoutsMs } from '../../policy.ts';
 import { rootOnly, type VolumeFiles } from '../../ports/files.ts';
 import type { UnpackedData } from '../../ports/krill-data.ts';
 import { readRecord } from '../../records/read-record.ts';
@@ -41,7 +41,7 @@ export const dataHandlers: Handlers<DataStep> = {
       };
       await until(isMade, {
         clock: ports.clock,
-        withinMs: patienceMs.otherBackup,
+        timeoutMs: timeoutsMs.otherBackup,
         everyMs: 5000,
         what: 'the end of another backup',
       });
@@ -118,7 +118,7 @@ async function replaceData(
   const { swarm, files, krillData } = ports;
   const staged = await recorded(files, id);
   await swarm.removeService('krill');
-  const locks = await ports.holdKrill(patienceMs.krillEnded);
+  const locks = await ports.holdKrill(timeoutsMs.krillEnded);
   try {
     await krillData.outdateChanged(staged.stagedAtMs);
     const before = await moveDataAside(ports);
@@ -142,7 +142,7 @@ async function returnData(id: string, { ports, desired, progress }: StepContext)
   if (!(await listFormerData(ports)).includes(replaced.before))
     throw new Error(`${onVolume.restore} names no former data of Krill`);
   await swarm.removeService('krill');
-  const locks = await ports.holdKrill(patienceMs.krillEnded);
+  const locks = await ports.holdKrill(timeoutsMs.krillEnded);
   try {
     // Krill may have published before it crashed. Relying parties then refuse lower numbers.
     const times = { nowMs: clock.now(), issuedBeforeMs: manifestRenewalMs(desired.settings) };
@@ -187,7 +187,7 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
   progress('waiting for Krill …');
   await until(async () => (await readReissued(files)) === id, {
     clock,
-    withinMs: patienceMs.published,
+    timeoutMs: timeoutsMs.published,
     everyMs: 1000,
     what: 'Krill to reissue its manifests',
     hint,

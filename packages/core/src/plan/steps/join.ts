@@ -5,7 +5,7 @@ import { hostName, type Ip, type Ipv4Network } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
-import { agentUnit, patienceMs } from '../../policy.ts';
+import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { isMember, type PoolRecord } from '../../ports/storage-pool.ts';
@@ -55,7 +55,7 @@ export const joinHandlers: Handlers<JoinStep> = {
       };
       await until(hasJoined, {
         clock,
-        withinMs: deadlineSeconds * 1000,
+        timeoutMs: deadlineSeconds * 1000,
         what: `${node} to join`,
         hint: `run "krillmanager --slave=1 init" on ${node}, or see "journalctl -u ${agentUnit}" there; then run this command again`,
       });
@@ -78,7 +78,7 @@ export const joinHandlers: Handlers<JoinStep> = {
       await pool.probe(hostName(peer));
       await until(async () => isMember(await pool.peers(), peer), {
         clock,
-        withinMs: patienceMs.peerJoin,
+        timeoutMs: timeoutsMs.peerJoin,
         what: `${peer} to join the storage pool`,
         hint: `check that ports 24007 and 24008 of ${peer} are open to this server`,
         failing: progress,
@@ -97,7 +97,7 @@ export const joinHandlers: Handlers<JoinStep> = {
         isMember(await pool.peers(), node);
       await until(isBack, {
         clock,
-        withinMs: patienceMs.peerReturn,
+        timeoutMs: timeoutsMs.peerReturn,
         everyMs: 1000,
         what: `${node} to return to the storage pool`,
         hint: `see "gluster peer status" here and "journalctl -u ${agentUnit}" on ${node}`,

@@ -6,7 +6,7 @@ import type { Ports } from '../../ports/ports.ts';
 /** For each answer, an agent checks everything that it serves. */
 const askEveryMs = 1000;
 /** An agent that serves nothing yet takes about a second to answer, which is too long here. */
-const patienceMs = 250;
+const answerTimeoutMs = 250;
 /** A refusal counts only if the supervisor repeats it. A supervisor that has ended does not. */
 const timesToBelieve = 3;
 
@@ -70,7 +70,7 @@ export function watchKrill(
         askedAtMs = clock.now();
         asking = ask();
       }
-      await Promise.race([asking, clock.sleep(patienceMs)]);
+      await Promise.race([asking, clock.sleep(answerTimeoutMs)]);
       if (refused !== null) throw refused;
       return answers;
     },

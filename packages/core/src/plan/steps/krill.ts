@@ -2,7 +2,7 @@ import { until } from '../../execute/until.ts';
 import type { ClusterRecord, ClusterSettings, Desired, KrillState } from '../../model/cluster.ts';
 import { UserError } from '../../model/user-error.ts';
 import { krillUid, onVolume } from '../../paths.ts';
-import { certificateDays, patienceMs } from '../../policy.ts';
+import { certificateDays, timeoutsMs } from '../../policy.ts';
 import { krillTlsName } from '../../port-numbers.ts';
 import type { Ports } from '../../ports/ports.ts';
 import type { ServiceState } from '../../ports/swarm.ts';
@@ -91,7 +91,7 @@ export const krillHandlers: Handlers<KrillStep> = {
       await until(initialised, {
         clock: ports.clock,
         progress: before.start,
-        withinMs: patienceMs.krillInitialised,
+        timeoutMs: timeoutsMs.krillInitialised,
         what: 'Krill to be initialised',
         hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
       });
@@ -105,7 +105,7 @@ export const krillHandlers: Handlers<KrillStep> = {
       await until(answers, {
         clock: ports.clock,
         progress: watch.start,
-        withinMs: patienceMs.krillRunning,
+        timeoutMs: timeoutsMs.krillRunning,
         what: 'Krill to run and to answer',
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       }).catch((error: unknown) => {

@@ -2,7 +2,7 @@ import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
 import { onVolume } from '../../paths.ts';
-import { agentUnit, patienceMs } from '../../policy.ts';
+import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { readableToAll } from '../../ports/files.ts';
 import { readRecord } from '../../records/read-record.ts';
 import { memberSchema } from '../../records/stored-records.ts';
@@ -71,7 +71,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       };
       await until(elsewhere, {
         clock: ports.clock,
-        withinMs: patienceMs.krillRunning,
+        timeoutMs: timeoutsMs.krillRunning,
         what: `Krill to move from ${node} to another node`,
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       });
@@ -93,7 +93,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       };
       await until(gone, {
         clock,
-        withinMs: patienceMs.eviction,
+        timeoutMs: timeoutsMs.eviction,
         what: `${node} to leave`,
         hint: `see "journalctl -u ${agentUnit}" on ${node}; switch it off to remove it by force`,
       });

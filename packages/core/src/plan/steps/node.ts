@@ -5,7 +5,7 @@ import { count } from '../../model/count.ts';
 import { hostName, type Ip, type IpFamily } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import { shutOutIn } from '../../model/node-status.ts';
-import { agentUnit, patienceMs } from '../../policy.ts';
+import { agentUnit, timeoutsMs } from '../../policy.ts';
 import type { Ports } from '../../ports/ports.ts';
 import type { Handlers } from '../step.ts';
 
@@ -41,7 +41,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
     apply: ({ node, family }, { ports: { agents, clock } }) =>
       until(async () => (await agents.recruit(node))?.unverified.gluster?.family === family, {
         clock,
-        withinMs: patienceMs.names,
+        timeoutMs: timeoutsMs.names,
         what: `glusterd on ${node} to change between IPv4 and IPv6`,
         hint: `see "journalctl -u ${agentUnit}" on ${node}; this is not possible while the server is in a pool`,
       }),
@@ -57,7 +57,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
       };
       return until(reachesAll, {
         clock,
-        withinMs: patienceMs.names,
+        timeoutMs: timeoutsMs.names,
         what: `${node} to reach its peers`,
         hint: `see "gluster peer status" and "journalctl -u ${agentUnit}" on ${node}`,
       });
@@ -81,7 +81,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
       };
       return until(isReadmitted, {
         clock,
-        withinMs: patienceMs.agentAnswer,
+        timeoutMs: timeoutsMs.agentAnswer,
         what: `the cluster to readmit ${node}`,
         hint: 'it is still degraded: "krillmanager status" says why',
       });
@@ -92,7 +92,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
 const awaitDrained = ({ agents, clock }: Ports, node: Ip, isDrained: boolean): Promise<void> =>
   until(async () => ((await agents.status(node))?.drained ?? false) === isDrained, {
     clock,
-    withinMs: patienceMs.drained,
+    timeoutMs: timeoutsMs.drained,
     what: `the agent on ${node} to follow`,
     hint: `see "krillmanager status"; an agent of an older release cannot be drained`,
   });
@@ -106,7 +106,7 @@ export async function startAgent(
   await units.enable(agentUnit);
   await until(async () => (await agents.facts(ip)) !== null, {
     clock,
-    withinMs: patienceMs.agentStart,
+    timeoutMs: timeoutsMs.agentStart,
     what: `the agent ${where} to answer`,
     hint: `see "journalctl -u ${agentUnit}"`,
   });

@@ -5,7 +5,7 @@ import type { NodeStatus } from '../../model/node-status.ts';
 import { isUnderWay, type ReleaseOrder } from '../../model/release-change.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
-import { agentUnit, patienceMs } from '../../policy.ts';
+import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import { checkSpare } from '../check-spare.ts';
 import type { Handlers, StepContext } from '../step.ts';
@@ -67,7 +67,7 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
   };
   await until(hasIt, {
     clock,
-    withinMs: patienceMs.releaseChange,
+    timeoutMs: timeoutsMs.releaseChange,
     everyMs: 1000,
     what: `${node} to install release ${order.to}`,
     hint: `see "journalctl -u krillmanager-release -u ${agentUnit}" on ${node}, then run the same command again`,
@@ -83,7 +83,7 @@ async function awaitSpare(node: Ip, { ports, desired, progress }: StepContext): 
   };
   await until(isSpare, {
     clock: ports.clock,
-    withinMs: patienceMs.heal,
+    timeoutMs: timeoutsMs.heal,
     everyMs: 2000,
     what: `the other servers to do without ${node}`,
     hint: 'see "krillmanager status", then run the same command again',

@@ -7,7 +7,7 @@ import { type Ip, ipOfHost } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
-import { patienceMs } from '../../policy.ts';
+import { timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import type { Brick } from '../../ports/storage-pool.ts';
 import { readRecord } from '../../records/read-record.ts';
@@ -46,7 +46,7 @@ export async function refuseFormerSeed({ host }: Brick, { ports }: StepContext):
   };
   await until(answers, {
     clock: ports.clock,
-    withinMs: patienceMs.seedBegun,
+    timeoutMs: timeoutsMs.seedBegun,
     what: `the agent on ${node} to say whether its brick has a seed`,
     hint: 'see "systemctl status krillmanager-agent" there, then run this command again',
   });
@@ -96,7 +96,7 @@ async function awaitAgent(
   wanted: SeedProgress['state'],
   { ports: { files, agents, clock }, desired }: StepContext,
 ): Promise<void> {
-  const endMs = clock.now() + patienceMs.seeded;
+  const endMs = clock.now() + timeoutsMs.seeded;
   let signs = 0;
   const isDone = async (): Promise<boolean> => {
     // The question lets all agents look at once. An answer only prolongs the wait.
@@ -109,7 +109,7 @@ async function awaitAgent(
   };
   await until(isDone, {
     clock,
-    withinMs: patienceMs.seedBegun,
+    timeoutMs: timeoutsMs.seedBegun,
     progress: () => signs,
     everyMs: 500,
     what: `the agent on ${node}`,

@@ -2,7 +2,7 @@ import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
 import { krillsyncUid, onVolume } from '../../paths.ts';
-import { patienceMs } from '../../policy.ts';
+import { timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
@@ -56,7 +56,7 @@ async function serve({ node, hash, stopped }: Served, context: StepContext): Pro
   };
   await until(isReady, {
     clock,
-    withinMs: patienceMs.servingHealthy,
+    timeoutMs: timeoutsMs.servingHealthy,
     what: stopped ? `${node} to stop serving` : `${node} to serve with the new settings`,
     hint: `see "krillmanager status", and "docker ps" on ${node}; its port 9654 must be open to this server`,
   });

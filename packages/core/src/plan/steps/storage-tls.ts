@@ -13,7 +13,7 @@ import {
   trustText,
 } from '../../model/storage-trust.ts';
 import { onVolume, volumeName } from '../../paths.ts';
-import { agentUnit, patienceMs } from '../../policy.ts';
+import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import { readRecord } from '../../records/read-record.ts';
 import { keyOfferSchema, trustSchema } from '../../records/stored-records.ts';
@@ -78,7 +78,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const { swarm, holdKrill } = context.ports;
       try {
         if (krill !== null) await swarm.removeService(krill.name);
-        await (await holdKrill(patienceMs.krillEnded)).release();
+        await (await holdKrill(timeoutsMs.krillEnded)).release();
         // From here on the agents complete the switch, whatever happens to this command.
         await setTlsOptions(context);
         await awaitSwitch(nodes, context);
@@ -170,7 +170,7 @@ async function awaitAll(
   ask: (ip: Ip) => Promise<NodeFacts | null>,
   isDone: (tls: StorageTlsFacts) => boolean,
   { ports: { clock }, progress }: StepContext,
-  withinMs: number = patienceMs.trust,
+  timeoutMs: number = timeoutsMs.trust,
 ): Promise<void> {
   let left = nodes;
   const areDone = async (): Promise<boolean> => {
@@ -184,7 +184,7 @@ async function awaitAll(
   };
   await until(areDone, {
     clock,
-    withinMs,
+    timeoutMs,
     what: `all servers ${what}`,
     hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again. If most bricks have moved while a node was down, remove it and add it again`,
     failing: progress,
@@ -200,7 +200,7 @@ async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext):
   };
   await until(areSet, {
     clock,
-    withinMs: patienceMs.trust,
+    timeoutMs: timeoutsMs.trust,
     everyMs: 1000,
     what: 'glusterd to take the options for TLS',
     failing: progress,
@@ -211,16 +211,16 @@ async function awaitSwitch(nodes: readonly Ip[], context: StepContext): Promise<
   const { agents, mount, files, clock } = context.ports;
   // This gives up the lock on the volume, which would be lost with the mount.
   if (nodes.includes(context.desired.self)) await mount.unmount();
-  const { tlsSwitch: withinMs } = patienceMs;
+  const { tlsSwitch: timeoutMs } = timeoutsMs;
   const ask = (ip: Ip) => agents.facts(ip);
-  await awaitAll(nodes, 'to change to TLS', ask, ({ isOn }) => isOn, context, withinMs);
+  await awaitAll(nodes, 'to change to TLS', ask, ({ isOn }) => isOn, context, timeoutMs);
   const isBack = async (): Promise<boolean> => {
     await mount.mount(volumeName);
     return (await files.read(onVolume.cluster)) !== null;
   };
   await until(isBack, {
     clock,
-    withinMs,
+    timeoutMs,
     everyMs: 1000,
     what: 'the volume to answer over TLS',
     hint: 'see "krillmanager status", then run this command again',
@@ -245,7 +245,7 @@ async function offeredKeys(
   };
   await until(areOffered, {
     clock,
-    withinMs: patienceMs.trust,
+    timeoutMs: timeoutsMs.trust,
     what: 'all nodes to make a new key',
     hint: 'see "krillmanager status", then run this command again',
   });

@@ -3,7 +3,7 @@ import { count } from '../../model/count.ts';
 import { type Ip, isIp } from '../../model/ip.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
 import { onVolume, paths } from '../../paths.ts';
-import { healOptions, patienceMs } from '../../policy.ts';
+import { healOptions, timeoutsMs } from '../../policy.ts';
 import { readableToAll } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-pool.ts';
@@ -66,7 +66,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
       await pool.startVolume(volume);
       await until(async () => (await pool.onlineBricks(volume)).length >= bricks, {
         clock,
-        withinMs: patienceMs.brickOnline,
+        timeoutMs: timeoutsMs.brickOnline,
         what: `the ${bricks} bricks of ${volume} to come online`,
         hint: `see "gluster volume status ${volume}"`,
         failing: progress,
@@ -145,7 +145,7 @@ function allRun(
   };
   return until(run, {
     clock,
-    withinMs: patienceMs.brickOnline,
+    timeoutMs: timeoutsMs.brickOnline,
     what: `the brick of volume ${volume} on ${bricks.map(({ host }) => host).join(', ')} to run`,
     hint: 'see /var/log/glusterfs/bricks there; a disk that fails has to be replaced first',
     failing: progress,
@@ -187,7 +187,7 @@ async function allConnected(
   };
   await until(connected, {
     clock,
-    withinMs: patienceMs.copyConnected,
+    timeoutMs: timeoutsMs.copyConnected,
     everyMs: 1000,
     what: `every node to use all bricks of volume ${volume}`,
     hint: `no brick was removed; run this command again. If a node still uses too few bricks, kill the process "glusterfs" that serves ${paths.volume} there: its agent mounts the volume again`,
@@ -224,7 +224,7 @@ async function allWhole(
   };
   await until(whole, {
     clock,
-    withinMs: patienceMs.heal,
+    timeoutMs: timeoutsMs.heal,
     progress: () => counts.size,
     everyMs: 1000,
     longestPauseMs: 8000,

@@ -1,7 +1,7 @@
 import { runProgram } from '../../run-program.ts';
 import type { OwnCluster } from './own-cluster.ts';
 
-const deadlineMs = 120_000;
+const timeoutMs = 120_000;
 
 /** Copies the content of all hosts' disks, on the same disks. The hosts are off afterwards. */
 export async function keepDisks(cluster: OwnCluster): Promise<void> {
@@ -35,7 +35,7 @@ async function onDisks({ hosts, place }: OwnCluster, script: string): Promise<vo
   await Promise.all(
     hosts.map(async (host) => {
       const argv = ['-c', mounted, 'disk', `${place.dir}/${host}/disk.img`];
-      const { code, stderr } = await runProgram('bash', argv, { env: process.env, deadlineMs });
+      const { code, stderr } = await runProgram('bash', argv, { env: process.env, timeoutMs });
       if (code !== 0) throw new Error(`disk of ${host}: ${stderr}`);
     }),
   );

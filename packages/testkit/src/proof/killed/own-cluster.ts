@@ -7,7 +7,7 @@ import type { StatusJson } from '../cluster.ts';
 const root = fileURLToPath(new URL('../../../../..', import.meta.url));
 
 /** Loading the images takes long on a busy machine. */
-const installDeadlineMs = 600_000;
+const installTimeoutMs = 600_000;
 
 const configuration = `domains:
   krill: krill.lab
@@ -63,7 +63,7 @@ export class OwnCluster {
       /root/release/*/install; rm -r /root/release /root/release.tar.gz
       docker load -qi /opt/krillmanager/current/images.tar
       open-cluster-ports --peers=${peers}`,
-      { deadlineMs: installDeadlineMs },
+      { timeoutMs: installTimeoutMs },
     );
     await this.lab.sh(host, `umask 077; mkdir -p /etc/krillmanager; cat >${joinSecretFile}`, {
       stdin: `${this.#joinSecret}\n`,
@@ -92,6 +92,6 @@ export class OwnCluster {
   }
 
   init(...options: readonly string[]): Promise<string> {
-    return this.lab.exec('h1', this.initArgv(...options), { deadlineMs: 600_000 });
+    return this.lab.exec('h1', this.initArgv(...options), { timeoutMs: 600_000 });
   }
 }
