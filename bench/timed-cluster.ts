@@ -24,7 +24,7 @@ export interface Case extends RegistrySize {
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const patient = { timeoutMs: 30 * minuteMs };
 /** Krill makes a test bed of this size within a minute. A larger one is put in its place. */
-const mostMade = 500;
+const maxMade = 500;
 const cluster = new Cluster({
   dir: '/var/tmp/krillmanager-lab-95',
   net: '10.95.0',
@@ -36,7 +36,7 @@ export const { lab } = cluster;
 const pauseMs = (size: Case): number => 3000 + 1.5 * objectsOf(size);
 
 export async function form(size: Case): Promise<void> {
-  const isLarge = objectsOf(size) > mostMade;
+  const isLarge = objectsOf(size) > maxMade;
   const { cas, roas } = isLarge ? { cas: 1, roas: 1 } : size;
   const configuration = {
     domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },

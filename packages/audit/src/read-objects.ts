@@ -83,14 +83,14 @@ export function embeddedCertificate(der: Buffer): Buffer {
   return der.subarray(list?.start ?? 0, childAt(der, list, 0)?.end ?? 0);
 }
 
-const mostEntries = 2_000_000;
+const maxEntries = 2_000_000;
 
 /** The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). */
 export function readFileList(object: Buffer): ReadonlyMap<string, string> | undefined {
   const der = signedContent(object)?.content;
   const manifest = der && whole(der);
   const list = manifest && children(der, manifest).at(-1);
-  const entries = list && allChildren(der, list, mostEntries);
+  const entries = list && allChildren(der, list, maxEntries);
   if (!der || !entries) return undefined;
   const files = entries.map((entry) => {
     const [name, hash] = children(der, entry, 2);

@@ -12,7 +12,7 @@ type Range = readonly [bigint, bigint];
 /** By the bits of an address, or 0 for AS numbers. Null: the certificate inherits them. */
 export type Resources = ReadonlyMap<number, readonly Range[] | null>;
 
-const mostRanges = 1_000_000;
+const maxRanges = 1_000_000;
 
 /** Reads the two extensions of RFC 3779. What is not well-formed counts as no resource. */
 export function readResources(
@@ -32,7 +32,7 @@ export function readResources(
 
 export const whole = (der: Buffer) => readElement(der, 0, der.length);
 const listOf = (der: Buffer, list: Element | undefined): readonly Element[] =>
-  (list?.tag === tags.sequence && allChildren(der, list, mostRanges)) || [];
+  (list?.tag === tags.sequence && allChildren(der, list, maxRanges)) || [];
 
 function rangesOf(der: Buffer, list: Element | undefined, bits: number): readonly Range[] | null {
   if (list?.tag === tags.null) return null;

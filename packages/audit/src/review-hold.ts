@@ -27,8 +27,8 @@ export interface Reviewed extends Omit<Surroundings, 'certificates'> {
 }
 
 /** A review must not take long, and a parent that does not answer takes 10 s or more. */
-const mostAsked = 4;
-const mostPoints = 100;
+const maxAsked = 4;
+const maxPoints = 100;
 
 /** Finds what routers would lose by a held update, and what they wait for (ADR 34). */
 export async function reviewHold(given: Reviewed): Promise<HoldReview> {
@@ -46,7 +46,7 @@ export async function reviewHold(given: Reviewed): Promise<HoldReview> {
     const isKnown = certificates.has(issuerId) || issuerUri.startsWith(given.uri);
     return isKnown ? [] : [[issuerId, issuerUri] as const];
   });
-  const asked = new Map([...new Map(unknown)].slice(0, mostAsked));
+  const asked = new Map([...new Map(unknown)].slice(0, maxAsked));
   const published = openPublished(null, given.shell);
   await published.fetch([...asked.values()]);
   for (const [id, uri] of asked) {
@@ -111,7 +111,7 @@ function comparePayloads(
   const review: HoldReview = {
     isHarmless: points.length === 0 && !isShare(removal, limits),
     losses,
-    points: points.toSorted().slice(0, mostPoints),
+    points: points.toSorted().slice(0, maxPoints),
     example: example === undefined ? null : publishedRoa(example),
     waiting: payloadsOf(validThen).difference(payloadsOf(validNow)).size,
   };

@@ -79,7 +79,7 @@ export {
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { isProcessRunning } from './system/is-process-running.ts';
 export { keepMemorySmall } from './system/memory-keeper.ts';
-export { mostOpenFiles } from './system/open-files.ts';
+export { maxOpenFiles } from './system/open-files.ts';
 export { rarely } from './system/rarely.ts';
 export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
 export { notifySystemd, rememberedSince, systemctl, systemdUnits } from './system/systemd-units.ts';

@@ -92,7 +92,7 @@ export const followLimits = {
 export const httpsPollMs = 30_000;
 export const barrierPollMs = 1000;
 /** Clients may still read old trees and files for this long, so they stay if space is short. */
-export const leastOldAgeMs = 10 * 60_000;
+export const minOldAgeMs = 10 * 60_000;
 
 /** The interval at which a node changes its counter. */
 export const peerBeatMs = 1000;

@@ -59,7 +59,7 @@ const withTexts = (faults: readonly Fault[]) => ({
 });
 
 /** Krill may have many CAs that share a parent that does not answer. */
-const mostTroubles = 5;
+const maxTroubles = 5;
 
 /**
  * Reports to the agent the problems of a Krill that runs, or ran a moment ago.
@@ -71,9 +71,9 @@ export async function reportTroubles(
   empty: readonly string[],
   notes: readonly string[] = [],
 ): Promise<void> {
-  const left = faults.length - mostTroubles;
+  const left = faults.length - maxTroubles;
   const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
-  const told = [...faults.slice(0, mostTroubles), ...more];
+  const told = [...faults.slice(0, maxTroubles), ...more];
   const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
   await replaceRecord(troubles, { ...withTexts(told), ...damage, notes, atMs: Date.now() });
 }

@@ -14,7 +14,7 @@ export interface TrialPorts {
 
 /** The agent of a new node still loads them. */
 const imagesMs = 180_000;
-const mostSaid = 2000;
+const maxOutputChars = 2000;
 
 /** Runs a container that tries settings. @returns its output in one line if it fails, else null */
 export async function runTrial(
@@ -30,5 +30,7 @@ export async function runTrial(
   });
   const { code, said } = await runContainer(containers, spec, input);
   if (code === 0) return null;
-  return printable(said.slice(-mostSaid).trim().replaceAll('\n', '; ')) || `exit code ${code}`;
+  return (
+    printable(said.slice(-maxOutputChars).trim().replaceAll('\n', '; ')) || `exit code ${code}`
+  );
 }

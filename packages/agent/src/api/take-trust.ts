@@ -18,7 +18,7 @@ interface TrustPorts {
 }
 
 /** A longer list is not accepted, because any machine can send it. */
-const mostNodes = 100;
+const maxNodes = 100;
 const certificateForm =
   /^-----BEGIN CERTIFICATE-----\n[\w+/=\n]{1,2000}-----END CERTIFICATE-----\n$/;
 
@@ -30,7 +30,7 @@ function parseTrust(text: string): StorageTrust | null {
     const isSound =
       Number.isSafeInteger(serial) &&
       typeof tls === 'boolean' &&
-      nodes.length <= mostNodes &&
+      nodes.length <= maxNodes &&
       nodes.every(([ip, all]) => isIp(ip) && all.every((each) => certificateForm.test(each)));
     return isSound ? { serial, tls, certificates } : null;
   } catch {

@@ -24,7 +24,7 @@ export interface SeenNode {
 }
 
 /** Certificates and manifests depend on the time. With a larger difference, a node may not sign. */
-const mostSkewMs = 30_000;
+const maxSkewMs = 30_000;
 /** Removing the label ends a running Krill, so a short loss or a busy machine must not cause it. */
 const lostAfterMs = 30_000;
 const wellAfterMs = 5000;
@@ -47,11 +47,11 @@ function rightTime(nodes: readonly SeenNode[]): number | null {
 function judge({ seen, volume, majority, skewMs }: SeenNode, right: number | null): Fitness {
   if (!seen || !majority) return 'lost-quorum';
   if (!volume) return 'lost-volume';
-  return right !== null && Math.abs(skewMs - right) > mostSkewMs ? 'wrong-clock' : 'ok';
+  return right !== null && Math.abs(skewMs - right) > maxSkewMs ? 'wrong-clock' : 'ok';
 }
 
 const isMajoritys = (time: number, nodes: readonly SeenNode[]): boolean =>
-  nodes.filter(({ seen, skewMs }) => seen && Math.abs(skewMs - time) <= mostSkewMs).length >
+  nodes.filter(({ seen, skewMs }) => seen && Math.abs(skewMs - time) <= maxSkewMs).length >
   nodes.length / 2;
 
 /** Whether most nodes are seen, and their clocks agree with this one. */

@@ -46,7 +46,7 @@ export function writeTerms(files: Files, { master, secret }: RecruitTerms): Prom
 export const forgetTerms = (files: Pick<HostFiles, 'remove'>): Promise<void> => files.remove(file);
 
 /** A longer list is not accepted, because any machine can send it. */
-const mostNodes = 100;
+const maxNodes = 100;
 
 /**
  * A server that is in no cluster adds the names of the calling cluster's nodes to /etc/hosts,
@@ -63,7 +63,7 @@ export async function learnNames(
   if (settings !== null || left !== null) return;
   const all = new Set([...(await names.named()), ...told]);
   // If others have filled the list, the agent adds the names of the pool's peers a moment later.
-  if (all.size <= mostNodes) await names.assign([...all]);
+  if (all.size <= maxNodes) await names.assign([...all]);
 }
 
 /**
@@ -108,7 +108,7 @@ function parsePool(text: string): PoolRecord | null {
     const { opVersion, members } = JSON.parse(text) as PoolRecord;
     const isSound =
       (opVersion === null || Number.isInteger(opVersion)) &&
-      members.length <= mostNodes &&
+      members.length <= maxNodes &&
       members.every(({ ip, uuid }) => isIp(ip) && uuidForm.test(uuid));
     return isSound
       ? { opVersion, members: members.map((m) => ({ ...m, ip: parseIp(m.ip) })) }

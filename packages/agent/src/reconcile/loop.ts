@@ -147,12 +147,12 @@ export class WakeUp {
    * @param lookMs how long the last look took
    */
   async pause(ms: number, clock: Clock, lookMs = 0): Promise<void> {
-    const leastMs = Math.min(ms, Math.max(watchedMs, Math.min(4 * lookMs, busyMs)));
-    await clock.sleep(leastMs);
-    if (ms > leastMs && !this.#asked) {
+    const minMs = Math.min(ms, Math.max(watchedMs, Math.min(4 * lookMs, busyMs)));
+    await clock.sleep(minMs);
+    if (ms > minMs && !this.#asked) {
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#wake = resolve;
-      await Promise.race([clock.sleep(ms - leastMs), promise]);
+      await Promise.race([clock.sleep(ms - minMs), promise]);
       this.#wake = null;
     }
     this.#asked = false;

@@ -39,7 +39,7 @@ interface Request {
 
 const timeoutMs = 10_000;
 
-const mostRedirects = 5;
+const maxRedirects = 5;
 
 /** Asks one address of a name. Like relying parties, it follows redirects within the origin (RFC 9674). */
 export async function fetchFrom<T>(
@@ -49,7 +49,7 @@ export async function fetchFrom<T>(
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<Answer<T>> {
   let { url } = asked;
-  for (let redirects = 0; redirects <= mostRedirects; redirects += 1) {
+  for (let redirects = 0; redirects <= maxRedirects; redirects += 1) {
     const from = url;
     const answer = await fetchOnce(address, { ...asked, url }, client, async (response) => {
       const next = redirectOf(response, from);
@@ -58,7 +58,7 @@ export async function fetchFrom<T>(
     if (answer.body.next === undefined) return { ...answer, body: answer.body.body as T };
     url = answer.body.next;
   }
-  throw new Error(`more than ${mostRedirects} redirects`);
+  throw new Error(`more than ${maxRedirects} redirects`);
 }
 
 function redirectOf({ statusCode = 0, headers }: IncomingMessage, from: string): string | null {

@@ -27,7 +27,7 @@ interface Content {
 }
 
 /** The probe may run every few minutes, so it does not load the snapshot of a large repository. */
-const snapshotMostBytes = 8 * mebibyte;
+const maxSnapshotBytes = 8 * mebibyte;
 
 /**
  * rsync follows RRDP after half a minute, and Krill dates manifests back by five minutes. So older
@@ -43,7 +43,7 @@ export async function readContent(
   readManifests: ReadManifests,
 ): Promise<Content> {
   const read = async (response: IncomingMessage) => {
-    if (response.statusCode === 200) return readManifests(response, notified, snapshotMostBytes);
+    if (response.statusCode === 200) return readManifests(response, notified, maxSnapshotBytes);
     throw new Error(`HTTP status ${response.statusCode} for the snapshot`);
   };
   const asked = { url: notified.snapshot.uri, method: 'GET' } as const;

@@ -29,7 +29,7 @@ interface ReportSource {
 /** Each of these processes of our own uses up to 100 MB. */
 const atOnce = 3;
 /** Of each command's output, the end is kept. */
-const mostCharacters = 2_000_000;
+const maxCharacters = 2_000_000;
 
 /** Runs all commands, also if some fail, and packs their output without secrets. */
 export const makeReport = (file: string, source: ReportSource): Promise<Report> =>
@@ -133,7 +133,7 @@ function partText(
   const whole = clean(output);
   if (file.endsWith('.json') && whole.startsWith('{'))
     return whole.slice(0, whole.indexOf('\n') + 1);
-  const cut = whole.length > mostCharacters ? '… the beginning is left out\n' : '';
+  const cut = whole.length > maxCharacters ? '… the beginning is left out\n' : '';
   const end = ended === null ? '' : `✗ ${clean(ended)}\n`;
-  return `$ ${clean(command)}\n${cut}${whole.slice(-mostCharacters)}${end}`;
+  return `$ ${clean(command)}\n${cut}${whole.slice(-maxCharacters)}${end}`;
 }

@@ -1,11 +1,11 @@
 import { printable } from '@krillmanager/core';
 import type { OtherParties } from '@krillmanager/krill-data';
 
-const mostNamed = 8;
+const maxNamed = 8;
 
 const named = (names: readonly string[]): string =>
-  printable(names.slice(0, mostNamed).join(', ')) +
-  (names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '');
+  printable(names.slice(0, maxNamed).join(', ')) +
+  (names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '');
 
 export const originalMustBeOff =
   'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run"';

@@ -13,9 +13,9 @@ export interface BgpCheck {
 export const notChecked = (why: string): BgpCheck => ({ invalid: [], notChecked: why });
 
 /** Krill's time grows with the square of the ROAs in the question. */
-const mostRoas = 20_000;
+const maxRoas = 20_000;
 /** With each ROA, Krill copies its whole object, which may have all prefixes of that AS. */
-const mostCopiedPrefixes = 1_000_000;
+const maxCopiedPrefixes = 1_000_000;
 
 /** Lets Krill validate the announced routes with the present ROAs, and with the planned ones. */
 export async function checkBgp(
@@ -24,11 +24,11 @@ export async function checkBgp(
   api: Pick<KrillApi, 'analyseRoas'>,
 ): Promise<BgpCheck> {
   const tooLarge = notChecked("too many ROAs for Krill's comparison");
-  if (present.length + added.length > mostRoas) return tooLarge;
+  if (present.length + added.length > maxRoas) return tooLarge;
   const before = overlapping(present, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
   const byAsn = Map.groupBy(present, ({ asn }) => asn);
   const copied = before.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
-  if (copied > mostCopiedPrefixes) return tooLarge;
+  if (copied > maxCopiedPrefixes) return tooLarge;
   const gone = new Set(removed.map(roaText));
   const after = [...before.filter((roa) => !gone.has(roaText(roa))), ...added];
   // Asked for the bare difference, Krill would overlook less specific ROAs that stay.

@@ -77,12 +77,12 @@ export const updateOf = ({ added, removed, commented }: RoaStep): RoaUpdate => (
 export const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
   `CA ${ca}: ${added.length} to add, ${removed.length} to remove, ${commented.length} with another comment`;
 
-const mostNamed = 10;
+const maxNamed = 10;
 
 /** A row that is commented out loses its ROA, so the operator should see what was skipped. */
 export function describeComments({ commentLines: lines }: RoaFile): readonly string[] {
   if (lines.length === 0) return [];
-  const named = `${lines.slice(0, mostNamed).join(', ')}${lines.length > mostNamed ? ', …' : ''}`;
+  const named = `${lines.slice(0, maxNamed).join(', ')}${lines.length > maxNamed ? ', …' : ''}`;
   return [`Skipped as comments: ${count(lines.length, 'line')} (${named})`];
 }
 

@@ -135,13 +135,13 @@ const textIn = (file: string): Promise<string | null> =>
 const parse = (name: string, text: string): Configuration =>
   parseConfiguration({ file: { name, text } });
 
-const mostListed = 5;
+const maxListed = 5;
 
 async function newestBackups(): Promise<readonly string[]> {
   const names = await orWhenMissing([], readdir(paths.backups));
   const archives = names.filter((name) => /^backup-.*\.tgz$/.test(name)).toSorted();
   return archives
-    .slice(-mostListed)
+    .slice(-maxListed)
     .map((name) => join(paths.backups, name))
     .toReversed();
 }

@@ -18,7 +18,7 @@ interface ClientPorts {
 type Progress = (what: string) => void;
 
 /** A change passes two tasks. Each has one name while it waits, and another one while it runs. */
-const mostRounds = 6;
+const maxRounds = 6;
 
 /**
  * Waits until Krill has published what it has accepted so far. A Krill that gets changes all the time
@@ -36,7 +36,7 @@ export async function awaitPublished(
   const isPublished = async (): Promise<boolean> => {
     const present = new Set(await krillData.publishingTasks(clock.now()));
     awaited = awaited.filter((name) => present.has(name));
-    if (awaited.length === 0 && rounds < mostRounds) {
+    if (awaited.length === 0 && rounds < maxRounds) {
       awaited = [...present];
       rounds += Number(awaited.length > 0);
     }

@@ -40,7 +40,7 @@ const withoutRepeatedOrder = (plan: Plan, tried: ReadonlySet<string>): Plan => (
 });
 
 /** More plans than a cluster needs. It ends a run whose steps change each time. */
-const mostPlans = 5;
+const maxPlans = 5;
 
 /**
  * Observes, plans, executes and observes again, until no steps are left or some did not help. Steps
@@ -55,7 +55,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
   let observed = await look();
   check(observed);
   let plan = scope.plan(observed, desired);
-  for (let plans = 1; plan.steps.length > 0 && plans <= mostPlans; plans += 1) {
+  for (let plans = 1; plan.steps.length > 0 && plans <= maxPlans; plans += 1) {
     await run(plan);
     for (const change of changesOf(plan)) tried.add(change);
     done += plan.steps.length;

@@ -18,7 +18,7 @@ export interface AuditProblem {
 }
 
 /** Each is a time series on each node, and one broken parent may have a thousand children. */
-const mostOfOneReason = 50;
+const maxPerReason = 50;
 
 /** The gravest first. */
 export function auditProblems(cas: readonly CaAudit[]): readonly AuditProblem[] {
@@ -32,7 +32,7 @@ export function auditProblems(cas: readonly CaAudit[]): readonly AuditProblem[] 
   }
   for (const ca of cas) if (ca.cannotSign !== null) add(ca.handle, 'cannot-sign', ca.configured);
   return [...Map.groupBy(problems.values(), ({ reason }) => reason).values()]
-    .flatMap((same) => same.slice(0, mostOfOneReason))
+    .flatMap((same) => same.slice(0, maxPerReason))
     .toSorted(byGravity);
 }
 

@@ -26,7 +26,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
       hint: 'Krill may have just begun a new session: run the command again',
     });
   }
-  const losses = mostOfEach(all.flatMap((held) => held.losses ?? []));
+  const losses = largestOfEach(all.flatMap((held) => held.losses ?? []));
   const [endsAt] = all.flatMap((held) => held.endsAt ?? []).toSorted();
   const update = {
     session: first.held.session,
@@ -41,7 +41,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
   return { update, nodes: holding.map(({ ip }) => ip) };
 }
 
-function mostOfEach(losses: readonly HeldLoss[]): readonly HeldLoss[] {
+function largestOfEach(losses: readonly HeldLoss[]): readonly HeldLoss[] {
   const most = new Map<string, HeldLoss>();
   for (const loss of losses) {
     const known = most.get(loss.what);

@@ -156,7 +156,7 @@ function getsCopy(ip: Ip, observed: Observed, desired: Desired): boolean {
 const clockSkewMs = 2000;
 
 /** A machine that is sold with 2 GB reports slightly less. */
-const mostOfMemory = 0.85;
+const minMemoryShare = 0.85;
 
 /**
  * A limit far above the available memory has no effect: the kernel may end any process first.
@@ -167,7 +167,7 @@ const checkMemory: CheckNode = (ip, { cluster, memoryBytes }, _observed, { setti
   const has = Math.round(memoryBytes / mebibyte);
   const wanted = settings.limits.krillMiB;
   const isSpared = cluster !== null || settings.storage.arbiter === ip;
-  if (isSpared || memoryBytes >= mostOfMemory * wanted * mebibyte) return [];
+  if (isSpared || memoryBytes >= minMemoryShare * wanted * mebibyte) return [];
   return finding(`${ip} has ${has} MiB of memory, and Krill may take ${wanted} MiB`, {
     hint: 'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration',
   });

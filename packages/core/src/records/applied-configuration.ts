@@ -21,7 +21,7 @@ export async function readReplaced(files: Files): Promise<readonly ServiceSettin
   return stored.map((each) => servicesOf(openSettings(each)));
 }
 
-const mostReplaced = 50;
+const maxReplaced = 50;
 
 const isSame = (one: unknown, other: unknown): boolean =>
   canonicalJson(one) === canonicalJson(other);
@@ -37,7 +37,7 @@ export function nextReplaced(
 ): readonly ServiceSettings[] | null {
   const others = known.filter((each) => !isSame(each, now) && !isSame(each, before));
   const replaced = before === null || isSame(before, now) ? others : [...others, before];
-  return isSame(replaced, known) ? null : replaced.slice(-mostReplaced);
+  return isSame(replaced, known) ? null : replaced.slice(-maxReplaced);
 }
 
 export async function recordReplaced(

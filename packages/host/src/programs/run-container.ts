@@ -13,7 +13,7 @@ export async function runContainer(
   const output: Uint8Array[] = [];
   let said = '';
   const note = (chunk: Uint8Array): void => {
-    said = (said + Buffer.from(chunk).toString()).slice(-mostSaid);
+    said = (said + Buffer.from(chunk).toString()).slice(-maxOutputChars);
   };
   const code = await containers.runOnce(spec, {
     stdin: input === null ? null : Readable.from([Buffer.from(input)]),
@@ -26,4 +26,4 @@ export async function runContainer(
   return { code, stdout: Buffer.concat(output), said };
 }
 
-const mostSaid = 100_000;
+const maxOutputChars = 100_000;

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { mostOpenFiles } from './open-files.ts';
+import { maxOpenFiles } from './open-files.ts';
 
 test('a container has the open files of its busiest process', async () => {
   const proc = temporaryDirectory();
@@ -18,7 +18,7 @@ test('a container has the open files of its busiest process', async () => {
     for (let file = 0; file < files; file += 1) writeFileSync(join(proc, `${id}/fd/${file}`), '');
   }
   mkdirSync(join(proc, '23'));
-  expect(await mostOpenFiles(['c1', 'c2', 'c3'], proc)).toEqual(
+  expect(await maxOpenFiles(['c1', 'c2', 'c3'], proc)).toEqual(
     new Map([
       ['c1', 5],
       ['c2', 1],

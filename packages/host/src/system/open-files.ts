@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 
 /** For each container id, the highest number of open files among its processes. */
-export async function mostOpenFiles(
+export async function maxOpenFiles(
   containers: readonly string[],
   proc = '/proc',
 ): Promise<ReadonlyMap<string, number>> {

@@ -54,7 +54,7 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
   return { look, send };
 }
 
-const mostLooks = 100;
+const maxChecks = 100;
 
 /**
  * The same export from a local disk, where a look is quick. Krill does not stand still. If two looks
@@ -66,7 +66,7 @@ export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>)
   const { look, send } = changesOf(data, to, skipped);
   const write = async (): Promise<void> => {
     let before = -1;
-    for (let looks = 0; looks < mostLooks; looks += 1) {
+    for (let looks = 0; looks < maxChecks; looks += 1) {
       const { files, changed } = await look();
       if (changed.length === 0 && files.length === before)
         return writeList({ files, stoodStillMs: 0 }, to);

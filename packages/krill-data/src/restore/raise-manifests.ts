@@ -15,7 +15,7 @@ import { UnknownData } from '../stored-json.ts';
 import { isIssuing, readPending } from '../tasks.ts';
 
 /** A CA issues one manifest for each change. Krill needs more than 100 ms for a change. */
-const mostPerSecond = 10;
+const maxPerSecond = 10;
 /** Krill goes on issuing manifests while the data is copied to the volume. */
 const maxCopySeconds = 3600;
 const clocksDifferMs = 60_000;
@@ -45,7 +45,7 @@ export async function raiseManifests(
 ): Promise<void> {
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + maxCopySeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
-    for (const revision of revisions) revision.number += mostPerSecond * seconds;
+    for (const revision of revisions) revision.number += maxPerSecond * seconds;
     // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
     raiseTo(revisions, Math.max(nowMs, least));
   };
@@ -64,7 +64,7 @@ export async function raiseManifests(
       revisions.filter((each) => !keepsEarlier || Date.parse(each.next_update) > endMs),
       endMs,
     );
-    raise(revisions, Math.max(0, ...served) + mostPerSecond * maxCopySeconds);
+    raise(revisions, Math.max(0, ...served) + maxPerSecond * maxCopySeconds);
     followDates(revisions, latest);
     await write(join(data, file), content());
   }

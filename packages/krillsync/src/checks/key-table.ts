@@ -1,14 +1,14 @@
 import { hash } from 'node:crypto';
 
-const leastSlots = 1024;
+const minSlots = 1024;
 /** Of half a million keys, a new key shares the 48 bits of one with a chance of about 10^-9. */
 const keyBytes = 6;
 
 /** Stores keys, each with a number. Half a million names take 13 MB, and 70 MB as text. */
 export class KeyTable {
   /** The hash of a key plus 1, or 0 for a free place. */
-  #keys = new Float64Array(leastSlots);
-  #values = new Uint32Array(leastSlots);
+  #keys = new Float64Array(minSlots);
+  #values = new Uint32Array(minSlots);
   size = 0;
 
   /** @returns false if the key was already there. It then has the new number. */

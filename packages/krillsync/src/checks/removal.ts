@@ -69,7 +69,7 @@ async function countIn({ stop }: Setup, { after, state }: Change, files: Version
 }
 
 /** A ROA payload takes at least six bytes, which are eight characters in base64. */
-const payloadLeastChars = 8;
+const minPayloadChars = 8;
 /** A ROA may become this much shorter when it is signed again. */
 const roaSlackChars = 64;
 
@@ -135,7 +135,7 @@ const weightOf = (uri: string, body: Buffer): number =>
   readPayloads(uri, Buffer.from(body.toString('latin1'), 'base64'))?.keys.length ?? 1;
 
 const missingIn = (fewerChars: number): number =>
-  fewerChars <= roaSlackChars ? 0 : Math.ceil(fewerChars / payloadLeastChars);
+  fewerChars <= roaSlackChars ? 0 : Math.ceil(fewerChars / minPayloadChars);
 
 /** Reads the served files. Their faults must not prevent an update that may repair them. */
 export async function tolerantly<T>({ log }: Setup, read: () => Promise<T>) {

@@ -73,7 +73,7 @@ interface Times {
 }
 
 /** Each interim version makes all relying parties fetch a snapshot. */
-const leastPauseSeconds = 60;
+const minPauseSeconds = 60;
 
 /**
  * Decides how long a hold lasts, and which points do not wait for that. A short manifest shortens it
@@ -94,7 +94,7 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const isUrgent = loserDueAt <= now || passing.some(({ isRepaired }) => isRepaired);
   // Renewals are collected for half of the time that the most urgent one had at the last passing.
   const halfway = (lastPassed + earliest(passing.flatMap(({ expiries }) => expiries))) / 2;
-  const isTime = Math.abs(now - lastPassed) >= leastPauseSeconds && (isUrgent || now >= halfway);
+  const isTime = Math.abs(now - lastPassed) >= minPauseSeconds && (isUrgent || now >= halfway);
   return {
     isOver: all.length > 0 && now >= end - margin,
     /** The expiry for which the removal will be published. Undefined without any manifest. */

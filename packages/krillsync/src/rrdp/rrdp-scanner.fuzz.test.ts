@@ -16,7 +16,7 @@ const kinds: readonly Kind[] = ['snapshot', 'delta'];
 const extent: fc.Parameters<unknown> = isFull
   ? { numRuns: 1_000_000_000, interruptAfterTimeLimit: counts.fuzzMs }
   : { numRuns: 1000, seed: 8182 };
-const mostMs = counts.fuzzMs + 60_000;
+const maxMs = counts.fuzzMs + 60_000;
 
 interface Outcome {
   readonly seen: readonly string[];
@@ -95,7 +95,7 @@ describe('the scanner', () => {
       });
       holds(says);
     },
-    mostMs,
+    maxMs,
   );
 
   test.each(kinds)(
@@ -111,7 +111,7 @@ describe('the scanner', () => {
       });
       holds(agrees);
     },
-    mostMs,
+    maxMs,
   );
 
   test(
@@ -125,6 +125,6 @@ describe('the scanner', () => {
       });
       holds(agrees);
     },
-    mostMs,
+    maxMs,
   );
 });

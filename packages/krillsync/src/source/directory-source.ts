@@ -79,13 +79,13 @@ async function requireInside(directory: string, file: string, handle: FileHandle
   }
 }
 
-const leastChunkBytes = 64 * 1024;
+const minChunkBytes = 64 * 1024;
 
 /** Reads one chunk ahead while the caller processes the last one. */
 async function* chunks(file: string, handle: FileHandle, size: number): AsyncGenerator<Buffer> {
   // One byte more than the size, so that one read gets a small file and its end. The size may be
   // outdated.
-  const bytes = Math.min(Math.max(size + 1, leastChunkBytes), chunkBytes);
+  const bytes = Math.min(Math.max(size + 1, minChunkBytes), chunkBytes);
   const read = (buffer: Buffer) => {
     const reading = sourceCall(file, () => handle.read(buffer, 0, bytes, null));
     // If the caller stops early, an error of this read must not count as unhandled.

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { leastOldAgeMs } from '../limits.ts';
+import { minOldAgeMs } from '../limits.ts';
 import { filesOf, type Notification } from '../rrdp/notification.ts';
 import { isSession } from '../rrdp/rrdp-root.ts';
 import { compressedSuffix } from '../rrdp/uri.ts';
@@ -128,7 +128,7 @@ export async function makeRoom(
       const found = reason();
       if (found === undefined) return;
       shortage = found;
-      if (setup.now() - one.since < leastOldAgeMs) return;
+      if (setup.now() - one.since < minOldAgeMs) return;
       if (!isEarly) setup.log.warn(`${found}: old trees and files are removed early`);
       isEarly = true;
       await remove(one);

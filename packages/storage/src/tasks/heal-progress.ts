@@ -3,7 +3,7 @@ import { count, durationText, healingNote, minuteMs } from '@krillmanager/core';
 /** The pace is that of this time. */
 const windowMs = 5 * minuteMs;
 /** Krill's own writes change the count by a few files. */
-const leastHealed = 20;
+const minHealed = 20;
 
 /** @returns gets the files that a brick is known to lack, and gives the note for `status` */
 export function healProgress(monotonicMs: () => number): (files: number) => string {
@@ -17,7 +17,7 @@ export function healProgress(monotonicMs: () => number): (files: number) => stri
     const peak = samples.reduce((most, each) => (each.files >= most.files ? each : most));
     const healed = peak.files - files;
     const left =
-      healed < leastHealed ? '' : `, about ${durationText((files * (atMs - peak.atMs)) / healed)}`;
+      healed < minHealed ? '' : `, about ${durationText((files * (atMs - peak.atMs)) / healed)}`;
     return `${healingNote}: ${count(files, 'known file')} to go${left}`;
   };
 }

@@ -19,7 +19,7 @@ export interface VolumeFilesOptions {
 
 const callTimeoutMs = 5000;
 /** Each hanging process uses memory. After this many, the next would hang too. */
-const stuckAtMost = 3;
+const maxStuck = 3;
 
 /** Accesses the volume through one child process, which is replaced if it misses a deadline. */
 export function volumeFiles(options: VolumeFilesOptions): VolumeFiles {
@@ -50,8 +50,7 @@ function asker({ root, child, timeoutMs = callTimeoutMs }: VolumeFilesOptions) {
 
   return async (request: VolumeRequest) => {
     partsOf(request.args[0]);
-    if (stuck.size >= stuckAtMost)
-      throw unanswered(root, request, `${stuck.size} earlier calls hang`);
+    if (stuck.size >= maxStuck) throw unanswered(root, request, `${stuck.size} earlier calls hang`);
     if (current === null || !current.isAlive()) current = startVolumeChild(child);
     const asked = current;
     const reply = await asked.ask(request, timeoutMs);

@@ -29,7 +29,7 @@ const memoryBytes = (each: Size): number => memoryFactor * each.size + treeBytes
 const diskBytes = ({ size }: Size, serials: number): number => 3 * size * (serials + 3);
 
 /** With less, no publisher is the cause of a shortage. */
-const leastBytes = 16 * mebibyte;
+const minBytes = 16 * mebibyte;
 
 /** The publishers that would not fit any more if they grew to three times their size, largest first. */
 export function findOversized(
@@ -48,7 +48,7 @@ export function findOversized(
     .toSorted(([, a], [, b]) => memoryBytes(b) - memoryBytes(a))
     .flatMap(([publisher, each]) => {
       const [fills] =
-        resources.find(([, room, cost]) => cost(each) > Math.max(leastBytes, room / 2)) ?? [];
+        resources.find(([, room, cost]) => cost(each) > Math.max(minBytes, room / 2)) ?? [];
       return fills ? [{ publisher, objects: each.objects, size: each.size, fills }] : [];
     });
 }

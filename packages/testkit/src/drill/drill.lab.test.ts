@@ -34,7 +34,7 @@ test(
     const drill = await Drill.open(cluster, hosts, seed, new History('test'));
     // Each of the others takes longer than the short drill.
     const among = allFaults.filter(({ isAlone }) => isFull || !isAlone);
-    const plan = { seed, minutes: counts.drillMinutes, leastChanges: 11, among, say };
+    const plan = { seed, minutes: counts.drillMinutes, minChanges: 11, among, say };
     const result = await runDrill(drill, plan).finally(() => drill.close());
     say(describeDrill(result));
     expect(result.violations).toEqual([]);

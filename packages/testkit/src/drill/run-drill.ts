@@ -9,7 +9,7 @@ import { seeded } from './random.ts';
 export interface DrillPlan extends Choice {
   readonly seed: number;
   /** Rounds go on after `minutes`, until Krill has accepted this many changes. A busy machine needs longer. */
-  readonly leastChanges?: number;
+  readonly minChanges?: number;
   readonly say: (line: string) => void;
   /** No round begins after it, and the last checks follow. */
   readonly stop?: AbortSignal;
@@ -24,14 +24,14 @@ function* roundsOf(plan: DrillPlan): Iterable<readonly Fault[]> {
 
 /** Runs rounds until the time is over, or until a rule is broken. */
 export async function runDrill(drill: Drill, plan: DrillPlan) {
-  const { seed, minutes, leastChanges = 0, say, stop } = plan;
+  const { seed, minutes, minChanges = 0, say, stop } = plan;
   const countOf = (outcome: string): number =>
     drill.history.entries.filter((each) => each.kind === 'write' && each.outcome === outcome)
       .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
   for (const faults of roundsOf(plan)) {
-    const isDone = Date.now() > endMs && countOf('accepted') >= leastChanges;
+    const isDone = Date.now() > endMs && countOf('accepted') >= minChanges;
     if (isDone || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);

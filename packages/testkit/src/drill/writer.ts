@@ -13,8 +13,8 @@ import type { Random } from './random.ts';
 
 const firstAs = 70_000;
 /** Fewer than an update must lose to be held. */
-const mostRoas = 4;
-const mostCas = 12;
+const maxRoas = 4;
+const maxCas = 12;
 const parent = 'testbed';
 
 /** Adds and removes ROAs, makes CAs and rolls keys. It records the outcome of each change. */
@@ -50,7 +50,7 @@ export class Writer {
   /** Makes one change. It follows from what Krill has now, so a lost answer does no harm. */
   async change(api: KrillApi): Promise<void> {
     const cas = (await listCas(api)).filter((ca) => ca !== parent && ca !== 'ta');
-    if (cas.length < mostCas && this.#random.happens(0.02)) {
+    if (cas.length < maxCas && this.#random.happens(0.02)) {
       const handle = `drill-${cas.length}`;
       return this.#write(`${handle} exists`, true, () => api.post('cas', { handle }));
     }
@@ -70,7 +70,7 @@ export class Writer {
 
   async changeRoa(api: KrillApi, { handle: ca, resources }: CaDetails): Promise<void> {
     const own = (await api.get<Roa[]>(`cas/${ca}/routes`)).filter(({ asn }) => asn >= firstAs);
-    const adds = own.length < mostRoas;
+    const adds = own.length < maxRoas;
     const { asn, prefix } = (adds ? null : own[0]) ?? {
       asn: this.#nextAs++,
       prefix: resources.ipv4,

@@ -30,7 +30,7 @@ const treeEveryMs = 4000;
 /** Longer than any node waits for another. */
 const barrierMs = 20_000;
 /** The minimum duration. Otherwise a few rounds would end before Krill publishes a serial. */
-const leastMs = 20_000;
+const minMs = 20_000;
 
 /**
  * Krill publishes one serial per second. Meanwhile clients use the nodes at random, over RRDP and
@@ -53,7 +53,7 @@ export async function mixNodes(run: MixedRun): Promise<MixedOutcome> {
     if (round === Math.floor(rounds / 4)) await run.inTheMiddle?.();
     if (round % forgetEvery === 0) client.forget();
     await client.round();
-    const early = leastMs * ((round + 1) / rounds) - (performance.now() - began);
+    const early = minMs * ((round + 1) / rounds) - (performance.now() - began);
     if (early > 0) await pause(early);
   }
   await publisher.stop();

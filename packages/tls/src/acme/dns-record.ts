@@ -40,12 +40,12 @@ export async function withDnsRecord<T>(
   }
 }
 
-const mostCnames = 20;
+const maxCnames = 20;
 
 /** @throws UserError if the DNS does not answer, because the record would be set in a wrong zone */
 async function followCnames(first: string): Promise<string> {
   let name = first;
-  for (let followed = 0; followed < mostCnames; followed += 1) {
+  for (let followed = 0; followed < maxCnames; followed += 1) {
     const [next] = await dns.resolveCname(name).catch((cause: unknown) => {
       if (['ENODATA', 'ENOTFOUND'].includes(errorCode(cause) ?? '')) return [];
       throw new UserError(`the DNS does not say whether ${name} is a CNAME: ${errorCode(cause)}`);

@@ -17,7 +17,7 @@ const firstMs = 5000;
 const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
 
 /** An ACME server limits failed orders, and some names have other addresses at each question. */
-const mostMoves = 4;
+const maxMoves = 4;
 
 /**
  * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
@@ -34,7 +34,7 @@ export function namesWatch(resolve: OrderPorts['resolve']) {
     const isNew = known !== null && !found.isSubsetOf(known);
     known = found.union(known ?? found);
     moves += Number(isNew);
-    return isNew && moves <= mostMoves;
+    return isNew && moves <= maxMoves;
   };
 }
 

@@ -1,6 +1,6 @@
 import { limits, type NodeStatus } from '@krillmanager/core';
 import type { ContainerMemory } from '@krillmanager/docker';
-import { mostOpenFiles } from '@krillmanager/host';
+import { maxOpenFiles } from '@krillmanager/host';
 
 /** The names are those of the metrics. */
 export interface ServiceUsage {
@@ -13,7 +13,7 @@ export interface ServiceUsage {
 
 /** The usage and the limits of each running service. */
 export const serviceUsage =
-  (memoryOf: ContainerMemory, filesOf: typeof mostOpenFiles = mostOpenFiles) =>
+  (memoryOf: ContainerMemory, filesOf: typeof maxOpenFiles = maxOpenFiles) =>
   async (parts: NodeStatus['parts']): Promise<readonly ServiceUsage[]> => {
     const running = parts.filter((part) => part.running);
     const files = await filesOf(running.map(({ id }) => id)).catch(() => new Map());

@@ -11,7 +11,7 @@ const answerTimeoutMs = 250;
 const timesToBelieve = 3;
 
 /** A Krill that ends again and again makes progress at each start, so no wait for it would end. */
-const mostStarts = 8;
+const maxStarts = 8;
 
 /** Its supervisor refuses it, or the wait for it has ended. */
 export class KrillDoesNotStart extends UserError {}
@@ -42,8 +42,8 @@ export function watchKrill(
     const known = containers.get(ip) ?? ids;
     starts += [...ids].filter((id) => !known.has(id)).length;
     containers.set(ip, new Set([...known, ...ids]));
-    if (starts <= mostStarts) return;
-    refused ??= new KrillDoesNotStart(`Krill has crashed ${mostStarts} times`, {
+    if (starts <= maxStarts) return;
+    refused ??= new KrillDoesNotStart(`Krill has crashed ${maxStarts} times`, {
       hint: 'see "krillmanager logs krill"',
     });
   };
