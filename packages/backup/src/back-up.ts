@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { hardwareSigners, paths, rootOnly, UserError } from '@krillmanager/core';
+import { exitCodes, hardwareSigners, paths, rootOnly, UserError } from '@krillmanager/core';
 import { rarely, recallMembership } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
 import type { BackupAdapters } from './adapters.ts';
@@ -37,7 +37,7 @@ export async function backUpIn(directory: string, context: BackupContext) {
     await backUp(outsideVolume(join(directory, backupName(now))), now, context);
     return 'made';
   } catch (error) {
-    if (error instanceof UserError && error.exitCode === 4) return 'busy';
+    if (error instanceof UserError && error.exitCode === exitCodes.locked) return 'busy';
     throw error;
   }
 }

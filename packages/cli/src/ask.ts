@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import { input, select } from '@inquirer/prompts';
-import { UserError } from '@krillmanager/core';
+import { exitCodes, UserError } from '@krillmanager/core';
 import { hangUp, noteHangUp } from './hang-up.ts';
 import { fitTerminal } from './render/fit-terminal.ts';
 
@@ -13,7 +13,7 @@ export class AskAgain extends Error {}
 /** The operator pressed Ctrl-C at a question. Questions come before the first change. */
 export class Stopped extends UserError {
   constructor() {
-    super('stopped', { hint: 'nothing was written or changed', exitCode: 3 });
+    super('stopped', { hint: 'nothing was written or changed', exitCode: exitCodes.notConfirmed });
   }
 }
 

@@ -1,6 +1,6 @@
 import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
 import { backupJob } from '@krillmanager/backup/jobs';
-import { messageOf, UserError, usageError } from '@krillmanager/core';
+import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/jobs';
 import {
   compareBricksJob,
@@ -41,15 +41,15 @@ export async function runFormerProgram(
   machine: CommandMachine,
 ): Promise<number> {
   const context = jobContext(machine);
-  const print = (text: string, code = 0): number => {
+  const print = (text: string, code: number = exitCodes.ok): number => {
     machine.stdout.write(text);
     return code;
   };
   switch (name) {
     case 'upload-logs':
       return uploadLogsJob.run(undefined, context).then(
-        () => 0,
-        (error: unknown) => print(messageOf(error), 1),
+        () => exitCodes.ok,
+        (error: unknown) => print(messageOf(error), exitCodes.failed),
       );
     case 'review-hold': {
       const asksParents = argv.includes('--ask-parents');
@@ -58,7 +58,7 @@ export async function runFormerProgram(
     case 'regular-audit': {
       const { failure } = await auditJob.run(undefined, context);
       if (failure !== null) throw new UserError(failure);
-      return 0;
+      return exitCodes.ok;
     }
     case 'probe-self':
       return print(JSON.stringify(await probeSelfJob.run(undefined, context)));

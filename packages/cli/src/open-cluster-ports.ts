@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import {
+  exitCodes,
   type HostFiles,
   type Ip,
   isIp,
@@ -71,7 +72,7 @@ export async function runOpenClusterPorts(
     const { help, dryRun, scope, keepOpen } = parse(argv);
     if (help) output.stdout(usage);
     else return await open({ scope, keepOpen }, dryRun, output);
-    return 0;
+    return exitCodes.ok;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     output.stderr(`✗ ${error.message}\n${error.hint === undefined ? '' : `  ${error.hint}\n`}`);
@@ -93,9 +94,9 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
     if (scope !== 'world') output.stderr(openedTo(scope, world, between));
     else output.stderr(`${openedToWorld(between)}${keepOpen ? '' : narrowedLater}`);
   }
-  if (plan.closed.length === 0) return 0;
+  if (plan.closed.length === 0) return exitCodes.ok;
   output.stderr(stillClosed(plan.closed, [...world, ...between]));
-  return 1;
+  return exitCodes.failed;
 }
 
 /** The settings of the cluster if this server is a member, otherwise the defaults. */

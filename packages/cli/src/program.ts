@@ -1,5 +1,5 @@
 import type { Role } from '@krillmanager/core';
-import { allRoles, membersOnly, serviceNames } from '@krillmanager/core';
+import { allRoles, exitCodes, membersOnly, serviceNames } from '@krillmanager/core';
 import { logSources } from '@krillmanager/logs/log-entry';
 import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
@@ -123,7 +123,7 @@ export async function runProgram(
     .exitOverride()
     .addHelpText('after', examples);
   for (const option of ofCluster) program.addOption(option);
-  let code = 0;
+  let code: number = exitCodes.ok;
   const add: Add = (parent, name, roles, options, run) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
@@ -363,7 +363,7 @@ async function parse(
       return versionCommand(contextOf(machine, { json: asksForJson(argv) }));
     }
     // Commander throws for requested help too, which is no error.
-    if (error.exitCode === 0) return 0;
+    if (error.exitCode === 0) return exitCodes.ok;
     throw explainUsage(error, program, argv);
   }
 }

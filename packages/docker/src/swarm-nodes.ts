@@ -1,4 +1,4 @@
-import { type Swarm, type SwarmNode, UserError } from '@krillmanager/core';
+import { exitCodes, type Swarm, type SwarmNode, UserError } from '@krillmanager/core';
 import { until } from './engine.ts';
 import type { LedEngine } from './led-engine.ts';
 import { roleTimeoutMs, settleTimeoutMs } from './policy.ts';
@@ -57,7 +57,7 @@ export function swarmNodes(
       if (await until(roleMs, async () => hasRole(await inspect(id), role))) return;
       throw new UserError(`${what}: it did not become one within ${roleMs / 1000} s`, {
         hint: 'check that it is up and that the servers reach each other on port 2377; then run this command again',
-        exitCode: 5,
+        exitCode: exitCodes.notConverged,
       });
     },
     setAvailability: async (id, availability) => {

@@ -1,4 +1,4 @@
-import { messageOf, UserError } from '@krillmanager/core';
+import { exitCodes, messageOf, UserError } from '@krillmanager/core';
 import { ourselves, runCommand } from '@krillmanager/host';
 
 /**
@@ -68,5 +68,5 @@ export async function answerJob<Context>(
 const failureOf = (error: unknown): Failure => ({
   message: messageOf(error),
   hint: error instanceof UserError ? error.hint : undefined,
-  exitCode: error instanceof UserError ? error.exitCode : 1,
+  exitCode: error instanceof UserError ? error.exitCode : exitCodes.failed,
 });

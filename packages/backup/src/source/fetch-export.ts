@@ -2,7 +2,14 @@ import { type IncomingMessage, request } from 'node:http';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type Ip, mebibyte, paths, supervisorReports, UserError } from '@krillmanager/core';
+import {
+  exitCodes,
+  type Ip,
+  mebibyte,
+  paths,
+  supervisorReports,
+  UserError,
+} from '@krillmanager/core';
 import { errorCode, keepMemorySmall, withoutLinks } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
@@ -52,7 +59,7 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
   if (answer?.statusCode === 409) {
     throw new UserError("another copy of Krill's data is being made", {
       hint: 'wait until that backup is done, then run the command again',
-      exitCode: 4,
+      exitCode: exitCodes.locked,
     });
   }
   throw new UserError(`Krill on ${krill} gives no copy of its data`, {

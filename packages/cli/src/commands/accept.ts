@@ -2,6 +2,7 @@ import {
   acceptUpdate,
   awaitServed,
   describeHeldUpdate,
+  exitCodes,
   type HeldTogether,
   heldTogether,
   onChange,
@@ -21,7 +22,7 @@ export async function acceptCommand(context: Context): Promise<number> {
   const lost = held === null ? ['Nothing is held.'] : linesOf(held);
   if (held === null || options.dryRun) {
     print({ accepted: false, held: held?.update ?? null }, `${lost.join('\n')}\n`);
-    return 0;
+    return exitCodes.ok;
   }
   await context.confirm({ what: 'Accepting this update', lost, word: 'accept' });
   await acceptUpdate(machine.files, held.update);
@@ -31,7 +32,7 @@ export async function acceptCommand(context: Context): Promise<number> {
     progress: onChange(say),
   });
   print({ accepted: true, held: held.update }, 'Accepted: all nodes serve it.\n');
-  return 0;
+  return exitCodes.ok;
 }
 
 const linesOf = ({ update, nodes }: HeldTogether): readonly string[] => [

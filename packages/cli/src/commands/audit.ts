@@ -4,6 +4,7 @@ import {
   type CaAudit,
   describeAudit,
   differencesIn,
+  exitCodes,
   isSound,
   knownRemedy,
 } from '@krillmanager/core';
@@ -28,7 +29,7 @@ export async function auditCommand(context: Context): Promise<number> {
       `${mark} ${describeAudit(summary, null)}\n`,
     ].join('\n'),
   );
-  return ok ? 0 : 1;
+  return ok ? exitCodes.ok : exitCodes.failed;
 }
 
 function differenceLines(difference: AuditDifference): string[] {

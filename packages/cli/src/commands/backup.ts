@@ -7,6 +7,7 @@ import { findKrill } from '@krillmanager/backup/source/find-krill';
 import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
   type ClusterSettings,
+  exitCodes,
   hardwareSigners,
   kilobytes,
   messageOf,
@@ -30,7 +31,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     const krill = await findKrill(settings, machine, say);
     const then = copies ? `, and copy it to ${remote}` : '';
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
-    return 0;
+    return exitCodes.ok;
   }
   await confirmReplacing(file, context);
   const backup = await backUp(file, now, context);
@@ -50,7 +51,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     { ...backup, ...(copy !== null && { copy }), ...(without.length > 0 && { without }) },
     `${file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
-  return 0;
+  return exitCodes.ok;
 }
 
 /** What Krill needs after a restore, and what is not on the volume. */

@@ -1,5 +1,6 @@
 import {
   type Answers,
+  exitCodes,
   type Ip,
   plainStatusOfAll,
   type ServedCertificate,
@@ -14,7 +15,7 @@ export async function certsCommand({ machine: { agents }, print }: Context): Pro
   const own = await ownStatus(agents);
   const found = certificatesOf(own.nodes, (await plainStatusOfAll(own, agents)).unverified);
   print(found, certificatesText(found));
-  return found.every(({ notAfter }) => notAfter !== null) ? 0 : 1;
+  return found.every(({ notAfter }) => notAfter !== null) ? exitCodes.ok : exitCodes.failed;
 }
 
 type Unknown = { readonly [Key in keyof ServedCertificate]: null };

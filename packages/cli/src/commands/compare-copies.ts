@@ -1,4 +1,4 @@
-import { count, type Difference } from '@krillmanager/core';
+import { count, type Difference, exitCodes } from '@krillmanager/core';
 import { compareBricks } from '@krillmanager/storage/compare/compare-bricks';
 import type { Context } from '../run/context.ts';
 import { withSteps } from '../run/run-steps.ts';
@@ -14,7 +14,7 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
   const left = differing.map(({ path, odd }) => ({ path, node: odd }));
   const end = ok ? `The bricks agree in ${count(files, 'file')}.\n` : '';
   print({ ok, files, mended: repaired, differing: left }, differing.map(describe).join('') + end);
-  return ok ? 0 : 1;
+  return ok ? exitCodes.ok : exitCodes.failed;
 }
 
 const describe = ({ path, odd }: Difference): string =>

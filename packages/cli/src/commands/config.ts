@@ -8,6 +8,7 @@ import {
   configurationJsonSchema,
   configurationYaml,
   defaultsVersion,
+  exitCodes,
   holdDelayMinutes,
   holdPassesRenewals,
   removesRefusedObjects,
@@ -49,7 +50,7 @@ export async function configShow(context: Context): Promise<number> {
       }
     : given;
   context.print(configuration, configurationYaml(configuration));
-  return 0;
+  return exitCodes.ok;
 }
 
 /** Checks the file and the files it names; changes nothing. */
@@ -68,7 +69,7 @@ export async function configCheck(context: Context): Promise<number> {
   const lines = warnings.map((warning) => `  ! ${warning}\n`).join('');
   const text = `The configuration is valid${isFine ? '.' : ', but check this:'}\n${lines}`;
   context.print({ valid: true, ...(!isFine && { warnings }) }, text);
-  return 0;
+  return exitCodes.ok;
 }
 
 async function checkOwnSettings(configuration: Configuration, context: Context) {
@@ -96,7 +97,7 @@ async function checkPresent(configuration: Configuration, { machine }: Context):
 export async function configNginx(context: Context): Promise<number> {
   const view = cachingView((await read(context)).configuration);
   context.machine.stdout.write(templateRenderer(await ownTemplates())('nginx-caching.conf', view));
-  return 0;
+  return exitCodes.ok;
 }
 
 /** Beside the executable, so that a release that is not installed works too. */
@@ -105,7 +106,7 @@ const ownTemplates = async (): Promise<string> =>
 
 export async function configSchema(context: Context): Promise<number> {
   context.machine.stdout.write(`${JSON.stringify(configurationJsonSchema(), null, 2)}\n`);
-  return 0;
+  return exitCodes.ok;
 }
 
 /** Only root can read the settings of this server's cluster. */

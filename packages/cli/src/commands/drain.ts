@@ -4,6 +4,7 @@ import {
   type Desired,
   drainOnly,
   drainWaitsFor,
+  exitCodes,
   type Ip,
   isShutOut,
   NodeErrors,
@@ -162,7 +163,7 @@ async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired)
   await until(isSpare, { ...waitOptions, what: `the cluster to do without ${node}` }).catch(() => {
     throw new UserError(`${node} is drained, but must not be switched off yet: ${why}`, {
       hint: 'see "krillmanager status", then run the same command again',
-      exitCode: 5,
+      exitCode: exitCodes.notConverged,
     });
   });
 }

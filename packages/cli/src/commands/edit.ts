@@ -1,4 +1,4 @@
-import { parseConfiguration, paths, UserError } from '@krillmanager/core';
+import { exitCodes, parseConfiguration, paths, UserError } from '@krillmanager/core';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { openText } from '../configuration/edit-text.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
@@ -24,7 +24,7 @@ export async function editCommand(context: Context): Promise<number> {
       if (text === before) {
         const result = { event: 'finished', ok: true, steps: 0 };
         print(result, 'Nothing changed.\n');
-        code = 0;
+        code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
       await opened.remove();

@@ -1,4 +1,4 @@
-import { type Ip, printable } from '@krillmanager/core';
+import { exitCodes, type Ip, printable } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { type ClusterEvent, timeline } from '../events/timeline.ts';
 import { parseLogTime } from '../parse-time.ts';
@@ -32,7 +32,7 @@ export async function eventsCommand({ machine, options, say, print }: Context): 
     await machine.clock.sleep(followEveryMs);
     await printNews();
   }
-  return failing.length > 0 ? 1 : 0;
+  return failing.length > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 function forPeople(nodes: readonly (Ip | null)[]) {

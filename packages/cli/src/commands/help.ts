@@ -1,4 +1,4 @@
-import { usageError } from '@krillmanager/core';
+import { exitCodes, usageError } from '@krillmanager/core';
 import type { Command } from 'commander';
 
 /** Commands with a name of their own. main.ts shows their help. */
@@ -7,7 +7,7 @@ const ownCommands = ['krillsync', 'open-cluster-ports'];
 /** Help for the program, a command or a subcommand: `help config show`. */
 export async function helpCommand(program: Command, words: readonly string[]): Promise<number> {
   words.reduce(below, program).outputHelp();
-  return 0;
+  return exitCodes.ok;
 }
 
 function below(command: Command, word: string): Command {

@@ -1,5 +1,6 @@
 import {
   answersOf,
+  exitCodes,
   type Ip,
   isUnverified,
   type PeerQueries,
@@ -40,7 +41,7 @@ export async function leaveCommand(context: Context): Promise<number> {
     const plan = { version: 1, steps: steps.map(({ kind }) => ({ kind })) };
     print(plan, steps.map(({ what }) => `${what}\n`).join(''));
     tellPool();
-    return 0;
+    return exitCodes.ok;
   }
   await context.confirm(
     machine.role === 'mirror' ? severityOnMirror : severity(self, exit, hasCopy),
@@ -57,7 +58,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const left = 'This server belongs to no cluster any more.\n';
   print({ left: true }, hasCopy && !staysInPool(exit) ? `${left}${copyLeft}` : left);
   tellPool();
-  return 0;
+  return exitCodes.ok;
 }
 
 /** @throws UserError if another of the remembered nodes lists this one, or if none answers. */

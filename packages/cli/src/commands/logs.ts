@@ -1,4 +1,11 @@
-import { type Ip, membersOnly, messageOf, UserError, usageError } from '@krillmanager/core';
+import {
+  exitCodes,
+  type Ip,
+  membersOnly,
+  messageOf,
+  UserError,
+  usageError,
+} from '@krillmanager/core';
 import {
   isLogSource,
   type LogEntry,
@@ -50,7 +57,9 @@ function queryOf(source: LogQuery['source'], options: Options): LogQuery {
     throw usageError('--follow and --until exclude each other', 'leave out one of them');
   }
   if (query.since !== null && query.until !== null && query.since >= query.until) {
-    throw new UserError(`--since=${since} is not before --until=${until}`, { exitCode: 2 });
+    throw new UserError(`--since=${since} is not before --until=${until}`, {
+      exitCode: exitCodes.usage,
+    });
   }
   return query;
 }
@@ -102,7 +111,7 @@ export async function showLogs(
     // All lines go to standard output, so that `| less` and `| grep` get them.
     await writeText(machine.stdout, entries.map(textOf).join(''));
   }
-  return failures > 0 ? 1 : 0;
+  return failures > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
 async function* entriesOf(

@@ -1,5 +1,6 @@
 import {
   durationText,
+  exitCodes,
   type Ip,
   maxPauseMs,
   type Pause,
@@ -69,7 +70,7 @@ async function sendOrder({ machine, say, print }: Context, durationMs: number | 
       ? `Automatic actions are resumed ${where}.\n`
       : `Automatic actions are paused ${where}, until ${timeText(untilMs)}.\nFailover, a present shut-out, a hold's deadlines and renewals go on.\n`;
   print({ ok, pausedUntil: untilMs && new Date(untilMs).toISOString(), nodes: results }, text);
-  return ok ? 0 : 1;
+  return ok ? exitCodes.ok : exitCodes.failed;
 }
 
 function resultOf(asked: NodeAnswer<PauseAnswer>, { version, untilMs }: Pause) {

@@ -1,6 +1,7 @@
 import {
   type Agents,
   decodeText,
+  exitCodes,
   type Ip,
   messageOf,
   notificationUri,
@@ -44,7 +45,7 @@ export async function probeCommand(
   clearTimeout(slow);
   if (textfile === undefined) print(result, probeText(result));
   else await writeTextfile(textfile, await probeMetrics(result));
-  return result.ok ? 0 : 1;
+  return result.ok ? exitCodes.ok : exitCodes.failed;
 }
 
 const example = 'krillmanager probe https://rrdp.example.net/rrdp/notification.xml';

@@ -1,6 +1,7 @@
 import {
   type ClusterSettings,
   certificateDays,
+  exitCodes,
   isLasting,
   issueCertificate,
   onVolume,
@@ -30,7 +31,7 @@ export async function renewCommand(context: Context): Promise<number> {
     ? `Renewed. It is valid until ${notAfter}.`
     : `Not due: it is valid until ${notAfter}. "krillmanager renew --force" renews it now.`;
   print({ renewed, notAfter }, `${text}\n`);
-  return 0;
+  return exitCodes.ok;
 }
 
 async function renew(

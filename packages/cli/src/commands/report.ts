@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { archiveFile } from '@krillmanager/backup/archive/archive-file';
-import { kilobytes } from '@krillmanager/core';
+import { exitCodes, kilobytes } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { knownSecrets } from '../report/known-secrets.ts';
 import { makeReport } from '../report/make-report.ts';
@@ -29,5 +29,5 @@ It has status, versions, configuration, plan and the last logs. Keys, tokens and
 Names and addresses of servers, clients and CAs are in it: share it only with people who may know them.
 `;
   print(report, text);
-  return 0;
+  return exitCodes.ok;
 }

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { openBackup } from '@krillmanager/backup/archive/open-backup';
-import { UserError, usageError } from '@krillmanager/core';
+import { exitCodes, UserError, usageError } from '@krillmanager/core';
 import { byVersion, listCas } from '@krillmanager/krill-data';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { applyRoas } from '../roas/apply-roas.ts';
@@ -39,7 +39,7 @@ async function printRoas({ options: { ca }, print }: Context, data: string): Pro
   for (const each of ca === undefined ? cas : [ca]) found.push(await readRoas(data, each));
   const roas = sortRoas(found.flat());
   print({ roas }, formatCsv(roas));
-  return 0;
+  return exitCodes.ok;
 }
 
 /** Makes the CAs that a file names equal to it. */
@@ -51,5 +51,5 @@ export async function roasApply(context: Context, path: string): Promise<number>
   const settings = await settingsToChange(machine);
   const lock = options.dryRun ? null : await takeLock(name, machine);
   await applyRoas(context, file, settings, lock?.renew).finally(lock?.release);
-  return 0;
+  return exitCodes.ok;
 }

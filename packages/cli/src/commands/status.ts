@@ -1,3 +1,4 @@
+import { exitCodes } from '@krillmanager/core';
 import { errorJson, errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
@@ -35,7 +36,7 @@ export async function statusCommand({
   }
   const status = await statusNow(machine);
   if (!(quiet && status.ok)) machine.stdout.write(show(status));
-  return status.ok ? 0 : 1;
+  return status.ok ? exitCodes.ok : exitCodes.failed;
 }
 
 /** Yields the status again and again, also if the agent does not answer for a while. */

@@ -4,6 +4,7 @@ import {
   afterBackup,
   type ClusterSettings,
   everything,
+  exitCodes,
   membersOnly,
   messageOf,
   mirrorOnly,
@@ -127,7 +128,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   if (options.dryRun) {
     await installEverywhere(context, wanted);
     if (!json) say('Then the services follow, one server after the other, and Krill last.');
-    return 0;
+    return exitCodes.ok;
   }
   const changeTo = async (release: Upgrade['wanted']): Promise<void> => {
     await installEverywhere(context, release);
@@ -137,7 +138,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   await confirmKrill(context, present, upgrade.krillVersion);
   try {
     await changeTo(wanted);
-    return 0;
+    return exitCodes.ok;
   } catch (error) {
     if (!(error instanceof UnfitRelease) || before === null || before === wanted.to) throw error;
     const written = upgrade.krillVersion === present ? present : await machine.krillData.version();

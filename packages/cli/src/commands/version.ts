@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { whichKrillPage } from '@krillmanager/core';
+import { exitCodes, whichKrillPage } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 
 /** The first line is e.g. "v1.0.0 [Krill: v0.16.1]", the format of the original Krill Manager. */
@@ -19,5 +19,5 @@ export async function versionCommand({ machine, print }: Context): Promise<numbe
   ];
   const krill = { krill: krillVersion, krillPatches, krillBuild };
   print({ version, release, ...krill, node, packages, refreshed }, `${lines.join('\n')}\n`);
-  return 0;
+  return exitCodes.ok;
 }

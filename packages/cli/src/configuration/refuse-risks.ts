@@ -1,5 +1,6 @@
 import {
   describeRisk,
+  exitCodes,
   NodeErrors,
   printable,
   type Secret,
@@ -38,6 +39,8 @@ export async function refuseNewRisks(
   throw new NodeErrors(
     'these settings would not work as they are written; nothing was changed',
     // The wizard shows no hints.
-    refused.map((risk) => new UserError(printable(describeRisk(risk)), { exitCode: 2 })),
+    refused.map(
+      (risk) => new UserError(printable(describeRisk(risk)), { exitCode: exitCodes.usage }),
+    ),
   );
 }

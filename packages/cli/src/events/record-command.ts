@@ -1,4 +1,4 @@
-import { messageOf } from '@krillmanager/core';
+import { exitCodes, messageOf } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 
 /** Monitoring runs these all the time. `krillc` records itself. */
@@ -22,7 +22,7 @@ export async function withEvents(
   await record(['krillmanager', ...argv].join(' '));
   try {
     const code = await run();
-    if (code !== 0) await record(`${name} has failed with exit code ${code}`);
+    if (code !== exitCodes.ok) await record(`${name} has failed with exit code ${code}`);
     return code;
   } catch (error) {
     await record(`${name} has failed: ${messageOf(error)}`);

@@ -1,4 +1,4 @@
-import { type NamedText, paths, rootOnly, UserError } from '@krillmanager/core';
+import { exitCodes, type NamedText, paths, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
 import type { Options } from '../given-options.ts';
@@ -61,7 +61,7 @@ async function wantsRetry({ exitCode }: UserError): Promise<boolean> {
     { name: 'stop', value: 'stop' },
   ] as const;
   // Wrong values stay wrong.
-  const choices = exitCode === 2 ? others : [again, ...others];
+  const choices = exitCode === exitCodes.usage ? others : [again, ...others];
   const next = await askChoice<'again' | 'change' | 'stop'>('What next?', choices).catch(
     (error: unknown) => {
       if (error instanceof WentBack) return 'change';
@@ -78,7 +78,7 @@ async function requireGoOn(isPlanned: boolean, { yes, input }: Options): Promise
   if (input === false || !isTerminal()) {
     throw new UserError('the plan needs a confirmation', {
       hint: 'nothing was changed; add --yes to confirm',
-      exitCode: 3,
+      exitCode: exitCodes.notConfirmed,
     });
   }
   const question = isPlanned ? 'Go on with this plan?' : 'Save this configuration?';

@@ -4,6 +4,7 @@ import {
   type Agents,
   agentUnit,
   type Clock,
+  exitCodes,
   type HostFiles,
   type Ip,
   isIp,
@@ -55,7 +56,7 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
     const steps = outlived ? returnSteps : stepsOf(terms, await isClosedToOthers(machine.local));
     const plan = { version: 1, steps: steps.map(([kind]) => ({ kind })) };
     print(plan, steps.map(([, line]) => `${line}\n`).join(''));
-    return 0;
+    return exitCodes.ok;
   }
   // A returning node keeps its keys for GlusterFS, and its firewall.
   await (outlived ? store.resume() : prepareEnrolment(machine, terms));
@@ -63,11 +64,11 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
   print({ initialized: true }, 'Slave initialized\n');
   const warning = outlived ? returning : terms.secret === null && withoutSecret(terms);
   if (warning && !options.json) say(warning);
-  if (terms.waitSeconds === null) return 0;
+  if (terms.waitSeconds === null) return exitCodes.ok;
   if (!options.json) say('Waiting for the master to add this server …');
   await awaitMembership(machine, terms.waitSeconds);
   print({ member: true }, 'Member of the cluster\n');
-  return 0;
+  return exitCodes.ok;
 }
 
 async function prepareEnrolment(machine: Context['machine'], terms: SlaveTerms): Promise<void> {

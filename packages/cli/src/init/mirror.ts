@@ -1,6 +1,7 @@
 import {
   type ClusterSettings,
   type Desired,
+  exitCodes,
   notificationUri,
   originsOf,
   paths,
@@ -46,7 +47,7 @@ export async function mirrorFiles(
     if (port !== ports.https || found.length === 0 || !found.every(isHere)) continue;
     throw new UserError(`publication.origin: ${uri} is this server itself`, {
       hint: 'name the publication server by its addresses, or by a name that points to it',
-      exitCode: 2,
+      exitCode: exitCodes.usage,
     });
   }
   if (publication.originAuthority === paths.authorities) return {};

@@ -1,5 +1,6 @@
 import {
   type Desired,
+  exitCodes,
   familyOf,
   glusterdPort,
   type Ip,
@@ -105,7 +106,7 @@ export async function waitForSlaves(
     throw new UserError(`no agent answers on ${missing.join(', ')}`, {
       hint: 'run "krillmanager --slave=1 init" there and check that port 9655 is open to this server. If the server is in another cluster, run "krillmanager leave" there first',
       cause: error,
-      exitCode: 5,
+      exitCode: exitCodes.notConverged,
     });
   });
 }

@@ -2,7 +2,7 @@ import { randomBytes, scryptSync } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { password as askPassword } from '@inquirer/prompts';
-import { messageOf, usageError } from '@krillmanager/core';
+import { exitCodes, messageOf, usageError } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 
 /** Whether the arguments are those of `krillc config user`, and not of its help. */
@@ -23,7 +23,7 @@ export async function configUser({ machine }: Context, argv: readonly string[]):
     : await text(process.stdin);
   if (given.trim() === '') throw usageError('the password is empty', 'type one, or pipe it in');
   machine.stdout.write(userTable(id, given, role));
-  return 0;
+  return exitCodes.ok;
 }
 
 function parse(argv: readonly string[]): { id: string; role: string | undefined } {

@@ -1,4 +1,4 @@
-import { messageOf, NodeErrors, UserError } from '@krillmanager/core';
+import { exitCodes, messageOf, NodeErrors, UserError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import type { Output } from './write-text.ts';
 
@@ -25,7 +25,8 @@ export function reportError(
   return exitCodeOf(error);
 }
 
-const exitCodeOf = (error: unknown): number => (error instanceof UserError ? error.exitCode : 1);
+const exitCodeOf = (error: unknown): number =>
+  error instanceof UserError ? error.exitCode : exitCodes.failed;
 
 export const errorJson = (error: unknown): string =>
   `${JSON.stringify({ ok: false, exitCode: exitCodeOf(error), ...told(error) })}\n`;

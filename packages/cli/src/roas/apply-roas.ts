@@ -2,6 +2,7 @@ import {
   type ClusterSettings,
   comparesWithBgp,
   count,
+  exitCodes,
   messageBytes,
   messageOf,
   UserError,
@@ -64,7 +65,7 @@ export async function applyRoas(
     if (removal.aboveLimits && options.yes && !options.allowRemoval) {
       throw new UserError(loss, {
         hint: 'nothing was changed; if the file is complete, add --allow-removal',
-        exitCode: 3,
+        exitCode: exitCodes.notConfirmed,
       });
     }
     const word = removal.aboveLimits ? 'remove' : 'apply';

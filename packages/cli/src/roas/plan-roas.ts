@@ -1,4 +1,4 @@
-import { count, NodeErrors, printable, UserError } from '@krillmanager/core';
+import { count, exitCodes, NodeErrors, printable, UserError } from '@krillmanager/core';
 import type { RoaUpdate } from '@krillmanager/krill-api';
 import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
 import type { RoaFile } from './roa-rows.ts';
@@ -61,7 +61,10 @@ export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep
     'nothing was changed; correct these rows, and run the command again',
     wrong
       .sort((a, b) => a.line - b.line)
-      .map(({ line, why }) => new UserError(`${file.unit} ${line}: ${why}`, { exitCode: 2 })),
+      .map(
+        ({ line, why }) =>
+          new UserError(`${file.unit} ${line}: ${why}`, { exitCode: exitCodes.usage }),
+      ),
   );
 }
 

@@ -8,6 +8,7 @@ import {
   type ClusterSettings,
   count,
   coveringPrefixes,
+  exitCodes,
   messageOf,
   onChange,
   repositoryUris,
@@ -137,7 +138,7 @@ export async function awaitRoas(
       `Krill has the ROAs, but the update is held: it removes ${count(judged.others.length, 'other payload')}, such as ${judged.others[0]}`,
       {
         hint: 'if that is right, run "krillmanager accept". If not, correct Krill, and run this command again',
-        exitCode: 5,
+        exitCode: exitCodes.notConverged,
       },
     );
   };
@@ -155,7 +156,7 @@ export async function awaitRoas(
     hold ??
     new UserError(
       `the repository differs from the file in ${count(differing.length, 'ROA')}, such as ${differing[0]}`,
-      { hint, exitCode: 5 },
+      { hint, exitCode: exitCodes.notConverged },
     )
   );
 }

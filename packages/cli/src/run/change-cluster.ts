@@ -5,6 +5,7 @@ import {
   type Desired,
   describe,
   destructiveSteps,
+  exitCodes,
   NodeErrors,
   type Observed,
   observe,
@@ -70,7 +71,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     check(observed, unlocked);
     const plan = scope.plan(observed, unlocked);
     context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
-    return 0;
+    return exitCodes.ok;
   }
   const lock = await takeLock(`krillmanager ${name}`, machine);
   try {
@@ -100,7 +101,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     });
     requireEmpty(left, machine.stderr);
     await command.finish(desired, done, context);
-    return 0;
+    return exitCodes.ok;
   } finally {
     await lock.release();
   }
@@ -136,7 +137,7 @@ async function lookAt(
 
 export function refuse(findings: readonly UserError[]): void {
   if (findings.length === 0) return;
-  const asked = findings.some(({ exitCode }) => exitCode === 2);
+  const asked = findings.some(({ exitCode }) => exitCode === exitCodes.usage);
   const why = asked ? 'the cluster cannot take this configuration' : 'the servers are not ready';
   throw new NodeErrors(`${why}; nothing was changed`, findings);
 }
@@ -147,7 +148,7 @@ export function requireEmpty(left: Plan, stderr: Stream): void {
   stderr.write(planText(left, stderr));
   throw new UserError(`${left.steps.length} steps are still needed after all steps were done`, {
     hint: 'run the same command again; if they stay, see "krillmanager status"',
-    exitCode: 5,
+    exitCode: exitCodes.notConverged,
   });
 }
 

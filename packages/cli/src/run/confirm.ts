@@ -1,4 +1,4 @@
-import { UserError } from '@krillmanager/core';
+import { exitCodes, UserError } from '@krillmanager/core';
 import { askText } from '../ask.ts';
 import type { Options } from '../given-options.ts';
 import type { Stream } from './machine.ts';
@@ -21,7 +21,7 @@ export async function confirm(
   if (!input || !process.stdin.isTTY || !stderr.isTTY) {
     throw new UserError(`${what} needs a confirmation:\n${losses.trimEnd()}`, {
       hint: 'nothing was changed; add --yes to confirm',
-      exitCode: 3,
+      exitCode: exitCodes.notConfirmed,
     });
   }
   stderr.write(`${what}:\n${losses}`);
@@ -35,7 +35,10 @@ export async function requireWord({ what, word }: Pick<SevereAct, 'what' | 'word
   const answer = await ask(word).catch(() => null);
   // Enter alone is never a confirmation.
   if (word !== '' && answer?.trim() === word) return;
-  throw new UserError(`${what} was not confirmed`, { hint: 'nothing was changed', exitCode: 3 });
+  throw new UserError(`${what} was not confirmed`, {
+    hint: 'nothing was changed',
+    exitCode: exitCodes.notConfirmed,
+  });
 }
 
 const ask: Ask = (word) => askText({ message: `Type ${word} to go on:` });

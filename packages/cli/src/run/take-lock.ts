@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { minuteMs, repairOfBricks, UserError, waitAWhile } from '@krillmanager/core';
+import { exitCodes, minuteMs, repairOfBricks, UserError, waitAWhile } from '@krillmanager/core';
 import {
   type HeldLock,
   isProcessRunning,
@@ -92,7 +92,7 @@ async function take<Held extends HeldLock>(
       : `"${holder.command}" (process ${holder.pid} on ${holder.host}, since ${new Date(holder.sinceMs).toISOString()})`;
   throw new UserError(`${who} is changing the cluster`, {
     hint: 'wait until it is done, then run this command again',
-    exitCode: 4,
+    exitCode: exitCodes.locked,
   });
 }
 

@@ -1,4 +1,4 @@
-import { UnfitRelease, UserError } from '@krillmanager/core';
+import { exitCodes, UnfitRelease, UserError } from '@krillmanager/core';
 import type { CommandMachine } from '../run/machine.ts';
 
 /** Exit codes that say nothing about the release: usage, no confirmation, another run. */
@@ -17,11 +17,11 @@ export async function applyRelease(
   // Nothing runs, and releases without `upgrade` follow with their next `start`.
   if (!isKnown && stopped) return;
   const code = await installed.run([isKnown ? 'upgrade' : 'start', ...(json ? ['--json'] : [])]);
-  if (code === 0) return;
+  if (code === exitCodes.ok) return;
   if (code === null || refusals.includes(code)) {
     throw new UserError('the services have not followed the release yet', {
       hint: 'run "krillmanager upgrade" to go on',
-      exitCode: 5,
+      exitCode: exitCodes.notConverged,
     });
   }
   throw new UnfitRelease('the services do not work with the new release');

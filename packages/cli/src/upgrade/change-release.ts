@@ -8,6 +8,7 @@ import { type Machine, openMachine } from '@krillmanager/agent/machine/machine';
 import {
   type Agents,
   type Clock,
+  exitCodes,
   isUnderWay,
   isWell,
   messageOf,
@@ -61,7 +62,7 @@ export async function runReleaseChange(): Promise<number> {
   await runCommand(['systemctl', 'disable', changeUnit]);
   await local.remove(changeUnitFile);
   await runCommand(['systemctl', 'daemon-reload']);
-  return 0;
+  return exitCodes.ok;
 }
 
 interface ChangePorts {

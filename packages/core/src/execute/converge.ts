@@ -1,5 +1,5 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
-import { UserError } from '../model/user-error.ts';
+import { exitCodes, UserError } from '../model/user-error.ts';
 import type { CommandScope } from '../plan/command-scope.ts';
 import type { Plan, Step } from '../plan/step.ts';
 import { agentUnit } from '../policy.ts';
@@ -80,7 +80,7 @@ function requireAnswers(observed: Observed, { asks }: CommandScope): Observed {
   const who = silent.map((daemon) => daemonNames[daemon]).join(' and ');
   throw new UserError(`${who} does not answer on ${self}, so the remaining steps are unknown`, {
     hint: `see "systemctl status docker glusterd" here, then run the same command again`,
-    exitCode: 5,
+    exitCode: exitCodes.notConverged,
   });
 }
 
@@ -92,7 +92,7 @@ function requireAgents({ status }: Observed, { nodes }: Desired): void {
     `the agent does not answer on ${silent}, so the remaining steps are unknown`,
     {
       hint: `see "systemctl status ${agentUnit}" there, then run the same command again`,
-      exitCode: 5,
+      exitCode: exitCodes.notConverged,
     },
   );
 }

@@ -1,5 +1,5 @@
 import type { Desired } from '../model/cluster.ts';
-import { messageOf, UserError } from '../model/user-error.ts';
+import { exitCodes, messageOf, UserError } from '../model/user-error.ts';
 import type { Plan, Step } from '../plan/step.ts';
 import { describe, handlerOf } from '../plan/steps/handlers.ts';
 import type { StepPorts } from '../ports/ports.ts';
@@ -103,6 +103,6 @@ function withRemedy(title: string, cause: unknown): UserError {
   return new UserError(`could not ${title}: ${messageOf(cause)}`, {
     hint: `remove the cause, then ${goOn}`,
     cause,
-    exitCode: told?.exitCode ?? 1,
+    exitCode: told?.exitCode ?? exitCodes.failed,
   });
 }

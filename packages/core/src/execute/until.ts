@@ -1,4 +1,4 @@
-import { messageOf, UserError } from '../model/user-error.ts';
+import { exitCodes, messageOf, UserError } from '../model/user-error.ts';
 import type { Clock } from '../ports/ports.ts';
 
 export interface WaitOptions {
@@ -71,7 +71,7 @@ function inVain(waitOptions: WaitOptions, last: false | { cause: unknown }): Use
   const waited = `waited ${Math.round(timeoutMs / 1000)} s for ${what}, ${end}`;
   const rest = {
     hint: hint ?? 'run the same command again: it goes on from here',
-    exitCode: 5,
+    exitCode: exitCodes.notConverged,
   } as const;
   if (last === false) return new UserError(waited, rest);
   return new UserError(`${waited}: ${messageOf(last.cause)}`, { ...rest, ...last });

@@ -1,17 +1,34 @@
+/** The exit codes of `krillmanager`. Scripts rely on them: see docs/reference.md. */
+export const exitCodes = {
+  ok: 0,
+  failed: 1,
+  /** The command line or the configuration is wrong. */
+  usage: 2,
+  notConfirmed: 3,
+  /** Another run holds the lock. */
+  locked: 4,
+  /** A wait has timed out, or steps are left. */
+  notConverged: 5,
+} as const;
+
+type FailureExitCode = (typeof exitCodes)[Exclude<keyof typeof exitCodes, 'ok'>];
+
 export interface UserErrorDetails {
   /** The next action, as a command if there is one. */
   readonly hint?: string;
   readonly cause?: unknown;
-  /** 1 failed, 2 usage, 3 needs confirmation, 4 another run holds the lock, 5 did not converge. */
-  readonly exitCode?: 1 | 2 | 3 | 4 | 5;
+  readonly exitCode?: FailureExitCode;
 }
 
 /** A failure that the operator can act on. Only the entry point handles it. */
 export class UserError extends Error {
   readonly hint: string | undefined;
-  readonly exitCode: 1 | 2 | 3 | 4 | 5;
+  readonly exitCode: FailureExitCode;
 
-  constructor(message: string, { hint, cause, exitCode = 1 }: UserErrorDetails = {}) {
+  constructor(
+    message: string,
+    { hint, cause, exitCode = exitCodes.failed }: UserErrorDetails = {},
+  ) {
     super(message, { cause });
     this.name = 'UserError';
     this.hint = hint;
@@ -21,7 +38,7 @@ export class UserError extends Error {
 
 /** The command line or the configuration is wrong. */
 export const usageError = (message: string, hint: string, cause?: unknown): UserError =>
-  new UserError(message, { hint, exitCode: 2, cause });
+  new UserError(message, { hint, exitCode: exitCodes.usage, cause });
 
 export const notAMember = (hint = 'run "krillmanager init" first'): UserError =>
   new UserError('this server is not a member of a cluster', { hint });
@@ -36,7 +53,7 @@ export class NodeErrors extends UserError {
   readonly findings: readonly UserError[];
 
   constructor(message: string, findings: readonly UserError[]) {
-    super(message, { exitCode: findings[0]?.exitCode ?? 1 });
+    super(message, { exitCode: findings[0]?.exitCode ?? exitCodes.failed });
     this.name = 'NodeErrors';
     this.findings = findings;
   }

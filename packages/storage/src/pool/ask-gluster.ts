@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UserError } from '@krillmanager/core';
+import { exitCodes, UserError } from '@krillmanager/core';
 import { execa } from 'execa';
 import { type CliOutput, type Element, errnos, parseCliOutput } from './parse-answers.ts';
 import { busyJitterMs, busyPauseMs, busyTimeoutMs, killMarginMs } from './policy.ts';
@@ -80,7 +80,7 @@ async function once(run: RunGluster, { what, argv, seconds }: Question): Promise
   throw new UserError(`${what}: gluster has exited without an answer (exit ${exitCode})`, {
     hint: 'look at "systemctl status glusterd" here, and whether each peer can be reached',
     cause: stdout,
-    exitCode: 5,
+    exitCode: exitCodes.notConverged,
   });
 }
 

@@ -1,6 +1,6 @@
 import { until } from '../../execute/until.ts';
 import type { ClusterRecord, ClusterSettings, Desired, KrillState } from '../../model/cluster.ts';
-import { UserError } from '../../model/user-error.ts';
+import { exitCodes, UserError } from '../../model/user-error.ts';
 import { krillUid, onVolume } from '../../paths.ts';
 import { certificateDays, timeoutsMs } from '../../policy.ts';
 import { krillTlsName } from '../../port-numbers.ts';
@@ -109,9 +109,12 @@ export const krillHandlers: Handlers<KrillStep> = {
         what: 'Krill to run and to answer',
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       }).catch((error: unknown) => {
-        const isLate = error instanceof UserError && error.exitCode === 5;
+        const isLate = error instanceof UserError && error.exitCode === exitCodes.notConverged;
         throw isLate
-          ? new KrillDoesNotStart(error.message, { hint: String(error.hint), exitCode: 5 })
+          ? new KrillDoesNotStart(error.message, {
+              hint: String(error.hint),
+              exitCode: exitCodes.notConverged,
+            })
           : error;
       });
       await ports.files.remove(onVolume.krillFormer);
