@@ -8,7 +8,8 @@ const file = 'docs/commands.md';
 
 const intro = `# Commands
 
-This page is made from \`krillmanager help COMMAND\`. [krillsync](krillsync.md) has its own page. The
+This page is made from \`krillmanager help COMMAND\`. Its first section explains the options that many commands share.
+[krillsync](krillsync.md) has its own page. The
 [reference](reference.md) has exit codes and the fields of \`--json\`.
 `;
 
@@ -19,11 +20,24 @@ async function helpOf(words: readonly string[]): Promise<string> {
   return String(stdout.read());
 }
 
+/** Many commands have these options. Only the first section explains them. */
+const sharedOption = /^ {2}(--dry-run|--yes|--no-input|--json|-h, --help) .*\n(?: {3,}.*\n)*/gm;
+
+function withSharedOptionsInUsage(help: string): string {
+  const flags = [...help.matchAll(sharedOption)]
+    .filter(([, flag]) => flag !== '-h, --help')
+    .map(([, flag]) => ` [${flag}]`);
+  const rest = help.replace(sharedOption, '').replace('Options:\n\n', '');
+  const ownOptions = rest.includes('Options:') ? ' [options]' : '';
+  return rest.replace(/(?<=^Usage: .*) \[options]/, flags.join('') + ownOptions);
+}
+
 /** The section of a command, and those of the commands below it. */
 async function sectionsOf(words: readonly string[]): Promise<readonly string[]> {
   const help = await helpOf(words);
   const listed = help.match(/^Commands.*:\n(?:.+\n)+/gm)?.join('') ?? '';
-  const sections = [`## ${words.join(' ') || 'krillmanager'}\n\n\`\`\`\n${help.trim()}\n\`\`\`\n`];
+  const text = words.length === 0 ? help : withSharedOptionsInUsage(help);
+  const sections = [`## ${words.join(' ') || 'krillmanager'}\n\n\`\`\`\n${text.trim()}\n\`\`\`\n`];
   for (const name of listed.match(/(?<=^ {2})[a-z-]+/gm) ?? []) {
     if (name !== 'help') sections.push(...(await sectionsOf([...words, name])));
   }

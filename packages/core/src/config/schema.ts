@@ -309,7 +309,7 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'a CA with a short manifest is published during a hold, and does not end it; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed',
+        'a CA with a short-lived manifest is published during a hold, and does not end it; if not set, on in a new cluster, and off in one that release 1.1 or earlier formed',
       ),
     maxDelayMinutes: z
       .int()

@@ -23,11 +23,10 @@ const [begin, end] = ['<!-- codes -->', '<!-- end of codes -->'];
  * links, references.test.ts, then finds a place in the manual that does not exist.
  */
 test('the reference has the table of all codes', () => {
-  const rows = Object.entries(faultCodes).map(([code, { means, manual, explains = [] }]) => {
-    const effects = explains.map((effect) => `\`${effect}\``).join(', ');
-    return `| [\`${code}\`](${manual}) | ${means} | ${effects} |`;
-  });
-  const table = [begin, '| code | meaning | explains |', '|---|---|---|', ...rows, end].join('\n');
+  const rows = Object.entries(faultCodes).map(
+    ([code, { means, manual }]) => `| [\`${code}\`](${manual}) | ${means} |`,
+  );
+  const table = [begin, '| code | meaning |', '|---|---|', ...rows, end].join('\n');
   const text = readFileSync(file, 'utf8');
   expect(text).toContain(begin);
   const current = text.replace(new RegExp(`${begin}[\\s\\S]*${end}`), () => table);

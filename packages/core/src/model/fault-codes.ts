@@ -88,7 +88,7 @@ const table = {
     manual: 'troubleshooting.md#a-node-dies',
   },
   'node-hangs': {
-    means: 'Only on the status page: the node that makes it cannot look at itself',
+    means: 'Only on the status page: the node that makes it cannot check itself',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
   },
   'node-removed': {
@@ -180,7 +180,7 @@ const table = {
 
   // One server.
   'look-fails': {
-    means: 'The agent cannot look at its node',
+    means: 'The agent cannot check its node',
     manual: 'troubleshooting.md#the-agent-cannot-do-its-work',
   },
   'action-fails': {
@@ -364,7 +364,7 @@ const table = {
     ofCluster: true,
   },
   'volume-holds-process': {
-    means: 'The volume keeps a killed process from ending',
+    means: 'The volume keeps a killed process from exiting',
     manual: 'troubleshooting.md#a-killed-process-does-not-end',
   },
   'copy-down': {
