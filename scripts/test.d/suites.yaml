@@ -16,7 +16,7 @@ unit:
 cluster:
   needs: [hosts]
   minutes: 7
-  proves: "[The quickstart](#cluster), what relying parties get, a failover, a power cut and a restore"
+  proves: "The quickstart, what validators get over RRDP and over rsync, a failover, a power cut and a restore"
 manual:
   needs: []
   minutes: 1
@@ -203,7 +203,7 @@ release:
 serving:
   needs: [hosts]
   minutes: 6
-  proves: "[NGINX and rsyncd](#serving) as configured, on two hosts without a cluster"
+  proves: "Headers, limits and refusals of NGINX and rsyncd, on two hosts without a cluster. The rsync tree switches during transfers. Caches in front stay fresh"
   paths:
     - templates/{nginx,rsyncd}
     - docker/{nginx,rsyncd,images.lock.json}
@@ -269,7 +269,7 @@ package:
   needs: [hosts, optimised]
   releases: ["9a20383"]
   minutes: 10
-  proves: "[The Debian packages](#package), on new Debian 12 and 13"
+  proves: "The Debian packages are reproducible and pass lintian. They install, upgrade and purge on new Debian 12 and 13"
   paths:
     - scripts/{package,release,build.d/release,lab-base}
     - templates/units
@@ -304,7 +304,7 @@ any-krill:
 bad-servers:
   needs: [hosts]
   minutes: 3
-  proves: "[`init` refuses](#bad-servers) servers that are not ready, and changes nothing"
+  proves: "Servers that are not ready, are clones or wait for another master are refused, and nothing changes"
   paths:
     - packages/cli/src/{__snapshots__/bad-servers,init}
     - packages/{agent/src/machine/node-facts,host/src/facts}
@@ -327,7 +327,7 @@ changed-servers:
 clients:
   needs: [hosts, routinator]
   minutes: 8
-  proves: "[Clients notice nothing](#clients) of several nodes, a load balancer, or parts that are replaced or down"
+  proves: "Clients notice nothing of several nodes, a load balancer, or parts that are replaced or down"
   paths:
     - packages/krillsync/src/{barrier,update}
     - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
@@ -402,7 +402,7 @@ ipv6:
 killed-init:
   needs: [hosts, routinator]
   minutes: 10
-  proves: "[A first `init` that is killed](#killed-init) converges to the same state when it runs again"
+  proves: "A first `init` that is killed converges to the same state when it runs again. No process, log or answer has a secret"
   paths:
     - packages/cli/src/{commands/init,init,run}
     - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-storage}
@@ -485,7 +485,7 @@ restore:
 scale:
   needs: [hosts, optimised, routinator]
   minutes: 5
-  proves: "[A large repository](#scale)"
+  proves: "1,870 objects under constant changes stay within the manual's disk limits; with `--full`, 10,000"
   paths:
     - packages/{core/src/services/limits,logs,supervisor/src/krill-configuration,testkit/src/registry}
     - packages/krillsync/src/{tree,update}
@@ -505,7 +505,7 @@ security:
 sequence:
   needs: [hosts, routinator]
   minutes: 11
-  proves: "[Nodes come and go](#sequence)"
+  proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
     - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
