@@ -64,8 +64,13 @@ export * from './model/unverified.ts';
 export * from './model/user-error.ts';
 export { wrapText } from './model/wrap-text.ts';
 export * from './paths.ts';
+export {
+  checkDrainSafety,
+  type DrainSafety,
+  type DrainView,
+  findDrainBlocker,
+} from './plan/check-drain-safety.ts';
 export { checkPermanent } from './plan/check-permanent.ts';
-export { checkSpare, drainWaitsFor, type Spare, type SpareView } from './plan/check-spare.ts';
 export * from './plan/command-scope.ts';
 export * from './plan/layout.ts';
 export { withFinish } from './plan/plan-finish.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { type Spare, UserError } from '@krillmanager/core';
+import { type DrainSafety, UserError } from '@krillmanager/core';
 import { type AgentAnswers, agentRoutes } from './agent-routes.ts';
 
 const nothing = async () => null;
 const none = async () => [];
 
 /** An agent that counts the questions to its Docker. */
-function scene(spare: Spare | null = null) {
+function scene(spare: DrainSafety | null = null) {
   const asked = { facts: 0, status: 0 };
   const machine = {
     clock: { now: () => 0, sleep: nothing },
@@ -53,7 +53,7 @@ test.each([
 
 const waits = new UserError('7 files are not on all bricks yet', { hint: 'wait' });
 
-test.each<readonly [Spare | null, number, readonly string[]]>([
+test.each<readonly [DrainSafety | null, number, readonly string[]]>([
   [{ problems: [], losses: [] }, 200, []],
   [{ problems: [waits], losses: [] }, 412, ['7 files are not on all bricks yet; wait']],
   [

@@ -1,4 +1,4 @@
-import type { IpFamily, NodeStatus, Spare } from '@krillmanager/core';
+import type { DrainSafety, IpFamily, NodeStatus } from '@krillmanager/core';
 import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { collectFacts, type Machine } from '../machine/machine.ts';
 import { learnNames, rejoinPool } from '../machine/recruitment.ts';
@@ -22,7 +22,7 @@ export interface AgentAnswers {
   readonly recruited: (over: IpFamily | null) => void;
   readonly heartbeats: () => Promise<object>;
   /** Whether the cluster can do without this node now; null if it is in no cluster. */
-  readonly spare: () => Promise<Spare | null>;
+  readonly spare: () => Promise<DrainSafety | null>;
 }
 
 export function agentRoutes(agent: AgentAnswers): Routes {
@@ -67,7 +67,7 @@ export const decisiveRoutes = (routes: Routes): Routes =>
     Object.entries(routes).filter(([path]) => ['/facts', '/status', '/heartbeats'].includes(path)),
   );
 
-const spareProblems = ({ problems, losses }: Spare): readonly string[] => [
+const spareProblems = ({ problems, losses }: DrainSafety): readonly string[] => [
   ...problems.map(({ message, hint }) => `${message}; ${hint}`),
   ...losses.map((loss) => `${loss} while this server is off`),
 ];

@@ -1,13 +1,13 @@
 import type { NodeStatus } from '@krillmanager/core';
 import {
-  checkSpare,
+  checkDrainSafety,
+  type DrainSafety,
   describeDistance,
   type Fault,
   type IpFamily,
-  managersFor,
+  managerCountFor,
   observeDrainSafety,
   ownAddress,
-  type Spare,
 } from '@krillmanager/core';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -32,13 +32,13 @@ export interface Known {
 export async function spareNow(
   { pool, agents }: Machine,
   tick: Tick | null,
-): Promise<Spare | null> {
+): Promise<DrainSafety | null> {
   const { settings = null } = tick?.view.memory ?? {};
   const self = ownAddress(settings?.nodes ?? [], tick?.view.addresses ?? []);
   if (settings === null || self === null) return null;
   const { nodes } = settings;
-  const cluster = { nodes, settings, managers: managersFor(settings, nodes.length) };
-  return checkSpare(self, await observeDrainSafety({ pool, agents }, cluster));
+  const cluster = { nodes, settings, managers: managerCountFor(settings, nodes.length) };
+  return checkDrainSafety(self, await observeDrainSafety({ pool, agents }, cluster));
 }
 
 /** The status of this node; null before the agent's first look. */

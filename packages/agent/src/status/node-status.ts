@@ -5,7 +5,7 @@ import {
   dayMs,
   describeFault,
   isBgpOffByOldDefault,
-  managersFor,
+  managerCountFor,
   type NodeStatus,
   type PartStatus,
   type SwarmMembership,
@@ -54,7 +54,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(copyCount !== undefined && { copyCount }),
     swarm: swarmStanding(view.swarm),
     ...(memory.settings && {
-      managersWanted: managersFor(memory.settings, memory.settings.nodes.length),
+      managersWanted: managerCountFor(memory.settings, memory.settings.nodes.length),
     }),
     ...(swarmDrained.length > 0 && { swarmDrained }),
     session: content.session,

@@ -1,4 +1,4 @@
-import { fault, managersFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
+import { fault, managerCountFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
@@ -28,7 +28,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
       (node) => node?.manager && node.seenMs < heartbeatTimeoutMs,
     );
     const settings = settingsOf(view);
-    return managers.length > managersFor(settings, settings.nodes.length) / 2;
+    return managers.length > managerCountFor(settings, settings.nodes.length) / 2;
   };
 
   const rememberRoot: Task = {

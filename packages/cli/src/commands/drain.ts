@@ -1,16 +1,16 @@
 import {
   type ClusterSettings,
-  checkSpare,
+  checkDrainSafety,
   type Desired,
+  type DrainCluster,
   drainOnly,
-  drainWaitsFor,
   exitCodes,
+  findDrainBlocker,
   type Ip,
   isShutOut,
   NodeErrors,
   observeDrainSafety,
   onChange,
-  type SpareCluster,
   UserError,
   until,
   usageError,
@@ -131,14 +131,14 @@ async function desiredWith(
  * @returns what stops while the node is off
  * @throws NodeErrors if the cluster cannot do without it now
  */
-async function requireSpare(machine: CommandMachine, node: Ip, cluster: SpareCluster) {
+async function requireSpare(machine: CommandMachine, node: Ip, cluster: DrainCluster) {
   const seen = await observeDrainSafety(machine, cluster);
   if (!seen.status.has(node) && !isShutOut(node, seen.status)) {
     throw new UserError(`the agent on ${node} does not answer; nothing was changed`, {
       hint: 'see "krillmanager status"; a server that is off need not be drained',
     });
   }
-  const { problems, losses } = checkSpare(node, seen);
+  const { problems, losses } = checkDrainSafety(node, seen);
   if (problems.length === 0) return losses;
   throw new NodeErrors(`${node} cannot be spared now; nothing was changed`, problems);
 }
@@ -150,7 +150,7 @@ async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired)
   let why: string | null = null;
   const tell = onChange((line) => say(`  ${line} …`));
   const isSpare = async (): Promise<boolean> => {
-    why = drainWaitsFor(node, await observeDrainSafety(machine, desired));
+    why = findDrainBlocker(node, await observeDrainSafety(machine, desired));
     tell(why ?? undefined);
     return why === null;
   };

@@ -1,9 +1,9 @@
 import {
   type CommandScope,
+  checkRecoveryNeeded,
   type Desired,
   paths,
   recovery,
-  refuseNeedless,
   waitAWhile,
 } from '@krillmanager/core';
 import {
@@ -33,7 +33,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
     const faults = scope.check(observed, desired);
-    return faults.length > 0 || isBegun ? faults : refuseNeedless(observed, desired);
+    return faults.length > 0 || isBegun ? faults : checkRecoveryNeeded(observed, desired);
   };
   const outcome = { nodes: living, lost, epoch };
   return changeCluster(context, {

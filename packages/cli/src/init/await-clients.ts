@@ -28,7 +28,7 @@ export async function awaitRepository(
   };
   try {
     const version = await awaitPublished(ports, progress);
-    await awaitServed(version, ports, { nodes, hint: '', progress, onLook: refuseHeld });
+    await awaitServed(version, ports, { nodes, hint: '', progress, onPoll: refuseHeld });
     return null;
   } catch (error) {
     return `clients do not get all that Krill has: ${messageOf(error)}; see "krillmanager status"`;

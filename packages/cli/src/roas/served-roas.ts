@@ -120,7 +120,7 @@ export async function awaitRoas(
   const progress = onChange(say);
   const version = await awaitPublished(machine, progress);
   let judged: { serial: number; others: readonly string[] } | undefined;
-  const onLook = async (answers: Answers): Promise<void> => {
+  const onPoll = async (answers: Answers): Promise<void> => {
     // Only this node's hold can be compared with its snapshot. The acceptance counts for all nodes.
     const held = answers.get(self)?.held;
     if (held?.session !== version.session || held.serial < version.serial) return;
@@ -143,7 +143,7 @@ export async function awaitRoas(
     );
   };
   const hint = 'Krill has the ROAs: see "krillmanager status" and "krillmanager audit"';
-  const hold = await awaitServed(version, machine, { nodes, hint, progress, onLook }).catch(
+  const hold = await awaitServed(version, machine, { nodes, hint, progress, onPoll }).catch(
     (error: unknown) => {
       if (error instanceof OtherLoss) return error;
       throw error;

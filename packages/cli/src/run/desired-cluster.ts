@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import {
   type ClusterSettings,
   type Desired,
-  managersFor,
+  managerCountFor,
   servingSpec,
   volumeFor,
 } from '@krillmanager/core';
@@ -27,6 +27,6 @@ export function desiredCluster(
     volume: volumeFor(nodes, storage),
     release,
     serving: servingSpec(settings, release, templateRenderer(release.templates)),
-    managers: managersFor(settings, nodes.length),
+    managers: managerCountFor(settings, nodes.length),
   };
 }

@@ -64,7 +64,7 @@ interface Awaiting {
   readonly hint: string;
   readonly progress: Progress;
   /** Sees the answers of each look. If it throws, the wait ends. */
-  readonly onLook?: (answers: Answers) => Promise<void> | void;
+  readonly onPoll?: (answers: Answers) => Promise<void> | void;
 }
 
 /**
@@ -75,12 +75,12 @@ interface Awaiting {
 export async function awaitServed(
   version: RepositoryVersion,
   { files, agents, clock }: ClientPorts,
-  { nodes, hint, progress, onLook }: Awaiting,
+  { nodes, hint, progress, onPoll }: Awaiting,
 ): Promise<void> {
   let hurried: string | null = null;
   const isServed = async (): Promise<boolean> => {
     const answers = await statusOfAll(nodes, agents);
-    await onLook?.(answers);
+    await onPoll?.(answers);
     const behind = [...answers].filter(([, status]) => isBehind(status, version)).map(([ip]) => ip);
     if (answers.size > 0 && behind.length === 0) return true;
     progress(`waiting until all nodes serve serial ${version.serial} over RRDP and rsync …`);

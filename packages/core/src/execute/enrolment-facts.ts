@@ -6,7 +6,7 @@ import type { Agents } from '../ports/ports.ts';
  * The facts of a server that is joining or leaving. Outside a cluster it has no certificate, so its
  * plain answer has to do. A plain answer that claims a cluster counts as none.
  */
-export async function enrolmentFacts(
+export async function fetchEnrolmentFacts(
   agents: Pick<Agents, 'facts' | 'plainFacts'>,
   ip: Ip,
 ): Promise<NodeFacts | null> {

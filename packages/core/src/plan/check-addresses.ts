@@ -10,7 +10,7 @@ import { leavingNodes } from './plan-members.ts';
  * address like a leaving node. The member would be evicted, and its copy of the volume would be in
  * the way. This error is therefore reported alone.
  */
-export function checkRenamed(observed: Observed, desired: Desired): readonly UserError[] {
+export function checkMemberAliases(observed: Observed, desired: Desired): readonly UserError[] {
   const members = leavingNodes(observed, desired);
   // A member may also have the address of a dead node, so that clients of that address still reach
   // a server. So may a replacement server, which is in no cluster yet.
@@ -29,7 +29,7 @@ const isMemberBy = ({ self, contents, peers }: Observed, ip: Ip): boolean =>
   (contents?.settings?.nodes ?? [self]).includes(ip) || peers.some((peer) => isPeer(peer, ip));
 
 /** A server with two addresses, a public and a private one, is still one server. */
-export function checkAddresses(observed: Observed, { nodes }: Desired): UserError[] {
+export function checkDuplicateServers(observed: Observed, { nodes }: Desired): UserError[] {
   const pairs = nodes.flatMap((ip, at) => nodes.slice(at + 1).map((other) => [ip, other] as const));
   return pairs
     .filter(([ip, other]) => isSameServer(observed, ip, other))
@@ -45,7 +45,7 @@ export function checkAddresses(observed: Observed, { nodes }: Desired): UserErro
  * A server behind address translation does not have the address that the others call. Neither its
  * agent nor GlusterFS would find it in the list of nodes.
  */
-export function checkTranslated(observed: Observed, { nodes }: Desired): readonly UserError[] {
+export function checkNat(observed: Observed, { nodes }: Desired): readonly UserError[] {
   const isTwice = (ip: Ip): boolean => nodes.some((o) => o !== ip && isSameServer(observed, ip, o));
   const translated = nodes.filter((ip) => !isAddressOf(observed, ip) && !isTwice(ip));
   return translated.map((ip) => {

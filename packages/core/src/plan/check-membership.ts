@@ -47,7 +47,7 @@ const mayBeInSwarm = (ip: Ip, { facts }: Observed, { nodes }: Desired): boolean 
   facts.has(ip) ? facts.get(ip)?.swarm.state !== 'inactive' : nodes.includes(ip);
 
 /** A node that was told to leave does so, even if a later list names it again. */
-export function checkUnfinished(observed: Observed, desired: Desired) {
+export function checkUnfinishedRemovals(observed: Observed, desired: Desired) {
   const { contents, facts } = observed;
   const renewed = replacedNodes(observed, desired);
   return desired.nodes.flatMap((ip) => {
@@ -69,7 +69,7 @@ const hint =
   'run "krillmanager init" without that server in the list, then add it again; if only two nodes remain, add another server in its place, or set storage.allowTwo until it is back';
 
 /** A member may be down. A new server must answer before it is added. */
-export function checkKnown(ip: Ip, observed: Observed): readonly UserError[] {
+export function checkUnreachableNode(ip: Ip, observed: Observed): readonly UserError[] {
   if (isKnown(ip, observed)) return [];
   return finding(`the agent of ${ip} does not answer`, {
     hint: `run "krillmanager --slave=1 init" there, and see that port 9655 is open to this server; if it is a member of another cluster, run "krillmanager leave" there first`,
@@ -79,18 +79,19 @@ export function checkKnown(ip: Ip, observed: Observed): readonly UserError[] {
 /** By the pool, or else by the volume. If neither answers, a possible member is not reported. */
 function isKnown(ip: Ip, observed: Observed): boolean {
   const { peers, contents } = observed;
-  if (tellsPool(observed)) return peers.some((peer) => isPeer(peer, ip));
+  if (isPoolKnown(observed)) return peers.some((peer) => isPeer(peer, ip));
   if (contents !== null) return contents.settings?.nodes.includes(ip) ?? false;
   return observed.facts.get(observed.self)?.cluster !== null;
 }
 
-export const tellsPool = ({ facts, self }: Observed): boolean => facts.get(self)?.gluster !== null;
+export const isPoolKnown = ({ facts, self }: Observed): boolean =>
+  facts.get(self)?.gluster !== null;
 
 /** A server of another cluster, Swarm or storage pool is never taken over. */
-export const checkBelonging: CheckNode = (ip, facts, observed) => {
+export const checkForeignMembership: CheckNode = (ip, facts, observed) => {
   const { self, mounted, volume, contents, peers } = observed;
   // If this server's glusterd does not answer, there may be a volume, and any server may be a peer.
-  const pool = tellsPool(observed);
+  const pool = isPoolKnown(observed);
   // A volume that exists but is not mounted cannot tell its cluster.
   const told = mounted || (pool && volume === null);
   const id = facts.cluster?.id ?? contents?.cluster?.id;
@@ -126,7 +127,7 @@ function isElsewhere(ip: Ip, { swarm }: NodeFacts, observed: Observed): boolean 
  */
 export const checkFounder: CheckNode = (ip, _facts, observed, { nodes }) => {
   const { self, contents, peers, swarm, swarmNodes } = observed;
-  const isFounded = !tellsPool(observed) || isVolumeUnreadable(observed) || contents?.cluster;
+  const isFounded = !isPoolKnown(observed) || isVolumeUnreadable(observed) || contents?.cluster;
   if (ip !== self || isFounded) return [];
   const inPool = peers
     .filter((peer) => nodeOf(peer) === null && !nodes.some((node) => isPeer(peer, node)))

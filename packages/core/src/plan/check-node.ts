@@ -7,8 +7,13 @@ import { dockerFaults } from '../model/server-faults.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
-import { type CheckNode, checkBelonging, checkFounder, tellsPool } from './check-membership.ts';
-import { copyMoves, idleCopies } from './copies.ts';
+import { diffBricks, stoppedBricks } from './bricks.ts';
+import {
+  type CheckNode,
+  checkForeignMembership,
+  checkFounder,
+  isPoolKnown,
+} from './check-membership.ts';
 
 /** All that prevents a server from becoming or staying a node, by its agent's facts. */
 export const checkNode: CheckNode = (ip, facts, observed, desired) => {
@@ -18,7 +23,7 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   const checks: readonly CheckNode[] = [
     checkServer,
     checkGluster,
-    checkBelonging,
+    checkForeignMembership,
     checkRecruitment,
     checkFounder,
     checkBrick,
@@ -125,7 +130,7 @@ const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { j
 const checkBrick: CheckNode = (ip, { brick }, observed, desired) => {
   if (brick === 'absent' || brick === 'empty') return [];
   const isNew = getsCopy(ip, observed, desired);
-  const isIdle = idleCopies(observed).some((copy) => copy.brick.host === hostName(ip));
+  const isIdle = stoppedBricks(observed).some((copy) => copy.brick.host === hostName(ip));
   if (!isNew && (!isIdle || brick === 'used')) return [];
   if (brick === 'broken') {
     return finding(`${paths.brick} on ${ip} cannot be read`, {
@@ -147,10 +152,10 @@ const checkBrick: CheckNode = (ip, { brick }, observed, desired) => {
 /** Before there is a volume, this applies to every node, because each may get a copy later. */
 function getsCopy(ip: Ip, observed: Observed, desired: Desired): boolean {
   // If glusterd or the volume does not answer, the copies are unknown.
-  if (!tellsPool(observed) || isVolumeUnreadable(observed)) return false;
+  if (!isPoolKnown(observed) || isVolumeUnreadable(observed)) return false;
   const { volume } = observed;
   if (volume === null) return true;
-  return copyMoves(volume, observed, desired).added.some(({ host }) => host === hostName(ip));
+  return diffBricks(volume, observed, desired).added.some(({ host }) => host === hostName(ip));
 }
 
 const clockSkewMs = 2000;

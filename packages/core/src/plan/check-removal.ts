@@ -2,8 +2,15 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { ipOfHost } from '../model/ip.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
-import { copyMoves, idleCopies, isMendable, isOffline, isSame, wantedBricks } from './copies.ts';
-import { leavingNodes, managersLeft } from './plan-members.ts';
+import {
+  diffBricks,
+  isOffline,
+  isRepairable,
+  isSameBrick,
+  stoppedBricks,
+  wantedBricks,
+} from './bricks.ts';
+import { countRemainingManagers, leavingNodes } from './plan-members.ts';
 
 /** Whether the quorums and the volume's copies survive the removal. */
 export function checkRemoval(observed: Observed, desired: Desired): readonly UserError[] {
@@ -23,7 +30,7 @@ function checkCastingVote(observed: Observed, desired: Desired): UserError[] {
   const { self, nodes } = desired;
   if (nodes.length !== 2 || observed.volume === null || isVolumeUnreadable(observed)) return [];
   if (leavingNodes(observed, desired).length === 0) return [];
-  const { kept, added } = copyMoves(observed.volume, observed, desired);
+  const { kept, added } = diffBricks(observed.volume, observed, desired);
   const [first] = [...kept, ...added];
   const ip = first === undefined ? null : ipOfHost(first.host);
   if (ip === null || ip === self) return [];
@@ -37,7 +44,9 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
   const leaving = leavingNodes(observed, desired);
   const { nodes } = desired;
   const copies = wantedBricks(observed, desired);
-  const dropping = observed.volume?.bricks.some((brick) => !copies.some((b) => isSame(b, brick)));
+  const dropping = observed.volume?.bricks.some(
+    (brick) => !copies.some((b) => isSameBrick(b, brick)),
+  );
   if (leaving.length === 0 && dropping !== true) return [];
   const left = [
     ['nodes', nodes.length, nodes.filter((ip) => observed.facts.has(ip)).length],
@@ -57,7 +66,7 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
 
 /** More than half of the remaining managers must answer. Those that are down are demoted first. */
 function checkManagers(observed: Observed, desired: Desired): UserError[] {
-  const left = managersLeft(observed, desired);
+  const left = countRemainingManagers(observed, desired);
   if (left === null || left.answering * 2 > left.all) return [];
   return finding(
     `only ${left.answering} of the ${left.all} remaining Swarm managers would answer, which is no majority`,
@@ -69,8 +78,8 @@ const startThem = 'start the servers that are down, or remove those from the lis
 
 /** glusterd reports whether an existing copy runs. For a new copy, its node must answer. */
 function answers({ facts, online, volume }: Observed, brick: Brick): boolean {
-  const isThere = volume?.status === 'started' && volume.bricks.some((b) => isSame(b, brick));
-  if (isThere) return online?.some((b) => isSame(b, brick)) ?? false;
+  const isThere = volume?.status === 'started' && volume.bricks.some((b) => isSameBrick(b, brick));
+  if (isThere) return online?.some((b) => isSameBrick(b, brick)) ?? false;
   const ip = ipOfHost(brick.host);
   return ip !== null && facts.has(ip);
 }
@@ -81,15 +90,15 @@ function answers({ facts, online, volume }: Observed, brick: Brick): boolean {
  */
 function checkCopies(observed: Observed, desired: Desired): UserError[] {
   if (observed.volume === null || isVolumeUnreadable(observed)) return [];
-  const { kept, added, lost, spare } = copyMoves(observed.volume, observed, desired);
+  const { kept, added, lost, spare } = diffBricks(observed.volume, observed, desired);
   const moves = added.length > lost.length || spare.length > 0;
-  const mended = idleCopies(observed).filter(isMendable);
+  const mended = stoppedBricks(observed).filter(isRepairable);
   const hint = 'start that server or its glusterd, or remove it from the list too';
   const nameOf = ({ host }: Brick): string => ipOfHost(host) ?? host;
   return [
     ...(moves ? kept : [])
       .filter((brick) => isOffline(observed, brick))
-      .filter((brick) => !mended.some((copy) => isSame(copy.brick, brick)))
+      .filter((brick) => !mended.some((copy) => isSameBrick(copy.brick, brick)))
       .map((brick) => `the brick on ${nameOf(brick)} does not run, so no brick can be moved`),
     ...added
       .filter((brick) => !answers(observed, brick))

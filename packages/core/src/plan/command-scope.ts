@@ -4,11 +4,11 @@ import { isShutOut, shutOutIn } from '../model/node-status.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { checkRelease, serverWarnings } from './check-node.ts';
+import { planKrillSecrets } from './plan-custom-settings.ts';
 import { planInit } from './plan-init.ts';
-import { isKrillDead, planKrillAsItIs } from './plan-krill.ts';
-import { planLabels, planVacating } from './plan-members.ts';
-import { planKrillSecrets } from './plan-own-settings.ts';
-import { type IsAway, planServing } from './plan-serving.ts';
+import { hasKrillInitFailed, planKrillService } from './plan-krill.ts';
+import { planKrillEvacuation, planLabels } from './plan-members.ts';
+import { type IsUnavailable, planServing } from './plan-serving.ts';
 import { checkManager, preflight } from './preflight.ts';
 import type { Plan, Step } from './step.ts';
 
@@ -47,9 +47,9 @@ export const afterBackup = (scope: CommandScope): CommandScope => ({
   },
 });
 
-export const servicesOnly = (touched: Touched): CommandScope => ({
-  plan: (observed, desired) => planRunning(observed, desired, touched),
-  check: (observed, desired) => checkRunning(observed, desired, touched),
+export const servicesOnly = (touched: AffectedServices): CommandScope => ({
+  plan: (observed, desired) => planServices(observed, desired, touched),
+  check: (observed, desired) => checkServiceChange(observed, desired, touched),
   asks: ['docker'],
 });
 
@@ -63,12 +63,16 @@ export const drainOnly = (node: Ip, mayReadmit = false): CommandScope => ({
   asks: ['docker'],
 });
 
-export interface Touched {
+export interface AffectedServices {
   readonly krill: boolean;
 }
 
 /** Checks only what the command needs. Other faults do not stop it for the nodes that answer. */
-export function checkRunning(observed: Observed, desired: Desired, { krill }: Touched) {
+export function checkServiceChange(
+  observed: Observed,
+  desired: Desired,
+  { krill }: AffectedServices,
+) {
   const here = checkHere(observed);
   if (here.length > 0 || desired.settings.stopped) return here;
   // The services start from this server's release, so the others must have it too.
@@ -94,7 +98,7 @@ function checkHere(observed: Observed): readonly UserError[] {
 /** Without Krill's service, reports of a dead initialisation may be outdated. */
 function checkInitialisation(observed: Observed): readonly UserError[] {
   const runs = observed.services.some(({ name }) => name === 'krill');
-  if (!runs || !isKrillDead(observed)) return [];
+  if (!runs || !hasKrillInitFailed(observed)) return [];
   return finding("Krill's initialisation was interrupted and cannot be resumed", {
     hint: 'run "krillmanager init": it offers to start over',
   });
@@ -105,12 +109,16 @@ function checkInitialisation(observed: Observed): readonly UserError[] {
  * nothing else.
  * @throws UserError if the volume cannot be read, because an empty plan would look like success
  */
-export const planRunning = (observed: Observed, desired: Desired, { krill }: Touched): Plan => ({
+export const planServices = (
+  observed: Observed,
+  desired: Desired,
+  { krill }: AffectedServices,
+): Plan => ({
   version: 1,
   steps: [
     ...planSettings(observed, desired),
     ...(krill
-      ? [...planKrillSecrets(observed, desired), ...planKrillAsItIs(observed, desired)]
+      ? [...planKrillSecrets(observed, desired), ...planKrillService(observed, desired)]
       : []),
     ...planServing(observed, desired, isAway),
   ],
@@ -136,7 +144,7 @@ function planDrained(observed: Observed, desired: Desired, node: Ip, mayReadmit:
     isShutOut(node, observed.status) && !mayReadmit ? undefined : observed.status.get(node);
   const follows = status === undefined || (status.drained ?? false) === isDrained;
   const readmits = mayReadmit && shutOutIn(observed.status)?.nodes.includes(node);
-  const krill = isDrained ? planVacating(observed, desired) : planLabels(observed, desired);
+  const krill = isDrained ? planKrillEvacuation(observed, desired) : planLabels(observed, desired);
   return {
     version: 1,
     steps: [
@@ -149,7 +157,7 @@ function planDrained(observed: Observed, desired: Desired, node: Ip, mayReadmit:
 }
 
 /** The node's agent, Docker or volume is silent. Without the volume, the status lists no copies. */
-const isAway: IsAway = ({ self, status, facts }, ip) =>
+const isAway: IsUnavailable = ({ self, status, facts }, ip) =>
   ip !== self && (status.get(ip)?.copies === undefined || facts.get(ip)?.docker === null);
 
 const unreadable = (message: string): UserError =>

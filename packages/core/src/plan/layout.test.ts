@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ServiceSettings, StorageSettings } from '../model/cluster.ts';
 import { hostName, parseIp } from '../model/ip.ts';
-import { copiesFor, managersFor, volumeFor } from './layout.ts';
+import { managerCountFor, replicaCountFor, volumeFor } from './layout.ts';
 
 const nodes = (count: number) =>
   Array.from({ length: count }, (_, at) => parseIp(`10.0.0.${at + 1}`));
@@ -11,7 +11,10 @@ test.each<[StorageSettings['replicas'], Readonly<Record<number, number>>]>([
   [5, { 2: 2, 3: 3, 4: 3, 5: 5, 6: 5, 9: 5 }],
   ['all', { 2: 2, 3: 3, 4: 3, 5: 5, 6: 5, 8: 7, 9: 9 }],
 ])('with storage.replicas %p, the numbers of copies by nodes are %p', (replicas, copies) => {
-  const found = Object.keys(copies).map((count) => [count, copiesFor({ replicas }, Number(count))]);
+  const found = Object.keys(copies).map((count) => [
+    count,
+    replicaCountFor({ replicas }, Number(count)),
+  ]);
   expect(Object.fromEntries(found)).toEqual(copies);
 });
 
@@ -21,7 +24,7 @@ test.each<[ServiceSettings['managers'] | null, Readonly<Record<number, number>>]
   [5, { 2: 1, 5: 5, 9: 5 }],
 ])('with managers %p, the numbers of managers by nodes are %p', (told, wanted) => {
   const asked = told == null ? {} : { managers: told };
-  const found = Object.keys(wanted).map((count) => [count, managersFor(asked, Number(count))]);
+  const found = Object.keys(wanted).map((count) => [count, managerCountFor(asked, Number(count))]);
   expect(Object.fromEntries(found)).toEqual(wanted);
 });
 

@@ -8,13 +8,16 @@ import type { VolumeSpec } from '../ports/storage-pool.ts';
  * The number of copies. It is never an even number above two: if half of such copies are lost, the
  * first brick decides, while the Swarm's majority may be on the other side.
  */
-export function copiesFor({ replicas }: Pick<StorageSettings, 'replicas'>, nodes: number): number {
+export function replicaCountFor(
+  { replicas }: Pick<StorageSettings, 'replicas'>,
+  nodes: number,
+): number {
   const most = replicas === 'all' ? nodes : Math.min(replicas, nodes);
   return most > 2 && most % 2 === 0 ? most - 1 : most;
 }
 
 /** Three managers tolerate the loss of one, five of two. Of two nodes, the first decides alone. */
-export function managersFor({ managers }: Pick<ServiceSettings, 'managers'>, nodes: number) {
+export function managerCountFor({ managers }: Pick<ServiceSettings, 'managers'>, nodes: number) {
   if (nodes < 3) return 1;
   return managers ?? (nodes >= 7 ? 5 : 3);
 }
@@ -25,7 +28,7 @@ export function volumeFor(
   storage: Pick<StorageSettings, 'replicas' | 'arbiter'>,
 ): VolumeSpec {
   const { arbiter } = storage;
-  const replica = copiesFor(storage, nodes.length);
+  const replica = replicaCountFor(storage, nodes.length);
   const whole = nodes.filter((ip) => ip !== arbiter);
   const holders =
     arbiter === undefined ? nodes.slice(0, replica) : [...whole.slice(0, replica - 1), arbiter];

@@ -8,25 +8,30 @@ import {
 import { shutOutIn } from '../model/node-status.ts';
 import { certificateDays, covers, isLasting } from '../policy.ts';
 import { canonicalJson } from '../services/container-spec.ts';
+import {
+  planKrillFallback,
+  planKrillSecrets,
+  planKrillTrials,
+  planServingTrial,
+} from './plan-custom-settings.ts';
 import { clusterOf, onlyReplacesKrill, planKrill } from './plan-krill.ts';
 import {
-  finishRemovals,
   leavingNodes,
   planDrain,
   planLeaving,
   planMembers,
   planPromotions,
+  planUnfinishedRemovals,
 } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
-import {
-  planFormerKrill,
-  planKrillSecrets,
-  planKrillTrials,
-  planServingTrial,
-} from './plan-own-settings.ts';
 import { planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
-import { planDistrust, planTlsSwitch, planTrust, withTlsOptions } from './plan-storage-tls.ts';
+import {
+  planTlsSwitch,
+  planTrust,
+  planTrustRevocation,
+  withTlsOptions,
+} from './plan-storage-tls.ts';
 import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
 import type { Plan, Step } from './step.ts';
 
@@ -44,7 +49,7 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
     ),
     ...planReadmission(seen),
     ...planTrust(observed, desired),
-    ...finishRemovals(observed, desired),
+    ...planUnfinishedRemovals(observed, desired),
     // GlusterFS takes seconds to start its first volume.
     ...meanwhile('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
   ];
@@ -64,7 +69,7 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
       ...first,
       ...planServingTrial(observed, desired),
       ...trials.early,
-      ...planFormerKrill(observed, desired),
+      ...planKrillFallback(observed, desired),
       ...planCluster(observed, desired),
       // At once, because the published settings may need them.
       ...(place.length > 0 ? [] : secrets),
@@ -81,7 +86,7 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
         ? [...meanwhileKrill, ...serving, ...krill]
         : [...meanwhile('krill.await', krill.slice(place.length), meanwhileKrill), ...serving]),
       ...planLeaving(observed, desired),
-      ...planDistrust(observed, desired),
+      ...planTrustRevocation(observed, desired),
       ...planTlsSwitch(observed, desired),
     ],
   };

@@ -17,7 +17,7 @@ const isRefused = (observed: Observed): boolean =>
   ![...observed.status.values()].some((status) => hasPart(status, 'krill'));
 
 /** The initialisation of Krill died. While it still runs, no supervisor refuses it. */
-export const isKrillDead = (observed: Observed): boolean =>
+export const hasKrillInitFailed = (observed: Observed): boolean =>
   observed.contents?.krill.state === 'initialising' &&
   refusals(observed).some(({ startOver }) => startOver);
 
@@ -38,8 +38,8 @@ const removal = ({ services }: Observed): readonly Step[] =>
 /** The steps for Krill in `init`. An initialisation that died is started over. */
 export function planKrill(observed: Observed, desired: Desired): readonly Step[] {
   const { contents, services } = observed;
-  if (contents === null || desired.settings.stopped || !isKrillDead(observed)) {
-    return planKrillAsItIs(observed, desired);
+  if (contents === null || desired.settings.stopped || !hasKrillInitFailed(observed)) {
+    return planKrillService(observed, desired);
   }
   const krill = { ...untouched, token: contents.krill.token };
   const anew: Observed = {
@@ -50,7 +50,7 @@ export function planKrill(observed: Observed, desired: Desired): readonly Step[]
   return [
     ...removal(observed),
     { kind: 'krill.startOver', destructive: true },
-    ...planKrillAsItIs(anew, desired),
+    ...planKrillService(anew, desired),
   ];
 }
 
@@ -62,7 +62,7 @@ const needsToken = (
   token === null ? prepared : wanted !== undefined && wanted.reveal() !== token.reveal();
 
 /** The steps for the one Krill: its directories, its one initialisation, its service. */
-export function planKrillAsItIs(observed: Observed, desired: Desired): readonly Step[] {
+export function planKrillService(observed: Observed, desired: Desired): readonly Step[] {
   const { release, settings, adminToken } = desired;
   const found = observed.contents?.krill ?? untouched;
   const token: readonly Step[] = needsToken(found, adminToken) ? [{ kind: 'krill.token' }] : [];

@@ -78,7 +78,7 @@ function downFirst(observed: Observed, nodes: readonly Ip[]): readonly Ip[] {
 }
 
 /** How many managers remain, and how many of these answer; null if no manager is demoted. */
-export function managersLeft(observed: Observed, desired: Desired) {
+export function countRemainingManagers(observed: Observed, desired: Desired) {
   const demoted = demotedNodes(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
   if (demoted.length === 0) return null;
   const left = staying(observed, desired).filter(({ id }) => !demoted.includes(id));
@@ -112,11 +112,11 @@ function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
 
 /** Moves Krill off leaving and drained nodes. Demotes leaving ones while the Swarm has a quorum. */
 export const planDrain = (observed: Observed, desired: Desired): readonly Step[] => [
-  ...planVacating(observed, desired),
+  ...planKrillEvacuation(observed, desired),
   ...planDemotions(observed, desired),
 ];
 
-export function planVacating(observed: Observed, desired: Desired): readonly Step[] {
+export function planKrillEvacuation(observed: Observed, desired: Desired): readonly Step[] {
   const drained = desired.nodes.filter((ip) => isKrillKeptOff(desired, ip));
   return [...leavingNodes(observed, desired), ...drained]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
@@ -124,7 +124,7 @@ export function planVacating(observed: Observed, desired: Desired): readonly Ste
 }
 
 /** Completes the removals that an earlier run began, before anything else moves. */
-export const finishRemovals = (observed: Observed, desired: Desired): readonly Step[] =>
+export const planUnfinishedRemovals = (observed: Observed, desired: Desired): readonly Step[] =>
   evictedNodes(observed, desired).flatMap((node) => planNodeRemoval(observed, node));
 
 /** Removes the leaving nodes, then their right to mount, when nothing depends on them any more. */

@@ -2,8 +2,8 @@ import { finding } from '../model/user-error.ts';
 import { paths, volumeName } from '../paths.ts';
 import { checkServer, serverWarnings } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
+import { planServingTrial } from './plan-custom-settings.ts';
 import { planCluster } from './plan-init.ts';
-import { planServingTrial } from './plan-own-settings.ts';
 import { planServing } from './plan-serving.ts';
 
 /** All that any command changes on a mirror: the steps of `init` that need no Swarm, volume or Krill. */

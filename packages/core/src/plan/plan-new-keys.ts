@@ -1,7 +1,7 @@
 import type { Desired, Observed } from '../model/cluster.ts';
 import { finding } from '../model/user-error.ts';
 import { canonicalJson } from '../services/container-spec.ts';
-import { type CommandScope, checkRunning, planRunning } from './command-scope.ts';
+import { type CommandScope, checkServiceChange, planServices } from './command-scope.ts';
 import { usesTls } from './plan-storage-tls.ts';
 import type { Step } from './step.ts';
 
@@ -10,13 +10,13 @@ const touched = { krill: true } as const;
 /** For `replace-keys`. Its settings restart Krill, which reads token and certificate at its start. */
 export const newKeys: CommandScope = {
   plan: (observed, desired) => {
-    const { version, steps } = planRunning(observed, desired, touched);
+    const { version, steps } = planServices(observed, desired, touched);
     // The settings are published after the keys were replaced. So a run that died begins anew.
     const isDone = canonicalJson(observed.contents?.settings) === canonicalJson(desired.settings);
     return { version, steps: isDone ? steps : [...replacements(observed, desired), ...steps] };
   },
   check: (observed, desired) => [
-    ...checkRunning(observed, desired, touched),
+    ...checkServiceChange(observed, desired, touched),
     ...(usesTls(observed, desired) || desired.nodes.length === 1
       ? []
       : finding(

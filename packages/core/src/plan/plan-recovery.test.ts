@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../model/cluster.ts';
 import { desired, except, formed, h1, h2, h3, peer, statusOf } from '../testing/three-nodes.ts';
-import { recovery, refuseNeedless } from './plan-recovery.ts';
+import { checkRecoveryNeeded, recovery } from './plan-recovery.ts';
 
 const wanted = { ...desired, nodes: [h1] };
 const { bricks } = desired.volume;
@@ -51,7 +51,7 @@ describe('a cluster that lost two of three servers', () => {
 const refusal = (observed: Observed, nodes = [h1]) =>
   [
     ...scope.check(observed, { ...wanted, nodes }),
-    ...refuseNeedless(observed, { ...wanted, nodes }),
+    ...checkRecoveryNeeded(observed, { ...wanted, nodes }),
   ]
     .map(({ message }) => message)
     .join();

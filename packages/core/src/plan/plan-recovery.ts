@@ -4,11 +4,11 @@ import { type Ip, ipOfHost } from '../model/ip.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import { inNoSwarm } from '../ports/swarm.ts';
+import { diffBricks, planBrickRepair } from './bricks.ts';
 import { checkDocker, checkGluster, checkRelease } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
-import { copyMoves, planMending } from './copies.ts';
 import { planInit } from './plan-init.ts';
-import { dropCopies } from './plan-storage.ts';
+import { planBrickRemoval } from './plan-storage.ts';
 import type { Plan, Step } from './step.ts';
 
 /** A cluster goes on without the servers that it lost for good. */
@@ -61,12 +61,12 @@ function regainVolume(observed: Observed, desired: Desired): readonly Step[] {
   const { volume } = observed;
   if (volume === null) return [];
   const { name, bricks } = volume;
-  const { kept } = copyMoves(volume, observed, desired);
+  const { kept } = diffBricks(volume, observed, desired);
   const lost = bricks.filter((brick) => !kept.includes(brick));
   return [
     // GlusterFS removes an arbiter, the last brick, only before the others.
-    ...dropCopies(name, lost.toReversed(), bricks.length, desired),
-    ...planMending(observed, desired),
+    ...planBrickRemoval(name, lost.toReversed(), bricks.length, desired),
+    ...planBrickRepair(observed, desired),
     { kind: 'volume.mount', volume: name },
   ];
 }
@@ -113,7 +113,7 @@ function checkRecovery(
 }
 
 /** Why the cluster needs no recovery: most of its managers and copies are up, or may come back. */
-export function refuseNeedless(observed: Observed, desired: Desired): readonly UserError[] {
+export function checkRecoveryNeeded(observed: Observed, desired: Desired): readonly UserError[] {
   if (isVolumeLost(observed, desired) || isSwarmLost(observed)) return [];
   return finding('the cluster has its quorum: there is nothing to recover', { hint: notLost });
 }

@@ -1,5 +1,5 @@
 import { finding } from '../model/user-error.ts';
-import { type CommandScope, checkRunning } from './command-scope.ts';
+import { type CommandScope, checkServiceChange } from './command-scope.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -23,6 +23,6 @@ export const reissueOnly = (id: string, cas: readonly string[]): CommandScope =>
   check: (observed, desired) =>
     desired.settings.stopped
       ? finding('Krill is stopped', { hint: 'run "krillmanager start" first' })
-      : checkRunning(observed, desired, { krill: true }),
+      : checkServiceChange(observed, desired, { krill: true }),
   asks: ['docker'],
 });

@@ -3,8 +3,8 @@ import { mebibyte } from '../model/units.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import { onVolume, paths } from '../paths.ts';
 import type { UnpackedData } from '../ports/krill-data.ts';
-import { type CommandScope, checkRunning, planRunning } from './command-scope.ts';
-import { planKrillTrials } from './plan-own-settings.ts';
+import { type CommandScope, checkServiceChange, planServices } from './command-scope.ts';
+import { planKrillTrials } from './plan-custom-settings.ts';
 import type { Plan, Step } from './step.ts';
 
 export interface WantedRestore {
@@ -23,7 +23,7 @@ export interface WantedRestore {
 export const restoreOnly = (wanted: WantedRestore): CommandScope => ({
   plan: (observed, desired) => planRestore(observed, desired, wanted),
   check: (observed, desired) => [
-    ...checkRunning(observed, desired, { krill: true }),
+    ...checkServiceChange(observed, desired, { krill: true }),
     ...checkRoom(observed, wanted),
   ],
   asks: ['docker'],
@@ -38,7 +38,7 @@ function planRestore(
   const done = record?.id === id ? record.done : null;
   const isReplaced = done !== null && done !== 'data.stage';
   const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
-  const start = planRunning(isReplaced ? observed : replaced(observed), desired, { krill: true });
+  const start = planServices(isReplaced ? observed : replaced(observed), desired, { krill: true });
   const steps: Step[] = [];
   if (done === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
   if (done === null)
@@ -62,8 +62,8 @@ function planRestore(
 export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope => ({
   plan: (observed, desired) => {
     if (observed.contents?.restore?.done === 'data.return')
-      return planRunning(observed, desired, { krill: true });
-    const { steps } = planRunning(replaced(observed), desired, { krill: true });
+      return planServices(observed, desired, { krill: true });
+    const { steps } = planServices(replaced(observed), desired, { krill: true });
     const keep: readonly Step[] = hadSettings ? [{ kind: 'configuration.keep' }] : [];
     return { version: 1, steps: [{ kind: 'data.return', id }, ...keep, ...steps] };
   },

@@ -18,9 +18,9 @@ export function planFirstServing(
 }
 
 /** Whether it is useless to wait for a node now. */
-export type IsAway = (observed: Observed, ip: Ip) => boolean;
+export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
 
-const isSilent: IsAway = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
+const isSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
 
 /**
  * The steps for nodes that do not serve the desired specification, one by one in the order of the
@@ -31,7 +31,7 @@ const isSilent: IsAway = ({ facts, status }, ip) => !facts.has(ip) && !status.ha
 export function planServing(
   observed: Observed,
   { nodes, serving, settings }: Desired,
-  isAway: IsAway = isSilent,
+  isAway: IsUnavailable = isSilent,
 ): readonly Step[] {
   const hash = servingHash(serving);
   const isTold = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;

@@ -10,7 +10,7 @@ import { finding, type UserError } from '../model/user-error.ts';
 import { isMember } from '../ports/storage-pool.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { krillSpec } from '../services/krill.ts';
-import { wantedBricks } from './copies.ts';
+import { wantedBricks } from './bricks.ts';
 import { clusterOf } from './plan-krill.ts';
 import { leavingNodes } from './plan-members.ts';
 import type { Step } from './step.ts';
@@ -104,7 +104,7 @@ export function planTrust(observed: Observed, desired: Desired): readonly Step[]
 }
 
 /** After the leaving nodes have left. */
-export function planDistrust(observed: Observed, desired: Desired): readonly Step[] {
+export function planTrustRevocation(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
   const parting = partingNodes(observed, desired);
   if (parting.length === 0 || !usesTls(observed, desired)) return [];

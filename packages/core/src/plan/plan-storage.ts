@@ -2,9 +2,9 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import { healOptions } from '../policy.ts';
 import { type Brick, isMember, isPooled, type VolumeState } from '../ports/storage-pool.ts';
-import { copyMoves, planMending, replacements } from './copies.ts';
+import { diffBricks, planBrickRepair, replacements } from './bricks.ts';
 import { evictedNodes, leavingNodes } from './plan-members.ts';
-import { isNewPeer, poolRecord } from './replaced-servers.ts';
+import { isReinstalledPeer, poolRecord } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 import { isConnected } from './steps/node.ts';
 
@@ -22,7 +22,7 @@ function planPool(observed: Observed, desired: Desired): readonly Step[] {
   const { peers, volume } = observed;
   const others = nodes.filter((ip) => ip !== self);
   // Once there is a volume, a disconnected peer is a node that is down. No step is planned for it.
-  const renewed = others.filter((ip) => isNewPeer(observed, ip));
+  const renewed = others.filter((ip) => isReinstalledPeer(observed, ip));
   const missing = others
     .filter((ip) => !(volume ? isPooled : isMember)(peers, ip))
     .filter((ip) => !renewed.includes(ip));
@@ -51,7 +51,7 @@ function planAcquaintance(observed: Observed, desired: Desired): readonly Step[]
   const { volume, peers, facts } = observed;
   if (volume === null || isVolumeUnreadable(observed)) return [];
   const { self } = desired;
-  const hosts = copyMoves(volume, observed, desired)
+  const hosts = diffBricks(volume, observed, desired)
     .added.map(({ host }) => ipOfHost(host))
     .filter((ip) => ip !== null)
     .filter((ip) => ip !== self);
@@ -80,7 +80,7 @@ function planVolume(observed: Observed, desired: Desired): readonly Step[] {
     steps.push({ kind: 'volume.start', volume: volume.name, bricks: volume.bricks.length });
   }
   // If too few copies run, the volume cannot be read before they are started.
-  if (isVolumeUnreadable(observed)) steps.push(...planMending(observed, desired));
+  if (isVolumeUnreadable(observed)) steps.push(...planBrickRepair(observed, desired));
   if (!observed.mounted) steps.push({ kind: 'volume.mount', volume: volume.name });
   // The volume shows which nodes leave, so no copy moves before it was read.
   if (found === null || isVolumeUnreadable(observed)) return steps;
@@ -96,7 +96,7 @@ function planVolume(observed: Observed, desired: Desired): readonly Step[] {
  */
 function planBricks(found: VolumeState, observed: Observed, desired: Desired): readonly Step[] {
   const volume = found.name;
-  const moves = copyMoves(found, observed, desired);
+  const moves = diffBricks(found, observed, desired);
   const replaced = replacements(moves);
   const added = moves.added.slice(replaced.length);
   const lost = moves.lost.slice(replaced.length);
@@ -108,8 +108,8 @@ function planBricks(found: VolumeState, observed: Observed, desired: Desired): r
   };
   return [
     ...replaced.map((pair): Step => ({ kind: 'volume.replaceBrick', volume, ...pair })),
-    ...dropCopies(volume, lost, found.bricks.length, desired),
-    ...planMending(observed, desired),
+    ...planBrickRemoval(volume, lost, found.bricks.length, desired),
+    ...planBrickRepair(observed, desired),
     ...added.flatMap((brick, at): readonly Step[] => {
       const copies = left + at;
       const add = { kind: 'volume.addBrick', volume, brick, replica: copies + 1 } as const;
@@ -117,12 +117,12 @@ function planBricks(found: VolumeState, observed: Observed, desired: Desired): r
       return copies === 2 ? [heal(copies), add] : [add];
     }),
     ...(added.length + spare.length > 0 ? [heal(most)] : []),
-    ...dropCopies(volume, spare, most, desired),
+    ...planBrickRemoval(volume, spare, most, desired),
   ];
 }
 
 /** Removes copies one by one. If the node leaves, the operator confirms its eviction instead. */
-export function dropCopies(
+export function planBrickRemoval(
   volume: string,
   bricks: readonly Brick[],
   copies: number,

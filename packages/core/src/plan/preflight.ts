@@ -2,13 +2,22 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { hostName, ipOfHost } from '../model/ip.ts';
 import { swarmLocked } from '../model/server-checks.ts';
 import { finding, UserError } from '../model/user-error.ts';
-import { checkAddresses, checkClones, checkRenamed, checkTranslated } from './check-addresses.ts';
-import { checkKnown, checkMembership, checkUnfinished } from './check-membership.ts';
+import { diffBricks, isArbiter, replacements } from './bricks.ts';
+import {
+  checkClones,
+  checkDuplicateServers,
+  checkMemberAliases,
+  checkNat,
+} from './check-addresses.ts';
+import {
+  checkMembership,
+  checkUnfinishedRemovals,
+  checkUnreachableNode,
+} from './check-membership.ts';
 import { checkNode } from './check-node.ts';
 import { checkPermanent } from './check-permanent.ts';
 import { checkRemoval } from './check-removal.ts';
-import { copyMoves, isArbiter, replacements } from './copies.ts';
-import { isKrillDead } from './plan-krill.ts';
+import { hasKrillInitFailed } from './plan-krill.ts';
 import { checkLockedOut, checkStorageTls } from './plan-storage-tls.ts';
 
 type Check = (observed: Observed, desired: Desired) => readonly UserError[];
@@ -16,17 +25,23 @@ type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 /** All faults on all nodes that would make the plan fail half-way, each with a remedy. */
 export const preflight: Check = (observed, desired) => {
   // Each of these faults explains all others, so it is reported alone.
-  for (const check of [checkManager, checkFilling, checkMembership, checkSettings, checkRenamed]) {
+  for (const check of [
+    checkManager,
+    checkFilling,
+    checkMembership,
+    checkSettings,
+    checkMemberAliases,
+  ]) {
     const found = check(observed, desired);
     if (found.length > 0) return found;
   }
   const checks: readonly Check[] = [
-    checkAddresses,
-    checkTranslated,
+    checkDuplicateServers,
+    checkNat,
     checkClones,
     checkArbiter,
     checkRemoval,
-    checkUnfinished,
+    checkUnfinishedRemovals,
     checkStorageTls,
     checkLockedOut,
     checkNodes,
@@ -37,17 +52,19 @@ export const preflight: Check = (observed, desired) => {
 const checkNodes: Check = (observed, desired) =>
   desired.nodes.flatMap((ip) => {
     const facts = observed.facts.get(ip);
-    return facts === undefined ? checkKnown(ip, observed) : checkNode(ip, facts, observed, desired);
+    return facts === undefined
+      ? checkUnreachableNode(ip, observed)
+      : checkNode(ip, facts, observed, desired);
   });
 
 /** Faults of this server itself. Waiting for other servers solves none of them. */
 export const preflightHere: Check = (observed, desired) => {
-  const renamed = checkRenamed(observed, desired);
+  const renamed = checkMemberAliases(observed, desired);
   if (renamed.length > 0) return renamed;
   const { self } = desired;
   const facts = observed.facts.get(self);
   return [
-    ...[checkSettings, checkAddresses].flatMap((check) => check(observed, desired)),
+    ...[checkSettings, checkDuplicateServers].flatMap((check) => check(observed, desired)),
     ...(facts === undefined ? [] : checkNode(self, facts, observed, desired)),
   ];
 };
@@ -70,7 +87,7 @@ const checkFilling: Check = (observed) => {
 
 /** An initialisation that died is started over, so its permanent settings can change. */
 const checkSettings: Check = (observed, { settings }) =>
-  observed.contents === null || isKrillDead(observed)
+  observed.contents === null || hasKrillInitFailed(observed)
     ? []
     : checkPermanent(observed.contents, settings);
 
@@ -86,7 +103,7 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
       hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
     });
   }
-  const replaced = replacements(copyMoves(found, observed, desired)).filter(
+  const replaced = replacements(diffBricks(found, observed, desired)).filter(
     (pair) => isArbiter(found, pair.lost) === isArbiter(volume, pair.brick),
   );
   const staying = [...nodes.map(hostName), ...replaced.map(({ lost }) => lost.host)];

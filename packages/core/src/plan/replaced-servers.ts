@@ -28,7 +28,7 @@ export function withoutLostNodes(observed: Observed, desired: Desired): Observed
 }
 
 /** The pool lists this server, but its glusterd knows no pool: it was installed anew. */
-export const isNewPeer = ({ self, volume, peers, facts }: Observed, ip: Ip): boolean =>
+export const isReinstalledPeer = ({ self, volume, peers, facts }: Observed, ip: Ip): boolean =>
   ip !== self &&
   volume !== null &&
   facts.get(ip)?.gluster?.peers.length === 0 &&

@@ -2,12 +2,12 @@ import type { Desired } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { StepPorts } from '../ports/ports.ts';
 import type { ClusterStep } from './steps/cluster.ts';
+import type { CustomSettingsStep } from './steps/custom-settings.ts';
 import type { DataStep } from './steps/data.ts';
 import type { JoinStep } from './steps/join.ts';
 import type { KrillStep } from './steps/krill.ts';
 import type { LeaveStep } from './steps/leave.ts';
 import type { NodeStep } from './steps/node.ts';
-import type { OwnSettingsStep } from './steps/own-settings.ts';
 import type { ReleaseStep } from './steps/release.ts';
 import type { ServingStep } from './steps/serving.ts';
 import type { StorageTlsStep } from './steps/storage-tls.ts';
@@ -20,7 +20,7 @@ export type Step =
   | KrillStep
   | LeaveStep
   | NodeStep
-  | OwnSettingsStep
+  | CustomSettingsStep
   | ReleaseStep
   | ServingStep
   | StorageTlsStep

@@ -6,7 +6,7 @@ import {
   type Decision,
   degradedFaults,
   type Ip,
-  managersFor,
+  managerCountFor,
   messageOf,
   servedPorts,
   shutsOutDegraded,
@@ -72,7 +72,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
     cluster: () => ({
       nodes: settings.nodes,
       drained: settings.drained ?? [],
-      managers: managersFor(settings, settings.nodes.length),
+      managers: managerCountFor(settings, settings.nodes.length),
       bricks: node.bricks(),
       isOn: shutsOutDegraded(settings),
       isPaused: !ports.actions.permits('shut-out'),

@@ -72,7 +72,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   'settings.publish': {
     describe: ({ settings }) => `publish the settings for ${count(settings.nodes.length, 'node')}`,
     apply: async ({ settings }, { ports: { files } }) => {
-      await tellKrill(settings, files);
+      await writeKrillSettings(settings, files);
       await files.write(onVolume.settings, JSON.stringify(settings), readableToAll);
     },
   },
@@ -90,7 +90,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     describe: ({ names }) => `use your certificate for ${names.join(', ')}`,
     apply: async (_step, { ports, desired: { certificate } }) => {
       // NGINX always verifies Krill by a certificate of the cluster's own authority.
-      await authorityOf(ports);
+      await ensureTlsCa(ports);
       if (certificate !== undefined) await publishCertificate(certificate, ports);
     },
   },
@@ -137,14 +137,16 @@ async function prepareAccount(
 }
 
 /** Krill's container sees only its own directory on the volume, so it gets a copy there. */
-export const tellKrill = (settings: ClusterSettings, files: Ports['files']): Promise<void> =>
-  files.write(onVolume.krillSettings, JSON.stringify(settings), readableToAll);
+export const writeKrillSettings = (
+  settings: ClusterSettings,
+  files: Ports['files'],
+): Promise<void> => files.write(onVolume.krillSettings, JSON.stringify(settings), readableToAll);
 
 export type CertificatePorts = Pick<Ports, 'files' | 'certificates'>;
 
 /** Issues a serving certificate by the cluster's own authority. All nodes adopt it. */
 export async function issueCertificate(names: readonly string[], ports: CertificatePorts) {
-  const authority = await authorityOf(ports);
+  const authority = await ensureTlsCa(ports);
   const pair = await ports.certificates.server(authority, names, certificateDays.server);
   await publishCertificate(pair, ports);
 }
@@ -160,7 +162,7 @@ export async function publishCertificate(
 }
 
 /** The cluster's own certificate authority, created when it is first needed. */
-export async function authorityOf(ports: CertificatePorts): Promise<KeyPair> {
+export async function ensureTlsCa(ports: CertificatePorts): Promise<KeyPair> {
   const certificate = await ports.files.read(onVolume.authority);
   const key = await ports.files.read(onVolume.authorityKey);
   if (certificate !== null && key !== null) return { certificate, key: new Secret(key) };

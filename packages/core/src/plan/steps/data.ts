@@ -13,8 +13,8 @@ import { readReissued } from '../../records/reissue-records.ts';
 import { restoreSchema } from '../../records/stored-records.ts';
 import { manifestRenewalMs } from '../../services/krill-settings.ts';
 import type { Handlers, StepContext } from '../step.ts';
-import { inheritSecrets, keepSecrets, returnSecrets } from './inherit-secrets.ts';
-import { krillsSecret, listFormerData, moveDataAside } from './krill.ts';
+import { inheritSecrets, rollBackSecrets, saveSecretsForRollback } from './inherit-secrets.ts';
+import { krillOnly, listFormerData, moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }
@@ -124,10 +124,10 @@ async function replaceData(
     const before = await moveDataAside(ports);
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
-    await (before === null ? files.remove(onVolume.formerSecrets) : keepSecrets(files));
+    await (before === null ? files.remove(onVolume.formerSecrets) : saveSecretsForRollback(files));
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
-    await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillsSecret);
+    await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillOnly);
     await record(files, { ...staged, done: 'data.replace', before });
   } finally {
     await locks.release();
@@ -154,7 +154,7 @@ async function returnData(id: string, { ports, desired, progress }: StepContext)
     // The restored data stays, too, because it shows why Krill has failed.
     await moveDataAside(ports);
     locks.requireHeld();
-    await returnSecrets(files);
+    await rollBackSecrets(files);
     await files.rename(replaced.before, 'data');
     await record(files, { ...replaced, done: 'data.return', before: null });
   } finally {
@@ -169,7 +169,7 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
     nodes: desired.nodes,
     hint: 'Krill runs with the restored data; see "krillmanager status"',
     progress,
-    onLook: async (answers) => {
+    onPoll: async (answers) => {
       const holding = [...answers].filter(([, { held }]) => held?.session === version.session);
       const held = heldTogether(new Map(holding));
       if (held === null) return;
@@ -183,7 +183,7 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
   const { files, clock } = ports;
   const hint = 'see "krillmanager status"';
   const order: ReissueOrder = { id, atMs: clock.now() };
-  await files.write(onVolume.reissueOrder, JSON.stringify(order), krillsSecret);
+  await files.write(onVolume.reissueOrder, JSON.stringify(order), krillOnly);
   progress('waiting for Krill …');
   await until(async () => (await readReissued(files)) === id, {
     clock,
@@ -197,7 +197,7 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
     nodes: desired.nodes,
     hint,
     progress,
-    onLook: (answers) => {
+    onPoll: (answers) => {
       if (heldTogether(answers) === null) return;
       throw new UserError(
         'the nodes serve no new manifests, because they hold an update that removes many objects',

@@ -1,12 +1,12 @@
 import type { Ip } from '../../model/ip.ts';
 import type { Handler, Handlers, Question, Step } from '../step.ts';
 import { clusterHandlers } from './cluster.ts';
+import { customSettingsHandlers } from './custom-settings.ts';
 import { dataHandlers } from './data.ts';
 import { joinHandlers } from './join.ts';
 import { krillHandlers } from './krill.ts';
 import { leaveHandlers } from './leave.ts';
 import { nodeHandlers } from './node.ts';
-import { ownSettingsHandlers } from './own-settings.ts';
 import { releaseHandlers } from './release.ts';
 import { servingHandlers } from './serving.ts';
 import { storageTlsHandlers } from './storage-tls.ts';
@@ -19,7 +19,7 @@ const handlers: Handlers<Step> = {
   ...krillHandlers,
   ...leaveHandlers,
   ...nodeHandlers,
-  ...ownSettingsHandlers,
+  ...customSettingsHandlers,
   ...releaseHandlers,
   ...servingHandlers,
   ...storageTlsHandlers,

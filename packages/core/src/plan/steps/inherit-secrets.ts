@@ -12,14 +12,14 @@ import {
   formerSecretsSchema,
 } from '../../records/stored-records.ts';
 import { issueCertificate, publishCertificate } from './cluster.ts';
-import { krillsSecret } from './krill.ts';
+import { krillOnly } from './krill.ts';
 
 type SecretPorts = Pick<Ports, 'files' | 'certificates' | 'clock'>;
 type Read = (path: string) => Promise<string | null>;
 
 /** What a restore may replace beside Krill's data. A key comes before its certificate. */
 const replaced = {
-  [onVolume.krillToken]: krillsSecret,
+  [onVolume.krillToken]: krillOnly,
   [onVolume.authorityKey]: rootOnly,
   [onVolume.authority]: readableToAll,
   [onVolume.certificateKey]: rootOnly,
@@ -32,13 +32,13 @@ const replaced = {
 };
 
 /** For the rollback of this restore. The next restore replaces them. */
-export async function keepSecrets(files: Ports['files']): Promise<void> {
+export async function saveSecretsForRollback(files: Ports['files']): Promise<void> {
   const kept: Record<string, string | null> = {};
   for (const path of Object.keys(replaced)) kept[path] = await files.read(path);
   await files.write(onVolume.formerSecrets, JSON.stringify(kept), rootOnly);
 }
 
-export async function returnSecrets(files: Ports['files']): Promise<void> {
+export async function rollBackSecrets(files: Ports['files']): Promise<void> {
   const kept = await readRecord(files, onVolume.formerSecrets, formerSecretsSchema);
   if (kept === null) return;
   for (const [path, access] of Object.entries(replaced)) {
@@ -56,7 +56,7 @@ export async function returnSecrets(files: Ports['files']): Promise<void> {
 export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: SecretPorts) {
   const { files } = ports;
   const token = await read(onVolume.krillToken);
-  if (token !== null) await files.write(onVolume.krillToken, token, krillsSecret);
+  if (token !== null) await files.write(onVolume.krillToken, token, krillOnly);
   const [authority, key] = [await read(onVolume.authority), await read(onVolume.authorityKey)];
   if (authority === null || key === null) return;
   await files.write(onVolume.authorityKey, key, rootOnly);

@@ -10,7 +10,7 @@ import { readRecord } from '../../records/read-record.ts';
 import { krillStateSchema } from '../../records/stored-records.ts';
 import type { SingletonSpec } from '../../services/container-spec.ts';
 import type { Handlers } from '../step.ts';
-import { authorityOf, type CertificatePorts, tellKrill } from './cluster.ts';
+import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
 import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
 
 export type KrillStep = Readonly<
@@ -25,7 +25,7 @@ export type KrillStep = Readonly<
 >;
 
 const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
-export const krillsSecret = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
+export const krillOnly = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
 const listable = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
 const published = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
 
@@ -37,10 +37,10 @@ export const krillHandlers: Handlers<KrillStep> = {
       if ((await ports.files.read(onVolume.krillToken)) === null) await writeToken(ports, desired);
       await giveCertificate(ports);
       // The data may have been restored from another cluster.
-      await tellKrill(desired.settings, ports.files);
+      await writeKrillSettings(desired.settings, ports.files);
       // The copy of the sentinel for Krill's container. It is written last, because it marks
       // Krill's directories as prepared.
-      await ports.files.write(onVolume.krillSentinel, JSON.stringify(cluster), krillsSecret);
+      await ports.files.write(onVolume.krillSentinel, JSON.stringify(cluster), krillOnly);
     },
   },
   'krill.startOver': {
@@ -67,7 +67,7 @@ export const krillHandlers: Handlers<KrillStep> = {
     describe: () => 'permit the one initialisation of Krill',
     apply: async (_step, { ports: { files, randomToken } }) => {
       const permit = JSON.stringify({ id: randomToken().reveal() });
-      await files.write(onVolume.krillPermit, permit, krillsSecret);
+      await files.write(onVolume.krillPermit, permit, krillOnly);
     },
   },
   'service.apply': {
@@ -162,7 +162,7 @@ async function makeDirectories({ files }: Ports): Promise<void> {
 
 /** The token from the operator's file, or a new random one. */
 const writeToken = ({ files, randomToken }: Ports, { adminToken }: Desired): Promise<void> =>
-  files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillsSecret);
+  files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillOnly);
 
 /** Krill keeps an existing key pair. Its own would have no name that NGINX could verify. */
 async function giveCertificate(ports: Ports): Promise<void> {
@@ -179,11 +179,11 @@ export async function isKrillCertified({ files, certificates }: CertificatePorts
 
 /** The certificate that Krill presents to NGINX from its next start on. */
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
-  const authority = await authorityOf(ports);
+  const authority = await ensureTlsCa(ports);
   const { authority: days } = certificateDays;
   const pair = await ports.certificates.server(authority, [krillTlsName], days);
-  await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillsSecret);
-  await ports.files.write(onVolume.krillCertificate, pair.certificate, krillsSecret);
+  await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
+  await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);
 }
 
 export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {

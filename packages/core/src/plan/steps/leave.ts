@@ -1,4 +1,4 @@
-import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
+import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
 import { onVolume } from '../../paths.ts';
@@ -88,7 +88,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
     apply: async ({ node }, { ports: { files, agents, clock } }) => {
       await files.write(onVolume.evicted(node), '{}', readableToAll);
       const gone = async (): Promise<boolean> => {
-        const facts = await enrolmentFacts(agents, node);
+        const facts = await fetchEnrolmentFacts(agents, node);
         return facts !== null && facts.cluster === null && facts.swarm.state === 'inactive';
       };
       await until(gone, {

@@ -1,4 +1,4 @@
-import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
+import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { answersOf } from '../../model/answers-of.ts';
 import { count } from '../../model/count.ts';
@@ -52,7 +52,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
     beside: ['peers.await'],
     apply: ({ node, nodes }, { ports: { agents, clock } }) => {
       const reachesAll = async (): Promise<boolean> => {
-        const facts = await enrolmentFacts(agents, node);
+        const facts = await fetchEnrolmentFacts(agents, node);
         return facts !== null && isConnected(facts, node, nodes);
       };
       return until(reachesAll, {

@@ -7,7 +7,7 @@ import { UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
-import { checkSpare } from '../check-spare.ts';
+import { checkDrainSafety } from '../check-drain-safety.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
 export type ReleaseStep = Readonly<
@@ -77,7 +77,7 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
 /** The agent of a server is away for a moment, and a faulty release may do more harm. */
 async function awaitSpare(node: Ip, { ports, desired, progress }: StepContext): Promise<void> {
   const isSpare = async (): Promise<boolean> => {
-    const { problems } = checkSpare(node, await observeDrainSafety(ports, desired));
+    const { problems } = checkDrainSafety(node, await observeDrainSafety(ports, desired));
     progress(problems[0]?.message);
     return problems.length === 0;
   };

@@ -1,4 +1,4 @@
-import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
+import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { answersOf } from '../../model/answers-of.ts';
 import { statusOfAll } from '../../model/cluster-status.ts';
@@ -13,7 +13,7 @@ import type { Brick } from '../../ports/storage-pool.ts';
 import { readRecord } from '../../records/read-record.ts';
 import type { SeedProgress } from '../../records/seed-records.ts';
 import { type SeedOrder, seedProgressSchema } from '../../records/seed-records.ts';
-import { isArbiter } from '../copies.ts';
+import { isArbiter } from '../bricks.ts';
 import type { StepContext } from '../step.ts';
 
 /**
@@ -32,16 +32,16 @@ export async function seedBrick(
     const { progress, warn = progress } = context;
     warn(`the new brick is not seeded, so its heal takes longer: ${messageOf(error)}`);
   }
-  await refuseFormerSeed(brick, context);
+  await refuseStaleSeed(brick, context);
 }
 
 /** GlusterFS would take a seed that is outdated or incomplete for healed data. */
-export async function refuseFormerSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
+export async function refuseStaleSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
   const node = ipOfHost(host);
   if (node === null) return;
   let facts = null as NodeFacts | null;
   const answers = async (): Promise<boolean> => {
-    facts = await enrolmentFacts(ports.agents, node);
+    facts = await fetchEnrolmentFacts(ports.agents, node);
     return facts !== null;
   };
   await until(answers, {

@@ -1,4 +1,4 @@
-import { enrolmentFacts } from '../../execute/enrolment-facts.ts';
+import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
 import type { Ip } from '../../model/ip.ts';
@@ -61,7 +61,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const { self } = desired;
       if (nodes.includes(self)) await ports.storageTls.turn(false);
       const waive = async (ip: Ip): Promise<NodeFacts | null> => {
-        const own = (await enrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
+        const own = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
         if (own == null) return null;
         const certificates = { [self]: [], [ip]: [own] };
         return offer(ip, { serial: 0, tls: false, certificates }, context);
@@ -147,7 +147,7 @@ async function spread(
   }
   await ports.storageTls.adopt(trust);
   const tell = async (ip: Ip): Promise<NodeFacts | null> => {
-    const facts = await enrolmentFacts(ports.agents, ip);
+    const facts = await fetchEnrolmentFacts(ports.agents, ip);
     return facts?.cluster === null ? offer(ip, trust, context) : facts;
   };
   await awaitAll(

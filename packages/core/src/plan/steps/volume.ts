@@ -8,7 +8,7 @@ import { readableToAll } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
 import { type Brick, formatBrick, type VolumeSpec } from '../../ports/storage-pool.ts';
 import type { Handlers, StepContext } from '../step.ts';
-import { refuseFormerSeed, seedBrick } from './seed-brick.ts';
+import { refuseStaleSeed, seedBrick } from './seed-brick.ts';
 
 export type VolumeStep = Readonly<
   | { kind: 'brick.repair'; node: Ip; path: string; right: string }
@@ -113,7 +113,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     describe: ({ volume, brick, replica }) =>
       `add brick ${replica} of volume ${volume} on ${formatBrick(brick)}`,
     apply: async ({ volume, brick, replica }, context) => {
-      await refuseFormerSeed(brick, context);
+      await refuseStaleSeed(brick, context);
       await context.ports.pool.addBricks(volume, replica, [brick]);
     },
   },

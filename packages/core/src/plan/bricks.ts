@@ -2,7 +2,7 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import { type Brick, formatBrick, isMember, type VolumeState } from '../ports/storage-pool.ts';
-import { isNewPeer } from './replaced-servers.ts';
+import { isReinstalledPeer } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 
 /** A brick stays as long as its node stays. Nodes that answer get new bricks first. */
@@ -12,7 +12,7 @@ export function wantedBricks(
 ): readonly Brick[] {
   const path = volume.bricks[0]?.path ?? '';
   const brickOn = (ip: Ip): Brick => ({ host: hostName(ip), path });
-  const has = (brick: Brick): boolean => found?.bricks.some((b) => isSame(b, brick)) ?? false;
+  const has = (brick: Brick): boolean => found?.bricks.some((b) => isSameBrick(b, brick)) ?? false;
   // A lost arbiter is replaced by the one that the configuration names now.
   const hasArbiter = found !== null && nodes.some((ip) => isArbiter(found, brickOn(ip)));
   const votes = (ip: Ip): boolean => !hasArbiter && isArbiter(volume, brickOn(ip));
@@ -27,67 +27,67 @@ export const isArbiter = (
   brick: Brick,
 ): boolean => arbiter === true && bricks.at(-1)?.host === brick.host;
 
-export const isSame = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
+export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
 
 /** glusterd reports that the brick does not run. */
 export const isOffline = ({ online }: Observed, brick: Brick): boolean =>
-  online !== null && !online.some((each) => isSame(each, brick));
+  online !== null && !online.some((each) => isSameBrick(each, brick));
 
 /** Which copies stay, are added, are lost already, or go once the others are complete. */
-export function copyMoves(found: VolumeState, observed: Observed, desired: Desired) {
+export function diffBricks(found: VolumeState, observed: Observed, desired: Desired) {
   const wanted = wantedBricks(observed, desired);
-  const isWanted = (brick: Brick): boolean => wanted.some((b) => isSame(b, brick));
+  const isWanted = (brick: Brick): boolean => wanted.some((b) => isSameBrick(b, brick));
   const dropped = found.bricks.filter((brick) => !isWanted(brick));
   return {
     kept: found.bricks.filter(isWanted),
-    added: wanted.filter((brick) => !found.bricks.some((b) => isSame(b, brick))),
+    added: wanted.filter((brick) => !found.bricks.some((b) => isSameBrick(b, brick))),
     lost: dropped.filter((brick) => isOffline(observed, brick)),
     spare: dropped.filter((brick) => !isOffline(observed, brick)),
   };
 }
 
 /** New copies that take the places of lost ones, so that the number of copies stays the same. */
-export const replacements = ({ added, lost }: Pick<CopyMoves, 'added' | 'lost'>) =>
+export const replacements = ({ added, lost }: Pick<BrickDiff, 'added' | 'lost'>) =>
   lost.flatMap((gone, at) => {
     const brick = added[at];
     return brick === undefined ? [] : [{ lost: gone, brick }];
   });
 
-type CopyMoves = ReturnType<typeof copyMoves>;
+type BrickDiff = ReturnType<typeof diffBricks>;
 
 /** A copy that does not run although GlusterFS reaches its server. */
-export interface IdleCopy {
+export interface StoppedBrick {
   readonly brick: Brick;
   /** The state of its directory; null if no agent reports it. */
   readonly holds: NodeFacts['brick'] | null;
 }
 
-export function idleCopies(observed: Observed): readonly IdleCopy[] {
+export function stoppedBricks(observed: Observed): readonly StoppedBrick[] {
   const { self, volume, facts, peers } = observed;
   return (volume?.bricks ?? []).flatMap((brick) => {
     const ip = ipOfHost(brick.host);
     if (ip === null || !isOffline(observed, brick)) return [];
-    const isReached = ip === self || isMember(peers, ip) || isNewPeer(observed, ip);
+    const isReached = ip === self || isMember(peers, ip) || isReinstalledPeer(observed, ip);
     return isReached ? [{ brick, holds: facts.get(ip)?.brick ?? null }] : [];
   });
 }
 
 /** The disk was replaced, or the directory removed. */
-const isGone = ({ holds }: IdleCopy): boolean => holds === 'absent' || holds === 'empty';
+const isGone = ({ holds }: StoppedBrick): boolean => holds === 'absent' || holds === 'empty';
 
-/** The copies that {@link planMending} restores. */
-export const isMendable = (copy: IdleCopy): boolean => isGone(copy) || copy.holds === 'used';
+/** The copies that {@link planBrickRepair} restores. */
+export const isRepairable = (copy: StoppedBrick): boolean => isGone(copy) || copy.holds === 'used';
 
 /** Restores stopped copies whose servers are up: missing ones are filled, the others started. */
-export function planMending(observed: Observed, desired: Desired): readonly Step[] {
+export function planBrickRepair(observed: Observed, desired: Desired): readonly Step[] {
   const { volume: found, facts } = observed;
   if (found === null) return [];
   const volume = found.name;
-  const { kept } = copyMoves(found, observed, desired);
+  const { kept } = diffBricks(found, observed, desired);
   // While the volume is unreadable, no copy can be filled, and none was dropped.
   const isUnreadable = isVolumeUnreadable(observed);
-  const idle = idleCopies(observed).filter(
-    ({ brick }) => isUnreadable || kept.some((each) => isSame(each, brick)),
+  const idle = stoppedBricks(observed).filter(
+    ({ brick }) => isUnreadable || kept.some((each) => isSameBrick(each, brick)),
   );
   const gone = isUnreadable ? [] : idle.filter(isGone);
   const ended = idle.filter((copy) => !gone.includes(copy));

@@ -52,7 +52,7 @@ export function planKrillTrials({ contents, status }: Observed, desired: Desired
 }
 
 /** Settings that Krill works with are kept, until it has started with the new ones. */
-export function planFormerKrill(
+export function planKrillFallback(
   { contents, services }: Observed,
   desired: Desired,
 ): readonly Step[] {

@@ -3,7 +3,7 @@ import { hostName, type Ip, parseIp } from '../model/ip.ts';
 import type { NodeStatus } from '../model/node-status.ts';
 import { paths } from '../paths.ts';
 import { statusOf } from '../testing/three-nodes.ts';
-import { checkSpare, drainWaitsFor, type SpareView } from './check-spare.ts';
+import { checkDrainSafety, type DrainView, findDrainBlocker } from './check-drain-safety.ts';
 
 type Changes = Readonly<Record<number, Partial<NodeStatus> | null>>;
 
@@ -22,7 +22,7 @@ interface Scene {
 const ipOf = (number: number): Ip => parseIp(`10.55.0.${number}`);
 
 /** A cluster in which only the given is unusual. */
-function viewOf(scene: Scene): SpareView {
+function viewOf(scene: Scene): DrainView {
   const { count = 3, changes = {}, drained = [], ended = [], healPending = 0 } = scene;
   const { copies = Math.min(count, 3), managers = count < 3 ? 1 : 3 } = scene;
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
@@ -50,7 +50,7 @@ function viewOf(scene: Scene): SpareView {
 }
 
 function check(node: number, scene: Scene = {}): readonly string[] {
-  const { problems, losses } = checkSpare(ipOf(node), viewOf(scene));
+  const { problems, losses } = checkDrainSafety(ipOf(node), viewOf(scene));
   return [...problems.map(({ message }) => message), ...losses.map((loss) => `loss: ${loss}`)];
 }
 
@@ -118,7 +118,7 @@ test.each<readonly [string, number, Scene, readonly string[]]>([
 test('does not guess the state of the copies', () => {
   const nodes = [1, 2, 3].map(ipOf);
   const status = new Map(nodes.map((ip) => [ip, statusOf(ip)]));
-  const { problems } = checkSpare(ipOf(1), {
+  const { problems } = checkDrainSafety(ipOf(1), {
     nodes,
     drained: [],
     status,
@@ -138,19 +138,19 @@ test.each<readonly [string, Changes, string | null]>([
   ['the cluster is stopped', { 1: { stopped: true } }, null],
   ['it is off', { 1: null }, null],
 ])('a drained server, if %s', (_what, changes, expected) => {
-  expect(drainWaitsFor(ipOf(1), viewOf({ changes, drained: [1] }))).toBe(expected);
+  expect(findDrainBlocker(ipOf(1), viewOf({ changes, drained: [1] }))).toBe(expected);
 });
 
 test('a drained server is not off if only its agent is silent', () => {
   const seen = { ...viewOf({ changes: { 1: null }, drained: [1] }), storage: viewOf({}).storage };
-  expect(drainWaitsFor(ipOf(1), seen)).toBe('the agent on 10.55.0.1 does not answer');
+  expect(findDrainBlocker(ipOf(1), seen)).toBe('the agent on 10.55.0.1 does not answer');
 });
 
 test('a node that is shut out can be spared with all that it lacks, and no other one', () => {
   const shutOut = { kind: 'node', nodes: [ipOf(3)] } as const;
   const scene = { changes: { 1: { shutOut, ...withKrill } }, healPending: 40 };
   expect(check(3, scene)).toEqual([]);
-  expect(drainWaitsFor(ipOf(3), viewOf({ ...scene, drained: [3] }))).toBeNull();
+  expect(findDrainBlocker(ipOf(3), viewOf({ ...scene, drained: [3] }))).toBeNull();
   expect(check(2, { ...scene, healPending: 0 })).toEqual([
     'the cluster relies on 10.55.0.2, because 10.55.0.3 is shut out',
   ]);

@@ -4,10 +4,10 @@ import { type Ip, ipOfHost } from '../model/ip.ts';
 import { hasPart, isShutOut, type NodeStatus, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick, VolumeState } from '../ports/storage-pool.ts';
-import { isSame } from './copies.ts';
+import { isSameBrick } from './bricks.ts';
 
 /** What decides whether a node can be spared. */
-export interface SpareView {
+export interface DrainView {
   readonly nodes: readonly Ip[];
   /** They may be off at any moment, so they do not count. */
   readonly drained: readonly Ip[];
@@ -23,7 +23,7 @@ export interface SpareView {
   readonly managers: number;
 }
 
-export interface Spare {
+export interface DrainSafety {
   /** Why the node cannot be spared now, each with a remedy. */
   readonly problems: readonly UserError[];
   /**
@@ -37,12 +37,12 @@ export interface Spare {
  * Whether the cluster can do without this node now: clients get answers, Krill runs elsewhere, and
  * volume and Swarm keep their quorum.
  */
-export function checkSpare(node: Ip, seen: SpareView): Spare {
+export function checkDrainSafety(node: Ip, seen: DrainView): DrainSafety {
   const { problems, losses } = checkAbsence(node, seen);
   return { problems, losses: seen.drained.includes(node) ? [] : losses };
 }
 
-function checkAbsence(node: Ip, seen: SpareView): Spare {
+function checkAbsence(node: Ip, seen: DrainView): DrainSafety {
   if (seen.nodes.length < 2) return { problems: [], losses: ['clients get no answers'] };
   const shutOut = shutOutIn(seen.status);
   if (shutOut !== undefined && !shutOut.nodes.includes(node)) {
@@ -68,7 +68,7 @@ function checkAbsence(node: Ip, seen: SpareView): Spare {
 }
 
 /** Why a drained node must not be switched off yet; null if it may be. */
-export function drainWaitsFor(node: Ip, seen: SpareView): string | null {
+export function findDrainBlocker(node: Ip, seen: DrainView): string | null {
   const { nodes, status } = seen;
   const own = status.get(node);
   // It is off already. If its copy runs, only its agent is silent, and the copy may be needed.
@@ -82,7 +82,7 @@ export function drainWaitsFor(node: Ip, seen: SpareView): string | null {
     if (!others.some((ip) => hasPart(status.get(ip), 'krill')))
       return 'Krill is starting elsewhere';
   }
-  return checkSpare(node, seen).problems[0]?.message ?? null;
+  return checkDrainSafety(node, seen).problems[0]?.message ?? null;
 }
 
 interface Quorum {
@@ -92,12 +92,12 @@ interface Quorum {
   readonly isDecisive: boolean;
 }
 
-const isPresent = (ip: Ip, { status, drained }: SpareView): boolean =>
+const isPresent = (ip: Ip, { status, drained }: DrainView): boolean =>
   status.has(ip) && !drained.includes(ip);
 
 function checkCopies(
   node: Ip,
-  seen: SpareView,
+  seen: DrainView,
 ): Quorum & { readonly problems: readonly UserError[] } {
   const { storage } = seen;
   if (storage === null) {
@@ -117,7 +117,7 @@ function checkCopies(
   if (others.length === bricks.length) return { missing: [], isDecisive: false, problems: [] };
   const isUp = (brick: Brick): boolean => {
     const ip = ipOfHost(brick.host);
-    return ip !== null && isPresent(ip, seen) && online.some((each) => isSame(each, brick));
+    return ip !== null && isPresent(ip, seen) && online.some((each) => isSameBrick(each, brick));
   };
   /** With half of the copies, the first one decides. */
   const isQuorum = (up: readonly Brick[]): boolean =>
@@ -143,7 +143,7 @@ function checkCopies(
 }
 
 /** GlusterFS's count includes all that the degraded node itself lacks. */
-const othersUnhealed = (node: Ip, { nodes, status }: SpareView): readonly string[] =>
+const othersUnhealed = (node: Ip, { nodes, status }: DrainView): readonly string[] =>
   nodes
     .filter((ip) => {
       const state = ip === node ? null : copyState(ip, status);
@@ -154,7 +154,7 @@ const othersUnhealed = (node: Ip, { nodes, status }: SpareView): readonly string
 
 function unhealed(
   pending: number | null,
-  { nodes, status, storage }: SpareView,
+  { nodes, status, storage }: DrainView,
 ): readonly string[] {
   if (pending) return [`${pending} files of the volume are not on all bricks yet`];
   // A copy that is down is reported with its node.
@@ -165,7 +165,7 @@ function unhealed(
     .map((ip) => `the brick on ${ip} is not complete yet`);
 }
 
-function checkManagers(node: Ip, seen: SpareView): Quorum {
+function checkManagers(node: Ip, seen: DrainView): Quorum {
   const { nodes, status, managers } = seen;
   const manages = (ip: Ip): boolean => status.get(ip)?.swarm === 'manager';
   if (!manages(node)) return { missing: [], isDecisive: false };
@@ -181,7 +181,7 @@ function checkManagers(node: Ip, seen: SpareView): Quorum {
 }
 
 /** An operator may drain a node in Docker before its reboot. Then it may go, and no other one. */
-const checkSwarmDrained = (node: Ip, { status }: SpareView): readonly UserError[] =>
+const checkSwarmDrained = (node: Ip, { status }: DrainView): readonly UserError[] =>
   [...new Set([...status.values()].flatMap(({ swarmDrained = [] }) => swarmDrained))]
     .filter((ip) => ip !== node)
     .map(
@@ -189,7 +189,7 @@ const checkSwarmDrained = (node: Ip, { status }: SpareView): readonly UserError[
         new UserError(`Docker Swarm starts no Krill on ${ip}`, { hint: 'run "krillmanager init"' }),
     );
 
-function explainAbsence(ip: Ip, { status, drained }: SpareView): UserError {
+function explainAbsence(ip: Ip, { status, drained }: DrainView): UserError {
   const found = status.get(ip);
   if (drained.includes(ip)) {
     return new UserError(`${ip} is drained`, {
@@ -202,7 +202,7 @@ function explainAbsence(ip: Ip, { status, drained }: SpareView): UserError {
   return new UserError(`${what} does not run on ${ip}`, { hint });
 }
 
-function checkServices(node: Ip, seen: SpareView, isKrillLost: boolean): readonly UserError[] {
+function checkServices(node: Ip, seen: DrainView, isKrillLost: boolean): readonly UserError[] {
   const { nodes, status } = seen;
   if (status.get(node)?.stopped) return [];
   const others = nodes.filter((ip) => ip !== node && isPresent(ip, seen));

@@ -7,7 +7,7 @@ import { readableToAll, rootOnly, type VolumeFiles } from '../../ports/files.ts'
 import { readSettings } from '../../records/read-record.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
-export type OwnSettingsStep = Readonly<
+export type CustomSettingsStep = Readonly<
   | { kind: 'serving.try'; service: 'nginx' | 'rsyncd' }
   | { kind: 'krill.try'; nodes: readonly Ip[]; hash: string }
   | { kind: 'krill.keepFormer' }
@@ -15,11 +15,11 @@ export type OwnSettingsStep = Readonly<
 >;
 
 const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
-const krillsSecret = { ...krills, mode: 0o600 } as const;
+const krillOnly = { ...krills, mode: 0o600 } as const;
 
 const keysOf = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
 
-export const ownSettingsHandlers: Handlers<OwnSettingsStep> = {
+export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   'serving.try': {
     describe: ({ service }) => `let ${service} check your lines`,
     apply: async ({ service }, { ports, desired }) => {
@@ -61,7 +61,7 @@ export const ownSettingsHandlers: Handlers<OwnSettingsStep> = {
     apply: async (_step, { ports: { files }, desired }) => {
       const text = await wantedSecrets(desired, files);
       if (text === null) await files.remove(onVolume.krillSecrets);
-      else await files.write(onVolume.krillSecrets, text, krillsSecret);
+      else await files.write(onVolume.krillSecrets, text, krillOnly);
     },
   },
 };
