@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { auditCas } from '../packages/audit/src/audit-cas.ts';
 import { localShell } from '../packages/audit/src/testing/programs.ts';
 import { repository, startTestBed } from '../packages/audit/src/testing/test-bed.ts';
-import { eventually } from '../packages/testkit/src/proof/until.ts';
+import { eventually } from '../packages/testkit/src/until.ts';
 
 const [first = '100', data = '', tree = '', file = ''] = process.argv.slice(2);
 

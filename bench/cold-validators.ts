@@ -11,10 +11,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { promisify } from 'node:util';
 import { type ClusterSettings, parseIp, usualSettings } from '../packages/core/src/index.ts';
+import { Publication } from '../packages/e2e/src/web/publication.ts';
+import { ServingNode } from '../packages/e2e/src/web/serving-node.ts';
 import { Lab } from '../packages/testkit/src/lab.ts';
-import { Publication } from '../packages/testkit/src/web/publication.ts';
-import { servingCertificates } from '../packages/testkit/src/web/serving-certificates.ts';
-import { ServingNode } from '../packages/testkit/src/web/serving-node.ts';
+import { servingCertificates } from '../packages/tls/src/testing/serving-certificates.ts';
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [1000, 10_000];
 const [atOnce, clients] = [4, 24];

@@ -4,7 +4,7 @@
  * Usage, as root after scripts/build: node bench/distance.ts [CASxROAS:MS …]   (default: 10x27:20 1000x7:0)
  */
 import { loadavg } from 'node:os';
-import { objectsOf } from '../packages/testkit/src/registry/put-registry.ts';
+import { objectsOf } from '../packages/e2e/src/scale/put-registry.ts';
 import { krillsStart } from './formed-cluster.ts';
 import {
   type Case,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Lab, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
-import { eventually } from '../packages/testkit/src/proof/until.ts';
+import { eventually } from '../packages/testkit/src/until.ts';
 
 /** The cluster that scripts/quickstart formed in the lab of LAB_DIR, LAB_NET and LAB_NET6. */
 export async function formedCluster() {

@@ -12,7 +12,7 @@ import {
   useRealKrill,
 } from '../packages/supervisor/src/testing/local-krill.ts';
 import { OutsidePublisher } from '../packages/testkit/src/outside-publisher.ts';
-import { waitUntil } from '../packages/testkit/src/proof/until.ts';
+import { waitUntil } from '../packages/testkit/src/until.ts';
 
 /**
  * Lets a publisher grow in ten steps. After each, it prints Krill's peak memory without its rsync

@@ -6,10 +6,10 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addMirror } from '../packages/testkit/src/proof/add-mirror.ts';
-import { Cluster } from '../packages/testkit/src/proof/cluster.ts';
-import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
-import { smallTestbed } from '../packages/testkit/src/proof/small-testbed.ts';
+import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
+import { addMirror } from '../packages/e2e/src/harness/add-mirror.ts';
+import { Cluster } from '../packages/e2e/src/harness/cluster.ts';
+import { smallTestbed } from '../packages/e2e/src/harness/small-testbed.ts';
 import { percentile } from './formed-cluster.ts';
 
 const serials = Number(process.argv[2] ?? 20);

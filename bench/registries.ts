@@ -12,16 +12,16 @@
  */
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Lab, type LabHost, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
-import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
-import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
-import { eventually } from '../packages/testkit/src/proof/until.ts';
+import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
+import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import {
   objectsOf,
   putRegistry,
   type RegistrySize,
-} from '../packages/testkit/src/registry/put-registry.ts';
-import { fetched } from '../packages/testkit/src/web/fetched.ts';
+} from '../packages/e2e/src/scale/put-registry.ts';
+import { fetched } from '../packages/e2e/src/web/fetched.ts';
+import { Lab, type LabHost, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
+import { eventually } from '../packages/testkit/src/until.ts';
 import { formedCluster, krillsStart, percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 

@@ -9,8 +9,8 @@
  */
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
-import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
+import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
+import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import { formedCluster, percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 

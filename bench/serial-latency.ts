@@ -11,9 +11,9 @@ import { loadavg } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
+import { Publishing } from '../packages/e2e/src/clients/publisher.ts';
 import { inLabHost } from '../packages/testkit/src/lab.ts';
-import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
-import { Publishing } from '../packages/testkit/src/proof/publisher.ts';
 import { formedCluster, percentile, serialOf } from './formed-cluster.ts';
 
 const everyMs = 1500;

@@ -11,11 +11,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterSettings, parseIp, usualSettings } from '../packages/core/src/index.ts';
+import { Publication } from '../packages/e2e/src/web/publication.ts';
+import { ServingNode } from '../packages/e2e/src/web/serving-node.ts';
 import { Lab, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
 import { runProgram } from '../packages/testkit/src/run-program.ts';
-import { Publication } from '../packages/testkit/src/web/publication.ts';
-import { servingCertificates } from '../packages/testkit/src/web/serving-certificates.ts';
-import { ServingNode } from '../packages/testkit/src/web/serving-node.ts';
+import { servingCertificates } from '../packages/tls/src/testing/serving-certificates.ts';
 
 const rounds = Number(process.argv[2] ?? 3);
 const objects = 3000;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
-import type { Publisher } from '../packages/testkit/src/proof/publisher.ts';
+import type { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
+import type { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import { serialOf } from './formed-cluster.ts';
 
 const pollMs = 20;

@@ -3,17 +3,17 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { minuteMs, paths } from '../packages/core/src/index.ts';
-import type { LabHost } from '../packages/testkit/src/lab.ts';
-import { Cluster, type StatusJson } from '../packages/testkit/src/proof/cluster.ts';
-import { NodeFetcher } from '../packages/testkit/src/proof/node-fetcher.ts';
-import { Publisher } from '../packages/testkit/src/proof/publisher.ts';
-import { eventually } from '../packages/testkit/src/proof/until.ts';
+import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
+import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
+import { Cluster, type StatusJson } from '../packages/e2e/src/harness/cluster.ts';
 import {
   objectsOf,
   putRegistry,
   type RegistrySize,
-} from '../packages/testkit/src/registry/put-registry.ts';
-import { fetched } from '../packages/testkit/src/web/fetched.ts';
+} from '../packages/e2e/src/scale/put-registry.ts';
+import { fetched } from '../packages/e2e/src/web/fetched.ts';
+import type { LabHost } from '../packages/testkit/src/lab.ts';
+import { eventually } from '../packages/testkit/src/until.ts';
 import { percentile } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 

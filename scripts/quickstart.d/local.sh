@@ -1,7 +1,7 @@
-# One node as plain processes, for a machine on which hosts cannot run. testkit starts them.
+# One node as plain processes, for a machine on which hosts cannot run. packages/e2e starts them.
 
 local_state=${XDG_STATE_HOME:-$HOME/.local/state}/krillmanager-local
-local_program=packages/testkit/src/local/main.ts
+local_program=packages/e2e/src/local-node/main.ts
 
 # After a reboot, another process may have that id.
 local_runs() { grep -qsF "$local_program" "/proc/$(contents "$local_state/pid")/cmdline"; }

@@ -22,7 +22,10 @@ function selectingPaths(suite: Suite, changes: readonly Change[]): readonly stri
     .map(({ path }) => path);
 }
 
-/** Imports by a package's name are not followed: nearly every file reaches all of `core` by them. */
+/**
+ * Follows relative imports, and those of other packages' test helpers. It does not enter their
+ * product code: nearly every file reaches all of `core` that way.
+ */
 function withImports(first: string): ReadonlySet<string> {
   const files = new Set([first]);
   for (const file of files) {
@@ -30,6 +33,14 @@ function withImports(first: string): ReadonlySet<string> {
     for (const [, path = ''] of text.matchAll(/ from '(\.[^']+)';$/gm)) {
       files.add(join(dirname(file), path));
     }
+    for (const [, name, path] of text.matchAll(/ from '@krillmanager\/([^/']+)\/([^']+)';$/gm)) {
+      const imported = `packages/${name}/src/${path}.ts`;
+      if (isFollowed(imported)) files.add(imported);
+    }
   }
   return files;
 }
+
+/** Every suite with a Krill imports local-krill, and through it most of the supervisor. */
+const isFollowed = (file: string): boolean =>
+  /\/(testkit|simulation|testing)\//.test(file) && !file.endsWith('/local-krill.ts');

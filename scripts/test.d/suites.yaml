@@ -5,7 +5,8 @@
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
-#           file that it imports by a relative path. A page selects it only if one of its code blocks has changed
+#           file that it imports by a relative path or from the helpers of tests.
+#           A page selects it only if one of its code blocks has changed
 #
 # After a change, write the table of docs/dev/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
 
@@ -65,7 +66,7 @@ hundred-backups:
   proves: Ten backups of a busy Krill are complete, or a hundred with `--full`. Each is read by another Krill
   paths:
     - packages/{backup/src/archive,krill-data/src/export,supervisor/src/export}
-    - packages/testkit/src/proof/{lone-krill,list-backup}
+    - packages/e2e/src/backup/{lone-krill,list-backup}
     - docker/krill
 initialise:
   needs: [root, krill]
@@ -95,7 +96,7 @@ local-node:
   minutes: 1
   proves: "`scripts/quickstart --local` serves valid ROAs, and `--stop` leaves nothing"
   paths:
-    - "{scripts/quickstart,bin,templates/nginx.conf,templates/rsyncd.conf,packages/testkit/src/local}"
+    - "{scripts/quickstart,bin,templates/nginx.conf,templates/rsyncd.conf,packages/e2e/src/local-node}"
 older-data:
   needs: [root, krill]
   minutes: 1
@@ -139,7 +140,8 @@ roas:
   minutes: 1
   proves: "`roas export` and `roas apply` with a real Krill and krillsync's hold, up to 10,000 rows"
   paths:
-    - packages/{cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
+    - packages/audit/src/{payload-text,read-objects,resources,roa-text}
+    - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
 silent-servers:
   needs: [root, krill, unpatched]
   minutes: 2
@@ -228,7 +230,7 @@ backup:
   paths:
     - packages/{backup,tasks/src/job,cli/src/jobs}
     - packages/{cli/src/commands/backup,krill-data/src/export,supervisor/src/export}
-    - packages/{cli/src,krill-data/src}/restore
+    - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
     - packages/host/src/files/{without,remove}-links
     - packages/krill-data/src/{layout,stored-json}
 first-roa:
@@ -242,7 +244,8 @@ mirror:
   minutes: 4
   proves: "A [mirror](../mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
   paths:
-    - packages/cli/src/{init/mirror,init/try-origins,probe}
+    - packages/cli/src/{init/mirror,init/try-origins}
+    - packages/probe
     - packages/audit/src/follow/probe-self
     - packages/core/src/{services/mirror,plan/plan-mirror}
     - packages/{krillsync/src/source,agent/src/tasks/origins}
@@ -253,8 +256,8 @@ moved-krill:
   minutes: 4
   proves: A Krill 0.9.6 is migrated by the wizard, and a Krill 0.13.1 by `restore`. Then one with users, an HSM, long manifests and RRDP at `/`
   paths:
-    - packages/{cli,krill-data}/src/restore
-    - packages/{krill-data/src/version,testkit/src/proof/fixtures}
+    - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
+    - packages/{krill-data/src/version,testkit/src/fixtures}
     - docs/moving-in.md
     - docker/krill
 off-site:
@@ -288,6 +291,7 @@ wizard:
   proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text
   paths:
     - packages/cli/src/{wizard,ask,configuration,commands/edit,init/apply-draft}
+    - packages/trial/src/refuse-risks
     - scripts/package
 
 # Clusters
@@ -369,6 +373,7 @@ drill:
   minutes: 10
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
+    - packages/krillsync/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,tasks/all-tasks,tasks/docker,tasks/swarm-state}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
@@ -389,7 +394,8 @@ hold:
   proves: An update that removes a whole CA is held on all nodes, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
     - packages/audit/src/{here,jobs,review-hold,run-audit,tasks/audit,tasks/hold}
-    - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas,roas/served-roas}
+    - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas}
+    - packages/roas/src/{change-cas,served-roas}
     - packages/{core/src/model/held-,krillsync/src/checks}
 ipv6:
   needs: [hosts, routinator]
@@ -414,7 +420,7 @@ monitoring:
   minutes: 6
   proves: A real Prometheus finds the nodes. Persistent faults raise their alerts. Those that the cluster repairs raise no critical one. Every panel of the dashboard has data. `--full` has the alerts' real waits, more faults, and a quiet hour
   paths:
-    - packages/{core/src/model/fault-codes,krillsync/src/daemon}
+    - packages/{core/src/model/fault-codes,host/src/files/metrics-text,krillsync/src/daemon}
     - packages/agent/src/{api/metrics,status}
     - packages/core/src/model/{cluster-faults,fold-faults}
     - docs/monitoring/{alerts.yml,dashboard.json}
@@ -480,14 +486,14 @@ restore:
     - packages/backup/src/{archive/archive-file,back-up,source}
     - packages/storage/src/restore
     - packages/cli/src/commands/restore
-    - packages/{cli,krill-data}/src/restore
+    - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
     - packages/core/src/plan/{plan-restore,steps/data}
 scale:
   needs: [hosts, optimised, routinator]
   minutes: 5
   proves: "1,870 objects under constant changes stay within the manual's disk limits; with `--full`, 10,000"
   paths:
-    - packages/{core/src/services/limits,logs,supervisor/src/krill-configuration,testkit/src/registry}
+    - packages/{core/src/services/limits,logs,supervisor/src/krill-configuration,e2e/src/scale,testkit/src/quick-keys}
     - packages/krillsync/src/{tree,update}
     - packages/cli/src/{commands/logs,report}
 security:
@@ -532,6 +538,7 @@ upgrade:
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
+    - packages/krillsync/src/objects/der
     - packages/agent/src/{machine/store,status/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
@@ -545,6 +552,7 @@ upgrade-all:
   minutes: 12
   proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, and 9de533c8
   paths:
+    - packages/krillsync/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 # Its minutes are a lower bound: the timed run was stopped then.
@@ -570,5 +578,5 @@ vm-clock:
   minutes: 35
   proves: Krill, its supervisor and krillsync in that VM, without Docker and GlusterFS. Its clock is 2 hours and 100 days ahead, until systemd-timesyncd corrects it. rpki-client and Routinator follow with their caches
   paths:
-    - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/clock,testkit/src/vm}
+    - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/clock,e2e/src/vm}
     - scripts/vm

@@ -1,4 +1,4 @@
-// Code that acts only through ports, for the testkit's fakes. Without adapters it loads quickly.
+// Code that acts only through ports, for the simulation. Without adapters it loads quickly.
 
 export { controlRoutes } from './api/control-routes.ts';
 export { takeTrust } from './api/take-trust.ts';

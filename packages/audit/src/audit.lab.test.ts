@@ -13,7 +13,7 @@ import {
   noAudit,
 } from '@krillmanager/core';
 import { readCaConfiguration } from '@krillmanager/krill-data';
-import { eventually } from '../../testkit/src/proof/until.ts';
+import { eventually } from '@krillmanager/testkit/until';
 import type { Audited } from './audit-cas.ts';
 import { hashOf } from './publication-point.ts';
 import { embeddedCertificate, readCertificate } from './read-objects.ts';

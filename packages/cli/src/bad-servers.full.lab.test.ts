@@ -2,7 +2,7 @@ import { globSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { Lab, type LabHost } from '../../testkit/src/lab.ts';
+import { Lab, type LabHost } from '@krillmanager/testkit/lab';
 import { unreadyServers } from './testing/unready-servers.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-refused', net: '10.66.0', net6: 'fd66::' });

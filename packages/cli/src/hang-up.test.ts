@@ -4,8 +4,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { isProcessRunning } from '@krillmanager/host';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 
 const source = (path: string): string => JSON.stringify(import.meta.resolve(path));
 

@@ -59,6 +59,7 @@ export * from './model/secret.ts';
 export { checkForStatus } from './model/server-checks.ts';
 export * from './model/server-faults.ts';
 export * from './model/storage-trust.ts';
+export { table } from './model/table.ts';
 export * from './model/units.ts';
 export * from './model/unverified.ts';
 export * from './model/user-error.ts';

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { rootOnly } from '@krillmanager/core';
-import { FakeHostFiles } from '../../testkit/src/world/fake-host-files.ts';
+import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { imagesToLoad, loadImages } from './load-images.ts';
 
 /** A dockerd that keeps the layers that it has, whatever their content is. */

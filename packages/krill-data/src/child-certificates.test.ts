@@ -1,7 +1,7 @@
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { mebibyte } from '@krillmanager/core';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { ChildCertificates } from './child-certificates.ts';
 
 // The suite "suspended-child" reads the files of a real Krill.

@@ -1,8 +1,8 @@
 import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { metricsText } from '../../agent/src/api/metrics/metrics-text.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { metricsText } from '@krillmanager/host/files/metrics-text';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { requestCounts } from './request-counts.ts';
 
 const time = '2026-12-23T06:40:12.123+00:00';

@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import { beforeEach, expect } from '@jest/globals';
 import { type ContainerState, dayMs, usualSettings } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
-import { problemIn } from '../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../tasks/src/testing/try-tasks.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { testIfRoot } from '../../testkit/src/test-if-root.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { logRotation, makeAccessLog } from './log-rotation.ts';
 import { rotateLogs } from './tasks.ts';
 

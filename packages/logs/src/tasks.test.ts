@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs, usualSettings } from '@krillmanager/core';
-import { problemIn } from '../../tasks/src/testing/problem-in.ts';
-import { jobDoes, tryTasks } from '../../tasks/src/testing/try-tasks.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { uploadLogsJob } from './jobs.ts';
 import { copyLogs } from './tasks.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { awaitShutOutKrill } from './await-shut-out.ts';
 import { placesBelow } from './paths.ts';
 import { renewalHopelessMs } from './policy.ts';

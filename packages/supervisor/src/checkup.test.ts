@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { checkup } from './checkup.ts';
 import { placesBelow } from './paths.ts';
 import { lastingLooks, lateLooks } from './policy.ts';

@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
-import { isFull } from '../../testkit/src/counts.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { testIfFull } from '../../testkit/src/test-if-full.ts';
+import { isFull } from '@krillmanager/testkit/counts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { testIfFull } from '@krillmanager/testkit/test-if-full';
 import { placesBelow } from './paths.ts';
 import {
   type Killable,

@@ -14,8 +14,8 @@ import {
   test,
 } from '@jest/globals';
 import { checkData, findEmptyFiles, findHalfDeleted } from '@krillmanager/krill-data';
-import { isFull } from '../../testkit/src/counts.ts';
-import type { Finished } from '../../testkit/src/run-program.ts';
+import { isFull } from '@krillmanager/testkit/counts';
+import type { Finished } from '@krillmanager/testkit/run-program';
 import { killAt, timeoutMs, type Write } from './testing/killable.ts';
 import { LoneKrill } from './testing/lone-krill.ts';
 import { changedCas, post, type WritingCall, writingCalls } from './testing/writing-calls.ts';

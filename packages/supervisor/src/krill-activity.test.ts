@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { readActivity } from './krill-activity.ts';
 
 test('a real process sleeps, works a little, and is stopped', async () => {

@@ -10,7 +10,7 @@ import {
   usualSettings,
   whyClusterOwns,
 } from '@krillmanager/core';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 import { placesBelow } from './paths.ts';
 

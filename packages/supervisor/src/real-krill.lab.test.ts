@@ -11,10 +11,10 @@ import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '
 import { type ClusterSettings, hourMs, minuteMs } from '@krillmanager/core';
 import { ifAnswered, krillApi, overSocket } from '@krillmanager/krill-api';
 import { copyForTrial, krillsRsyncTree } from '@krillmanager/krill-data';
-import { isFull } from '../../testkit/src/counts.ts';
-import { eventually } from '../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
-import { unpacked } from '../../testkit/src/unpacked.ts';
+import { isFull } from '@krillmanager/testkit/counts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { unpacked } from '@krillmanager/testkit/unpacked';
+import { eventually } from '@krillmanager/testkit/until';
 import { placesBelow } from './paths.ts';
 import { hangLookEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';

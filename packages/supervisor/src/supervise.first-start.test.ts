@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { isProcessRunning } from '@krillmanager/host';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;

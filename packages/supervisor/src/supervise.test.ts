@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { isProcessRunning } from '@krillmanager/host';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { renewalOverdueMs } from './policy.ts';
 import { readReissue } from './reissue/reissue-record.ts';
 import { killHolderOf } from './testing/holders-of.ts';

@@ -1,8 +1,8 @@
 import { readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 import { type HeldLock, tryLock } from './two-locks.ts';
 

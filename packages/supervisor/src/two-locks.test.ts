@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { counts } from '../../testkit/src/counts.ts';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { counts } from '@krillmanager/testkit/counts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { contendEveryMs } from './policy.ts';
 import { holdersOf } from './testing/holders-of.ts';
 import { TwoLocks, tryLock } from './two-locks.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { waitUntil } from '../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { answersOfKrill } from './testing/answers-of-krill.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 

@@ -2,11 +2,10 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseIp } from '@krillmanager/core';
-import { tcpAnswers } from '@krillmanager/host';
 
 const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 /** scripts/bootstrap installs it if it can, and else says so. */
@@ -96,7 +95,13 @@ export class RemoteServer {
 
   /** MinIO accepts connections before it can answer requests. */
   async #isReady(): Promise<boolean> {
-    if (!(await tcpAnswers(parseIp(this.#ip), port))) return false;
+    const socket = connect(port, this.#ip);
+    const isListening = await once(socket, 'connect').then(
+      () => true,
+      () => false,
+    );
+    socket.destroy();
+    if (!isListening) return false;
     if (this.#kind !== 's3') return true;
     const answer = await fetch(`http://${this.#ip}:${port}/minio/health/ready`).catch(() => null);
     return answer?.ok === true;

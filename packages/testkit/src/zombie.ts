@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { waitUntil } from './proof/until.ts';
+import { waitUntil } from './until.ts';
 
 const parentProgram = `
 import ctypes, os, sys, threading

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { Containers, Release } from '@krillmanager/core';
-import { temporaryDirectory } from '../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { tryImage } from './try-image.ts';
 
 const tryWith = (runOnce: Containers['runOnce']) =>

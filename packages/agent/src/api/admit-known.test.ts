@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type HostFiles, parseIp, paths, usualSettings } from '@krillmanager/core';
-import { storedSettings } from '../../../testkit/src/stored-settings.ts';
+import { storedSettings } from '@krillmanager/testkit/stored-settings';
 import { admitKnown } from './admit-known.ts';
 
 const [node, joining, own, stranger] = ['10.0.0.1', '10.0.0.4', '192.0.2.5', '10.0.0.9'].map(

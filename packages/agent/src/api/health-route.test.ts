@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Ip, NodeStatus } from '@krillmanager/core';
-import { h1, h3, statusOf } from '../../../core/src/testing/three-nodes.ts';
+import { h1, h3, statusOf } from '@krillmanager/core/testing/three-nodes';
 import { healthRoute } from './health-route.ts';
 
 const running = (ip: Ip): NodeStatus => {

@@ -2,14 +2,14 @@ import { rm } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import {
   nodeCertificates,
   opensslCertificates,
 } from '@krillmanager/tls/certificates/openssl-certificates';
 import { pino } from 'pino';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import { keepLink } from '../tasks/link.ts';

@@ -10,9 +10,9 @@ import {
 import type { Identity } from '@krillmanager/peers/cluster-port/identity';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { startHeartbeats } from './heartbeats.ts';
 
 const [first, second, stranger] = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map(parseIp) as [

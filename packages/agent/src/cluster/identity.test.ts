@@ -6,11 +6,11 @@ import {
   keepIdentity,
   readIdentity,
 } from '@krillmanager/peers/cluster-port/identity';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import {
   nodeCertificates,
   opensslCertificates,
 } from '@krillmanager/tls/certificates/openssl-certificates';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { signCertificate } from './leadership.ts';
 
 const ip = parseIp('10.55.0.2');

@@ -5,7 +5,7 @@ import { monotonicMs } from '@krillmanager/host';
 import { majoritySeenIn } from '@krillmanager/supervisor/lock-keeper';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { parseMajority } from '@krillmanager/supervisor/majority';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { prolonged, writeMajority } from './majority-record.ts';
 
 const directory = temporaryDirectory();

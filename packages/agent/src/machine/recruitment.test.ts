@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type PoolRecord, parseIp } from '@krillmanager/core';
-import { storedSettings } from '../../../testkit/src/stored-settings.ts';
+import { storedSettings } from '@krillmanager/testkit/stored-settings';
 import { learnNames, rejoinPool } from './recruitment.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];

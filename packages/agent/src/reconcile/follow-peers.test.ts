@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
+import { krillsync, nginx, running } from '@krillmanager/tasks/testing/settled-view';
 import { newAttempts } from './attempts.ts';
 import { pausable } from './automatic.ts';
 import { nextAction } from './next-action.ts';

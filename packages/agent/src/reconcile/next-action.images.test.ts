@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { h1, h2, krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
+import { h1, h2, krillsync, nginx, running } from '@krillmanager/tasks/testing/settled-view';
 import { nextAction } from './next-action.ts';
 import {
   failed,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { inNoSwarm, parseIp } from '@krillmanager/core';
-import { cluster, h1, h2, serving, settings } from '../../../tasks/src/testing/settled-view.ts';
+import { cluster, h1, h2, serving, settings } from '@krillmanager/tasks/testing/settled-view';
 import { nextAction } from './next-action.ts';
 import {
   alone,

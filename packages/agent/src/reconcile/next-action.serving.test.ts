@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ContainerSpec } from '@krillmanager/core';
-import { container, krillsync, nginx, running } from '../../../tasks/src/testing/settled-view.ts';
+import { container, krillsync, nginx, running } from '@krillmanager/tasks/testing/settled-view';
 import { nextAction } from './next-action.ts';
 import { failed, pool, type Row, settled } from './testing/settled-node.ts';
 

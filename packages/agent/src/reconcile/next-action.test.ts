@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { krillsync, nginx, running, serving } from '../../../tasks/src/testing/settled-view.ts';
+import { krillsync, nginx, running, serving } from '@krillmanager/tasks/testing/settled-view';
 import { newAttempts } from './attempts.ts';
 import { nextAction, outlived } from './next-action.ts';
 import {

@@ -11,8 +11,8 @@ import {
 } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { readServedVersion, templateRenderer } from '@krillmanager/host';
-import { cluster, h2, krillsync } from '../../../tasks/src/testing/settled-view.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { cluster, h2, krillsync } from '@krillmanager/tasks/testing/settled-view';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeLag, observeNode } from './observe-node.ts';

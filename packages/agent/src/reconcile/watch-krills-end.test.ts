@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { beforeEach, test } from '@jest/globals';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportKilled } from '@krillmanager/supervisor/records';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { watchKrillsEnd } from './watch-krills-end.ts';
 
 let directory: string;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
-import { h1, settings } from '../../../tasks/src/testing/settled-view.ts';
+import { h1, settings } from '@krillmanager/tasks/testing/settled-view';
 import { nodesRead } from '../reconcile/nodes-read.ts';
 import { settled, volume } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';

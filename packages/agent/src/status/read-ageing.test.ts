@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { readReport } from '@krillmanager/host';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { ageingOf } from './read-ageing.ts';
 
 const nowMs = Date.UTC(2026, 0, 2, 12);

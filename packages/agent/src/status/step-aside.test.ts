@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { fakeActions } from '@krillmanager/core/testing/fake-actions';
 import fc from 'fast-check';
-import { fakeActions } from '../../../core/src/testing/fake-actions.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportTroubles } from '@krillmanager/supervisor/records';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { hasFreshTroubles, readCaReport, readKrillTroubles } from './supervisor-reports.ts';
 
 let directory: string;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { agentPort, type ClusterSettings, krillPort, parseIp } from '@krillmanager/core';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { tryTasks } from './testing/try-tasks.ts';

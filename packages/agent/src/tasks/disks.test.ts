@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import type { Machine } from '../machine/machine.ts';
 import { checkDisks } from './disks.ts';
 import { tryTasks } from './testing/try-tasks.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import { settings } from '../../../tasks/src/testing/settled-view.ts';
+import { settings } from '@krillmanager/tasks/testing/settled-view';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import { resolveOrigins } from './origins.ts';
 import { tryTasks } from './testing/try-tasks.ts';

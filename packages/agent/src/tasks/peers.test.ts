@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { PeerReport, Unverified } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { checkPeers } from './peers.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

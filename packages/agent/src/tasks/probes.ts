@@ -34,7 +34,7 @@ import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 import { raftState } from './raft-state.ts';
 
-/** What only tasks ask of the real server. testkit/src/world/simulated-tasks.ts has their fakes. */
+/** What only tasks ask of the real server. simulation/src/simulated-tasks.ts has their fakes. */
 export const openProbes = (
   machine: Machine,
   release: Release,

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { hourMs, paths, rootOnly } from '@krillmanager/core';
-import { FakeHostFiles } from '../../../testkit/src/world/fake-host-files.ts';
+import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { pruneRecords } from './prune.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { onVolume, parseIp, type ReleaseChange, type ReleaseOrder } from '@krillmanager/core';
 import { changeFile, changeUnit, changeUnitFile, installationOf } from '@krillmanager/host';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { followRelease, readInstallation } from './release.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { dayMs } from '@krillmanager/core';
-import { nginx, running } from '../../../tasks/src/testing/settled-view.ts';
+import { nginx, running } from '@krillmanager/tasks/testing/settled-view';
 import { checkServingPorts } from './serving-ports.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

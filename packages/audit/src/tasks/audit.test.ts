@@ -7,9 +7,9 @@ import {
   minuteMs,
   noAudit,
 } from '@krillmanager/core';
+import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import type { NodeView } from '@krillmanager/tasks';
-import { auditedCa, lackingCa } from '../../../core/src/testing/ca-audit.ts';
-import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { auditJob } from '../jobs.ts';
 import { auditTasks } from './audit.ts';
 

@@ -10,7 +10,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { reviewHoldJob } from '../jobs.ts';
 import { withRestoreLease } from '../restore-lease.ts';
 import { watchHold } from './hold.ts';

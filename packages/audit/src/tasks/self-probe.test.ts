@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fault, minuteMs } from '@krillmanager/core';
-import { settledView } from '../../../tasks/src/testing/settled-view.ts';
-import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { settledView } from '@krillmanager/tasks/testing/settled-view';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { probeSelfJob } from '../jobs.ts';
 import { checkServing } from './self-probe.ts';
 

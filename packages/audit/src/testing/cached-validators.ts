@@ -1,9 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sessionAndSerial } from '@krillmanager/core';
-import { HttpsOrigin } from '../../../krillsync/src/testing/https-origin.ts';
-import { RelyingParty, type Validation } from '../../../testkit/src/proof/relying-party.ts';
-import { servingCertificates } from '../../../testkit/src/web/serving-certificates.ts';
+import { HttpsOrigin } from '@krillmanager/krillsync/testing/https-origin';
+import { RelyingParty, type Validation } from '@krillmanager/testkit/relying-party';
+import { servingCertificates } from '@krillmanager/tls/testing/serving-certificates';
 import { followRrdp } from '../follow/follow-rrdp.ts';
 import { unprivilegedShell } from './programs.ts';
 import { repository } from './test-bed.ts';

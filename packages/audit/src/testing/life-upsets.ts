@@ -12,8 +12,8 @@ import { reissueCas } from '@krillmanager/supervisor/reissue/reissue-cas';
 import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
 import { Reissuer } from '@krillmanager/supervisor/reissue/reissuer';
 import { StaleSuspensions } from '@krillmanager/supervisor/suspensions/stale-suspensions';
-import { OutsidePublisher, refusedObjects } from '../../../testkit/src/outside-publisher.ts';
-import { eventually } from '../../../testkit/src/proof/until.ts';
+import { OutsidePublisher, refusedObjects } from '@krillmanager/testkit/outside-publisher';
+import { eventually } from '@krillmanager/testkit/until';
 import type { Life } from './life-events.ts';
 import type { TwoKrills } from './two-krills.ts';
 

@@ -7,7 +7,7 @@ import {
   startLocalKrill,
   useRealKrill,
 } from '@krillmanager/supervisor/testing/local-krill';
-import { freePorts } from '../../../testkit/src/local/local-node.ts';
+import { freePorts } from '@krillmanager/testkit/free-ports';
 import { repository, saveAnchor } from './test-bed.ts';
 
 export type TwoKrills = Awaited<ReturnType<typeof startTwoKrills>>;

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { beforeEach, expect, test } from '@jest/globals';
 import { readRepository } from '@krillmanager/krill-data';
-import { session } from '../../../krill-data/src/testing/sample-data.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { session } from '@krillmanager/krill-data/testing/sample-data';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupList } from './backup-list.ts';
 import { backupName, makeBackup } from './make-backup.ts';
 

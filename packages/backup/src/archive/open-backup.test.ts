@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { put, root } from '../../../krill-data/src/testing/test-directory.ts';
+import { put, root } from '@krillmanager/krill-data/testing/test-directory';
 import { backupList, hashesOf } from './backup-list.ts';
 import { openBackup } from './open-backup.ts';
 

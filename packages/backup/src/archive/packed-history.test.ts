@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { exportAtQuietMoment } from '@krillmanager/krill-data';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { makeBackup } from './make-backup.ts';
 import { openBackup } from './open-backup.ts';
 import { openPackedHistory } from './packed-history.ts';

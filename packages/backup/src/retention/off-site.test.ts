@@ -5,8 +5,8 @@ import { createServer, request } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { RemoteServer, remoteKinds } from '../../../testkit/src/remote-server.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { uploadBackup, uploadBackups } from './off-site.ts';
 
 /** rclone tries a few times before it gives up. */

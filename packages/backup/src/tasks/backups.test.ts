@@ -4,9 +4,9 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { HeldUpdate } from '@krillmanager/core';
 import { hourMs, parseIp } from '@krillmanager/core';
 import { hostFiles } from '@krillmanager/host';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupJob } from '../jobs.ts';
 import { backupTasks } from './backups.ts';
 

@@ -9,7 +9,7 @@ import {
   knownRemedy,
 } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
-import { noteOwnAddresses } from '../roas/own-addresses.ts';
+import { noteOwnAddresses } from '@krillmanager/roas/own-addresses';
 import type { Context } from '../run/context.ts';
 
 /** Compares what Krill has configured with what relying parties can take. */

@@ -4,9 +4,9 @@ import {
   type Ip,
   plainStatusOfAll,
   type ServedCertificate,
+  table,
   timeText,
 } from '@krillmanager/core';
-import { table } from '../render/table.ts';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 

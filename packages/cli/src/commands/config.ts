@@ -17,6 +17,7 @@ import {
   staysCurrent,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
+import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { readGivenFiles } from '../configuration/given-files.ts';
 import { readKrillSecrets } from '../configuration/krill-secrets.ts';
 import { presentSettings, refusePermanentChanges } from '../configuration/present-settings.ts';
@@ -26,7 +27,6 @@ import {
   readConfiguration,
   surroundingsOf,
 } from '../configuration/read-configuration.ts';
-import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import { requireOneFamily, requireQuorum } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 

@@ -10,11 +10,11 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { readSmallFile } from '@krillmanager/host';
+import { probeText } from '@krillmanager/probe/print-probe';
+import { probe, type RrdpReader } from '@krillmanager/probe/probe';
+import { probeMetrics, requireTextfile, writeTextfile } from '@krillmanager/probe/textfile';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import { knownAuthorities } from '@krillmanager/tls/certificates/judge-as-client';
-import { probeText } from '../probe/print-probe.ts';
-import { probe, type RrdpReader } from '../probe/probe.ts';
-import { probeMetrics, requireTextfile, writeTextfile } from '../probe/textfile.ts';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { capabilitiesOf, count, reissueOnly, timeText } from '@krillmanager/core';
-import { countReissued, type Manifests } from '../restore/count-reissued.ts';
-import { describeOthers } from '../restore/describe-others.ts';
+import { countReissued, type Manifests } from '@krillmanager/restore/count-reissued';
+import { describeOthers } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

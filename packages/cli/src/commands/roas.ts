@@ -2,11 +2,11 @@ import { resolve } from 'node:path';
 import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { exitCodes, UserError, usageError } from '@krillmanager/core';
 import { byVersion, listCas } from '@krillmanager/krill-data';
+import { readRoaFile, readRoas } from '@krillmanager/roas/read-roas';
+import { type Roa, sortRoas } from '@krillmanager/roas/roa';
+import { formatCsv } from '@krillmanager/roas/roa-csv';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { applyRoas } from '../roas/apply-roas.ts';
-import { readRoaFile, readRoas } from '../roas/read-roas.ts';
-import { type Roa, sortRoas } from '../roas/roa.ts';
-import { formatCsv } from '../roas/roa-csv.ts';
 import type { Context } from '../run/context.ts';
 import { takeLock } from '../run/take-lock.ts';
 

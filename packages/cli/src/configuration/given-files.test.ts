@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { messageOf, parseConfiguration, UserError } from '@krillmanager/core';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { readGivenFiles } from './given-files.ts';
 
 const names = ['krill.lab', 'rrdp.lab'];

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import type { Options } from '../given-options.ts';
 import { noConfiguration, readConfiguration, type Surroundings } from './read-configuration.ts';
 

@@ -20,9 +20,9 @@ import {
   withFinish,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
+import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
-import { refuseNewRisks } from '../configuration/refuse-risks.ts';
 import { newerThanFile } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { release } from '../../../testkit/src/world/crash-scenarios.ts';
+import { release } from '@krillmanager/core/testing/three-nodes';
 import { krillcSpec } from './krillc-command.ts';
 
 const bound = (directory: string, files: readonly string[]) =>

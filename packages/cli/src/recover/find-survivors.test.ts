@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type NodeFacts, parseIp, paths } from '@krillmanager/core';
-import { storedSettings } from '../../../testkit/src/stored-settings.ts';
+import { storedSettings } from '@krillmanager/testkit/stored-settings';
 import { findSurvivors, recordBegun, survivingSettings } from './find-survivors.ts';
 
 const [h1, h2, h3] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];

@@ -23,18 +23,23 @@ import {
 } from '@krillmanager/core';
 import { filesBelow, orWhenMissing } from '@krillmanager/host';
 import { bytesToRestore, describeMove, readRepositoryUris } from '@krillmanager/krill-data';
-import { changeCluster } from '../run/change-cluster.ts';
-import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
-import { checkNames } from '../status/check-names.ts';
 import {
   checkKrillConf,
   describeKrillConf,
   openKrillConf,
   withKrillConf,
-} from './bring-settings.ts';
-import { compareData, type DataChange, describeChange, refuseOtherNames } from './compare-data.ts';
-import { describeOthers, originalMustBeOff } from './describe-others.ts';
+} from '@krillmanager/restore/bring-settings';
+import {
+  compareData,
+  type DataChange,
+  describeChange,
+  refuseOtherNames,
+} from '@krillmanager/restore/compare-data';
+import { describeOthers, originalMustBeOff } from '@krillmanager/restore/describe-others';
+import { changeCluster } from '../run/change-cluster.ts';
+import type { Context } from '../run/context.ts';
+import { presentCluster } from '../run/present-cluster.ts';
+import { checkNames } from '../status/check-names.ts';
 import { settingsChange, started } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */

@@ -1,7 +1,6 @@
 import { type Desired, type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import { secretsFile } from '@krillmanager/restore/bring-settings';
 import { saveConfiguration } from '../configuration/draft.ts';
-
-export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
 
 /** The operator's files get the settings of a krill.conf. A server without a configuration gets none. */
 export async function saveBroughtSettings(

@@ -10,10 +10,10 @@ import {
   UserError,
 } from '@krillmanager/core';
 import type { KrillConf } from '@krillmanager/krill-data';
+import { withKrillConf } from '@krillmanager/restore/bring-settings';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { presentCluster } from '../run/present-cluster.ts';
-import { withKrillConf } from './bring-settings.ts';
 
 export const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
 

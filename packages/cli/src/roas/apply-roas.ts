@@ -1,31 +1,12 @@
-import {
-  type ClusterSettings,
-  comparesWithBgp,
-  count,
-  exitCodes,
-  messageBytes,
-  messageOf,
-  UserError,
-  until,
-  usageError,
-  withinResources,
-} from '@krillmanager/core';
+import { type ClusterSettings, count, exitCodes, UserError, until } from '@krillmanager/core';
+import { checkRoutes, observeCas, requireOneCall, updateCa } from '@krillmanager/roas/change-cas';
+import { describeBgp } from '@krillmanager/roas/check-bgp';
+import { warnOfOwnAddresses } from '@krillmanager/roas/own-addresses';
+import { describeComments, describeStep, planRoas, stepTitle } from '@krillmanager/roas/plan-roas';
+import type { RoaFile } from '@krillmanager/roas/roa-rows';
+import { awaitRoas, compareServed } from '@krillmanager/roas/served-roas';
+import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
-import { type BgpCheck, checkBgp, describeBgp, notChecked } from './check-bgp.ts';
-import { warnOfOwnAddresses } from './own-addresses.ts';
-import {
-  describeComments,
-  describeStep,
-  type ObservedCa,
-  type ObservedCas,
-  planRoas,
-  type RoaStep,
-  stepTitle,
-  updateOf,
-} from './plan-roas.ts';
-import { readRoas } from './read-roas.ts';
-import type { RoaFile } from './roa-rows.ts';
-import { awaitRoas, compareServed, type WantedRoas } from './served-roas.ts';
 
 /**
  * Observes, plans, asks, executes, and requires an empty plan. It does not use `changeCluster`, because
@@ -91,7 +72,10 @@ export async function applyRoas(
       what: "Krill's ROAs to equal the file",
       hint: 'somebody else may have changed them: run the same command again',
     });
-  if (elsewhere.length < observed.size) await awaitRoas(context, { ...wanted, observed }, surplus);
+  if (elsewhere.length < observed.size) {
+    const self = ownAddressIn(settings.nodes, machine.addresses());
+    await awaitRoas(context, { ...wanted, observed }, surplus, self);
+  }
   const served =
     elsewhere.length === 0
       ? 'The nodes serve these ROAs.'
@@ -101,66 +85,4 @@ export async function applyRoas(
     { ok: true, ...plan, elsewhere },
     isNews ? `Changed ${count(steps.length, 'CA')}. ${served}\n` : 'Nothing to do.\n',
   );
-}
-
-async function observeCas({ machine }: Context, { rows }: RoaFile): Promise<ObservedCas> {
-  const { api, data: openData } = machine.roaSources();
-  const data = await openData();
-  const silent = (cause: unknown): never => {
-    throw new UserError(`cannot ask Krill for its CAs: ${messageOf(cause)}`, {
-      hint: 'see "krillmanager status", then run the same command again',
-      cause,
-    });
-  };
-  const named = new Set(rows.map(({ ca }) => ca));
-  const observed = new Map<string, ObservedCa>();
-  for (const ca of named.intersection(new Set(await api.cas().catch(silent)))) {
-    const { ipv4, ipv6 } = (await api.ca(ca).catch(silent)).resources;
-    observed.set(ca, {
-      present: await readRoas(data, ca),
-      holds: withinResources(`${ipv4},${ipv6}`),
-    });
-  }
-  return observed;
-}
-
-function requireOneCall(step: RoaStep, settings: ClusterSettings): void {
-  const bytes = Buffer.byteLength(JSON.stringify(updateOf(step)));
-  const limit = messageBytes(settings).api;
-  if (bytes <= limit) return;
-  throw usageError(
-    `the change of CA ${step.ca} has ${bytes} bytes, and Krill takes ${limit} in one call`,
-    'nothing was changed; raise post_limit_api in krill.settings',
-  );
-}
-
-async function checkRoutes(
-  { machine }: Context,
-  steps: readonly RoaStep[],
-  { observed, settings }: WantedRoas,
-) {
-  const checks: (BgpCheck & { readonly ca: string })[] = [];
-  for (const step of steps) {
-    const ca = observed.get(step.ca);
-    if (ca === undefined || step.added.length + step.removed.length === 0) continue;
-    const check = comparesWithBgp(settings)
-      ? await checkBgp(step, ca, machine.roaSources().api)
-      : notChecked('krill.bgp is off');
-    checks.push({ ca: step.ca, ...check });
-  }
-  return checks;
-}
-
-async function updateCa({ machine, say }: Context, step: RoaStep): Promise<void> {
-  say(`Changing CA ${step.ca} …`);
-  const { api } = machine.roaSources();
-  await api.updateRoas(step.ca, updateOf(step)).catch((cause: unknown) => {
-    throw new UserError(
-      `Krill has not confirmed the change of CA ${step.ca}: ${messageOf(cause)}`,
-      {
-        hint: 'a CA changes as a whole or not at all; run the same command again: it plans what is left',
-        cause,
-      },
-    );
-  });
 }

@@ -50,6 +50,9 @@ import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
 import { askControl } from '@krillmanager/peers/ask-control';
 import { isForeign, losesLargePackets } from '@krillmanager/peers/plain-port';
+import { readManifests } from '@krillmanager/restore/count-reissued';
+import { rehearseHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
+import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
@@ -59,9 +62,6 @@ import { tryServing } from '@krillmanager/trial/try-serving';
 import { pino } from 'pino';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
-import { readManifests } from '../restore/count-reissued.ts';
-import { rehearseHere, tryKrillHere } from '../restore/rehearse-here.ts';
-import { rejoinParents } from '../restore/rejoin-parents.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
 import { onInterrupt } from './on-interrupt.ts';
@@ -74,7 +74,7 @@ const volumeTimeoutMs = 30_000;
 
 /**
  * All that a command knows of its server and does to it. Opening it changes nothing.
- * Tests give a command a server of the simulated cluster instead (testkit/src/world).
+ * Tests give a command a server of the simulated cluster instead (simulation/src).
  */
 export const openCommandMachine = (role?: Role): CommandMachine => ({
   ...openParts(openMachine(role, { timeoutMs: volumeTimeoutMs })),

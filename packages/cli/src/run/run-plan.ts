@@ -1,7 +1,7 @@
 import type { Execution, Plan, StepEvent } from '@krillmanager/core';
 import { execute } from '@krillmanager/core';
+import { saveRoas } from '@krillmanager/restore/save-roas';
 import { progressView } from '../render/progress.ts';
-import { saveRoas } from '../restore/save-roas.ts';
 import { saveBroughtSettings } from '../restore/save-settings.ts';
 import type { Context } from './context.ts';
 import type { ClusterLock } from './take-lock.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type LockAttempt, systemClock, thisHolder } from '@krillmanager/host';
-import { makeZombie } from '../../../testkit/src/zombie.ts';
+import { makeZombie } from '@krillmanager/testkit/zombie';
 import type { CommandMachine } from './machine.ts';
 import { takeLocalLock } from './take-lock.ts';
 

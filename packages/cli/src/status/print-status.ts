@@ -10,8 +10,8 @@ import {
   namesItsNodes,
   nextSteps,
   paths,
+  table,
 } from '@krillmanager/core';
-import { table } from '../render/table.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
 

@@ -1,4 +1,4 @@
-import type { LabHost } from '../../../testkit/src/lab.ts';
+import type { LabHost } from '@krillmanager/testkit/lab';
 
 interface UnreadyServer {
   readonly what: string;

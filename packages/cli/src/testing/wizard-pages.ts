@@ -1,9 +1,9 @@
 import { parseConfiguration, parseIp, Secret, UserError } from '@krillmanager/core';
 import { reportError } from '../render/report-error.ts';
-import type { BackupOrigin } from '../restore/read-origin.ts';
 import { fileOf, firstAnswers } from '../wizard/answers.ts';
 import { askPages } from '../wizard/ask-pages.ts';
 import { pagesFor } from '../wizard/pages.ts';
+import type { BackupOrigin } from '../wizard/read-origin.ts';
 
 /** Shows the wizard's pages on a server that exists only here, and prints the configuration. */
 const known: Readonly<Record<string, readonly string[]>> = {

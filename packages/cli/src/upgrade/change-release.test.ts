@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeStatus, ReleaseChange } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { changeRelease, copyChecked, runInstall } from './change-release.ts';
 
 const change: ReleaseChange = { id: 'o', from: '1', to: '2', sha256: 'abc', state: 'trying' };

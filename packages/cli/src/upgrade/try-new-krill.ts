@@ -12,7 +12,7 @@ import {
   printable,
 } from '@krillmanager/core';
 import { checkManifests, convertData, exportAtQuietMoment } from '@krillmanager/krill-data';
-import { loadedRelease, runRehearsal } from '../restore/rehearse-here.ts';
+import { loadedRelease, runRehearsal } from '@krillmanager/restore/rehearse-here';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 

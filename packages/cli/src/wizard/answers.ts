@@ -7,7 +7,7 @@ import {
   type TlsSettings,
 } from '@krillmanager/core';
 
-import type { BackupOrigin } from '../restore/read-origin.ts';
+import type { BackupOrigin } from './read-origin.ts';
 
 type Krill = Configuration['krill'];
 

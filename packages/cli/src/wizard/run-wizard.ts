@@ -24,7 +24,6 @@ import { isPublicName } from '../configuration/read-configuration.ts';
 import { applyDraft } from '../init/apply-draft.ts';
 import { ownClusterAddress } from '../init/parse-options.ts';
 import { fitTerminal } from '../render/fit-terminal.ts';
-import { type BackupOrigin, readOrigin } from '../restore/read-origin.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { type Context, contextOf } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
@@ -32,6 +31,7 @@ import { type Answers, fileOf, firstAnswers } from './answers.ts';
 import { askPages } from './ask-pages.ts';
 import type { Surroundings } from './pages/surroundings.ts';
 import { pagesFor } from './pages.ts';
+import { type BackupOrigin, readOrigin } from './read-origin.ts';
 
 /**
  * Whether `init` has to ask, because nothing says what to do: no option, no variable, no file and

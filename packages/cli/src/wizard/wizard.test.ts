@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from '@jest/globals';
-import { Terminal } from '../../../testkit/src/terminal.ts';
+import { Terminal } from '@krillmanager/testkit/terminal';
 
 /** Starting a program takes long on a busy machine. */
 const timeoutMs = 180_000;

@@ -2,9 +2,9 @@ import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { testWithViews, withProgram } from '../../../testkit/src/planted-links.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { runCommand } from '../run.ts';
+import { testWithViews, withProgram } from '../testing/planted-links.ts';
 import { readReport } from './read-report.ts';
 import { withoutLinks } from './without-links.ts';
 

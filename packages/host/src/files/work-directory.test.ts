@@ -3,8 +3,8 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { makeZombie } from '../../../testkit/src/zombie.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { makeZombie } from '@krillmanager/testkit/zombie';
 import { withWorkDirectory } from './work-directory.ts';
 
 test('a work directory goes with its command, also if that was killed', async () => {

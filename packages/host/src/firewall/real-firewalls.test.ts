@@ -3,9 +3,9 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect } from '@jest/globals';
 import { parseIp, usualSettings } from '@krillmanager/core';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { execa } from 'execa';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
 import { firewalldCommands, ufwCommands } from './open-cluster-ports.ts';
 
 /** Debian's own programs, unpacked by scripts/bootstrap and never installed. */

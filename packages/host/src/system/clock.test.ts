@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { readTimeSync } from './clock.ts';
 
 const { PATH } = process.env;

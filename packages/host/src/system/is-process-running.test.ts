@@ -1,4 +1,4 @@
-// testkit's liveness.test.ts has the cases that the scripts share.
+// e2e's liveness.test.ts has the cases that the scripts share.
 import { spawnSync } from 'node:child_process';
 import { expect, jest, test } from '@jest/globals';
 import { isProcessRunning } from './is-process-running.ts';

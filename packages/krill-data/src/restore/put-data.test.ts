@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
+import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { data } from '../testing/sample-data.ts';
 import { put, root } from '../testing/test-directory.ts';
 import { putData, spreadOverDirectories } from './put-data.ts';

@@ -1,7 +1,7 @@
 import { linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { markerStaleMs } from '../limits.ts';
 import { type Marker, MarkerDirectory, markerFile, parseMarkerFile } from './marker-directory.ts';
 

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { runKrillsync } from '../command/command.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';
 import { type NodeOnDisk, notificationUri } from '../testing/node-on-disk.ts';

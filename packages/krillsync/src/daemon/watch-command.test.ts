@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { expectServes } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { krillsync, placesOf, stateDirOf } from '../testing/run-command.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import fc from 'fast-check';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { element } from '../testing/manifest.ts';
 import {
   aspa,

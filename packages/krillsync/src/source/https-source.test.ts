@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { runKrillsync } from '../command/command.ts';
 import { watch } from '../daemon/watch.ts';
 import { expectServes, publishTwo, uri } from '../testing/first-publication.ts';

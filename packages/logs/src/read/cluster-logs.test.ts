@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, parseIp, paths } from '@krillmanager/core';
-import { storedSettings } from '../../../testkit/src/stored-settings.ts';
+import { storedSettings } from '@krillmanager/testkit/stored-settings';
 import { clusterLogs } from './cluster-logs.ts';
 
 const [own, other] = ['10.0.0.1', '10.0.0.2'].map(parseIp) as [Ip, Ip];

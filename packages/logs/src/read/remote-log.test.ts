@@ -10,8 +10,8 @@ import {
   openClusterPort,
 } from '@krillmanager/peers/cluster-port/cluster-port';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { type LogEntry, type LogQuery, logSources } from '../log-entry.ts';
 import type { LogPorts } from './local-log.ts';
 import { logsRoute, remoteLog } from './remote-log.ts';

@@ -3,9 +3,9 @@ import { appendFile, mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promi
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
-import { RemoteServer } from '../../../testkit/src/remote-server.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
-import { testIfRoot } from '../../../testkit/src/test-if-root.ts';
+import { RemoteServer } from '@krillmanager/testkit/remote-server';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { uploadLogs } from './upload-logs.ts';
 
 const settings = { remote: 'store:bucket/logs', format: 'json', keepDays: 14 } as const;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { type ListingScope, listBrick, parseListing, replaceFromOthers } from './brick-files.ts';
 
 const [id, hash] = ['a'.repeat(32), 'b'.repeat(64)];

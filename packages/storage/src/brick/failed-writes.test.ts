@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { refusedFiles, removeWithoutGfid } from './failed-writes.ts';
 
 const module = join(import.meta.dirname, '../volume/run-volume-child.ts');

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { markForHeal } from './mark-for-heal.ts';
 
 test('a mark that the disk refuses is an error', async () => {

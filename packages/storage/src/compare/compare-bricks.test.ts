@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { fault, type Ip, messageOf, type NodeStatus, paths, rootOnly } from '@krillmanager/core';
+import { settings } from '@krillmanager/core/testing/three-nodes';
 import { localStore } from '@krillmanager/host';
+import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import fc from 'fast-check';
-import { settings } from '../../../core/src/testing/three-nodes.ts';
-import { FakeHostFiles } from '../../../testkit/src/world/fake-host-files.ts';
 import { compareBricks } from './compare-bricks.ts';
 
 const third = settings.nodes[2] as Ip;

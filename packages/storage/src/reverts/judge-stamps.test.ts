@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Ip } from '@krillmanager/core';
 import { parseIp } from '@krillmanager/core';
-import { seeded } from '../../../testkit/src/drill/random.ts';
+import { seeded } from '@krillmanager/testkit/random';
 import type { Stamps } from './judge-stamps.ts';
 import { judgeStamps, noStamps } from './judge-stamps.ts';
 

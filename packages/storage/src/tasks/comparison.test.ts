@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { dayMs, fault, hourMs, minuteMs, parseIp } from '@krillmanager/core';
-import { jobDoes, tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { compareBricksJob } from '../jobs.ts';
 import { comparisonTasks } from './comparison.ts';

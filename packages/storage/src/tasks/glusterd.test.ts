@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type NodeFacts, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { restartGlusterd } from './glusterd.ts';
 
 const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);

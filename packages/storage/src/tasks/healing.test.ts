@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { BrickCounts } from '@krillmanager/tasks';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { keepHealing } from './healing.ts';
 
 const pending = (healPending: number | null, online = 3) => ({ count: 3, online, healPending });

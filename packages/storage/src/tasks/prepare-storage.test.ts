@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { HostFiles, Units } from '@krillmanager/core';
-import type { Machine } from '../../../agent/src/machine/machine.ts';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import type { StorageTaskPorts } from './ports.ts';
 import { prepareStorage } from './prepare-storage.ts';
 
 const volfile = 'volume management\nend-volume\n';
@@ -18,7 +18,7 @@ function preparing(local: object, units: object) {
       ...local,
     } as unknown as HostFiles,
     units: { restart: async () => undefined, ...units } as unknown as Units,
-    storageTls: { facts: async () => null } as unknown as Machine['storageTls'],
+    storageTls: { facts: async () => null } as unknown as StorageTaskPorts['storageTls'],
     clock: { now: () => nowMs, sleep: async () => undefined },
   };
   let nowMs = 1_000_000;

@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { watchSplitBrain } from './split-brain.ts';
 
 test.each([

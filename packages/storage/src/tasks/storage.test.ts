@@ -1,19 +1,19 @@
 import { expect, jest, test } from '@jest/globals';
 import { hostName, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import type { NodePorts } from '../../../agent/src/reconcile/node-ports.ts';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { storagePollMs } from './poll-storage.ts';
+import type { StorageTaskPorts } from './ports.ts';
 import { storageTasks } from './storage.ts';
 
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as NodeView;
 const lookUpUnhealed = jest.fn(async () => undefined);
 const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
 
-function storageWatch({ volume: files, ...ports }: NodePorts) {
+function storageWatch(ports: StorageTaskPorts) {
   let isPoller = false;
-  const tried = tryTasks(storageTasks, { ...ports, files, isChosen: () => isPoller });
+  const tried = tryTasks(storageTasks, { ...ports, isChosen: () => isPoller });
   const lookAs = (view: NodeView, polls: boolean) => {
     isPoller = polls;
     return tried.look(view);
@@ -31,7 +31,7 @@ test('glusterd gets no new question before it has answered the last one', async 
     brick,
     clock: { now: () => now },
     pool: { volume: answer },
-  } as unknown as NodePorts;
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   for (let look = 0; look < 10; look += 1) {
     watch.lookAs(view, true);
@@ -57,7 +57,7 @@ test('a copy counts as down after two failed questions, not after one', async ()
     brick,
     clock: { now: () => now },
     pool: { volume },
-  } as unknown as NodePorts;
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const seen: string[] = [];
   for (fails of [false, true, true, false, true]) {
@@ -83,8 +83,8 @@ test('a node that has just joined is not called without a copy for long', async 
     brick,
     clock: { now: () => now },
     pool: { peers: async () => [] },
-    volume: { read },
-  } as unknown as NodePorts;
+    files: { read },
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const seen: string[] = [];
   for (const settings of [null, { nodes: [self] }]) {
@@ -111,8 +111,8 @@ test('a full volume is reported, and its copies still count as up', async () => 
       healPending: async () => 0,
       peers: async () => [],
     },
-    volume: { write: async () => (full ? Promise.reject(new Error('ENOSPC')) : undefined) },
-  } as unknown as NodePorts;
+    files: { write: async () => (full ? Promise.reject(new Error('ENOSPC')) : undefined) },
+  } as unknown as StorageTaskPorts;
   const mounted = {
     mount: { mounted: true, answering: true, sinceMs: 0 },
     addresses: [self],
@@ -148,8 +148,8 @@ test.each([
       healPending: async () => 0,
       peers: async () => [{ state: 'rejected', hosts: [hostName(other), other] }],
     },
-    volume: { write: async () => undefined },
-  } as unknown as NodePorts;
+    files: { write: async () => undefined },
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   watch.lookAs(
@@ -176,8 +176,8 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
     brick,
     clock: { now: () => report.atMs },
     pool: {},
-    volume: { read: async () => JSON.stringify(report) },
-  } as unknown as NodePorts;
+    files: { read: async () => JSON.stringify(report) },
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   const memory = { settings: { nodes: [self] } };
@@ -196,8 +196,8 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
     brick,
     clock: { now: () => now },
     pool: {},
-    volume: { read: async () => JSON.stringify({ ...report, healPending, atMs: now }) },
-  } as unknown as NodePorts;
+    files: { read: async () => JSON.stringify({ ...report, healPending, atMs: now }) },
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   const view = { mount, addresses: [self], memory: { settings: { nodes: [self] } } };
@@ -236,10 +236,10 @@ test.each([
         healPending: async () => healPending,
         peers: async () => [],
       },
-      volume: {
+      files: {
         read: async () => JSON.stringify({ volume, online: bricks, healPending: 0, atMs: 0 }),
       },
-    } as unknown as NodePorts;
+    } as unknown as StorageTaskPorts;
     const watch = storageWatch(ports);
     const mount = { mounted: true, answering: true };
     await watch.lookAs(
@@ -265,8 +265,8 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
       healPending: async () => null,
       peers: async () => [],
     },
-    volume: { read: () => Promise.reject(new Error('ENOTCONN')) },
-  } as unknown as NodePorts;
+    files: { read: () => Promise.reject(new Error('ENOTCONN')) },
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
   await watch.lookAs(
@@ -291,11 +291,11 @@ test('while a brick is down, an unchanged report is written once a minute, and n
       healPending: async () => null,
       peers: async () => [],
     },
-    volume: {
+    files: {
       read: async () => reports.at(-1) ?? null,
       write: async (_path: string, text: string) => void reports.push(text),
     },
-  } as unknown as NodePorts;
+  } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true };
   const view = { mount, addresses: [nodes[0]], memory: { settings: { nodes } } };

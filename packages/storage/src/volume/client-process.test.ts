@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { clientsOf, endClients, mountAt } from './client-process.ts';
 
 const client = ['/usr/sbin/glusterfs', '--process-name', 'fuse', '--volfile-id=/v', '/mnt/volume'];

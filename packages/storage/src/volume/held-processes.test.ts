@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { type HeldProcess, heldProcesses, heldWatch } from './held-processes.ts';
 
 const mounts = `22 1 8:1 / / rw - ext4 /dev/sda1 rw

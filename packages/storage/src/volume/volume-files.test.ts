@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { UserError, type VolumeFiles } from '@krillmanager/core';
 import type { Argv } from '@krillmanager/host';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { volumeFiles } from './volume-files.ts';
 
 const module = join(import.meta.dirname, 'run-volume-child.ts');

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, expect, test } from '@jest/globals';
 import type { Argv } from '@krillmanager/host';
 import { lockFile, thisHolder } from '@krillmanager/host';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { type HeldVolumeLock, volumeLock } from './volume-lock.ts';
 
 const module = join(import.meta.dirname, 'run-volume-child.ts');

@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { prepareMountPoint, usualOptions, volumeServer } from './volume-server.ts';
 
 const [own, other, nowhere] = ['127.0.0.1', '127.0.0.2', '255.255.255.255'].map(parseIp) as [

@@ -18,8 +18,8 @@ import {
   readRunning,
   runTasksNow,
 } from '@krillmanager/krill-data';
-import { OutsidePublisher } from '../../../testkit/src/outside-publisher.ts';
-import { eventually } from '../../../testkit/src/proof/until.ts';
+import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
+import { eventually } from '@krillmanager/testkit/until';
 import { checkup } from '../checkup.ts';
 import { krillCapabilities } from '../krill-capabilities.ts';
 import { serviceUriOf } from '../krill-configuration.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { isProcessRunning } from '@krillmanager/host';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { KrillStage } from '../testing/krill-stage.ts';
 
 let stage: KrillStage;

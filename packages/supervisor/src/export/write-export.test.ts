@@ -15,8 +15,8 @@ import {
   type StandStill,
   writeExport,
 } from '@krillmanager/krill-data';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { standStillOf } from './stand-still.ts';
 
 let root: string;

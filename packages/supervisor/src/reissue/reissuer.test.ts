@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { ClockState } from '@krillmanager/core';
 import { hourMs, minuteMs } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { placesBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { clockOffsetMs } from './clock.ts';

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
-import { quickKeys } from '../../../testkit/src/registry/quick-keys.ts';
-import { runProgram } from '../../../testkit/src/run-program.ts';
+import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
+import { runProgram } from '@krillmanager/testkit/run-program';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { krillBuild } from './krill-build.ts';
 import { compileCache } from './staged-supervisor.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
 import { isProcessRunning, ownAddresses } from '@krillmanager/host';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { type Places, placesBelow } from '../paths.ts';
 import { TwoLocks } from '../two-locks.ts';
 import { StagedSupervisor } from './staged-supervisor.ts';

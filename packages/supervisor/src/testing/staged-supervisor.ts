@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { dataPatches } from '@krillmanager/core';
-import { waitUntil } from '../../../testkit/src/proof/until.ts';
+import { waitUntil } from '@krillmanager/testkit/until';
 
 const supervisor = fileURLToPath(new URL('./stage-supervisor.ts', import.meta.url));
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import fc from 'fast-check';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
 import { followManifests } from './same-second.ts';
 
 const session = '88044fa0-fc5a-4c80-838e-e6edc89a3be9';

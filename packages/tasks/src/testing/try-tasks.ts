@@ -1,5 +1,5 @@
 import { dayMs } from '@krillmanager/core';
-import { fakeActions } from '../../../core/src/testing/fake-actions.ts';
+import { fakeActions } from '@krillmanager/core/testing/fake-actions';
 import { nodeChooser } from '../choose-node.ts';
 import { answerJob, type Job, jobRunner } from '../job.ts';
 import type { NodeView } from '../node-view.ts';

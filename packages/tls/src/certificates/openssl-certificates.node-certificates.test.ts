@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, parseIp } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { nodeCertificates, opensslCertificates } from './openssl-certificates.ts';
 
 const ip = parseIp('10.55.0.2');

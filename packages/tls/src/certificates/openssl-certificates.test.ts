@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { KeyPair } from '@krillmanager/core';
 import { dayMs } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from './openssl-certificates.ts';
 
 const names = ['krill.lab', 'rrdp.lab', '10.55.0.1', 'fd55::1'];

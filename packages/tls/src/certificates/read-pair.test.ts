@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, messageOf } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { authorityExtensions, serverExtensions } from './openssl-certificates.ts';
 import { readPair } from './read-pair.ts';
 import { type Chain, issueChain, publicPolicy } from './testing/issue-chain.ts';

@@ -11,9 +11,9 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { isSignedBy } from '../certificates/certificate-names.ts';
 import { isPair } from '../certificates/compare-certificates.ts';
 import { opensslCertificates } from '../certificates/openssl-certificates.ts';

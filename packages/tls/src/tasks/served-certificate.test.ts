@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ClusterSettings } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
-import { problemIn } from '../../../tasks/src/testing/problem-in.ts';
-import { settledView } from '../../../tasks/src/testing/settled-view.ts';
-import { tryTasks } from '../../../tasks/src/testing/try-tasks.ts';
+import { problemIn } from '@krillmanager/tasks/testing/problem-in';
+import { settledView } from '@krillmanager/tasks/testing/settled-view';
+import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import type { judgeServer } from '../certificates/judge-pair.ts';
 import { checkServedCertificate } from './served-certificate.ts';
 

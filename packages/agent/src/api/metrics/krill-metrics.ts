@@ -6,9 +6,9 @@ import {
   nginxHealthPort,
   paths,
 } from '@krillmanager/core';
+import { metricsType } from '@krillmanager/host/files/metrics-text';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import type { Answer } from '../serve.ts';
-import { metricsType } from './metrics-text.ts';
 
 /** Prometheus itself waits for 10 s. */
 const timeoutMs = 9000;

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from '@krillmanager/core';
-import { temporaryDirectory } from '../../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { type Monitored, monitoringRoutes } from './monitoring-routes.ts';
 
 const status = {

@@ -13,10 +13,10 @@ import {
   paths,
 } from '@krillmanager/core';
 import { countConnections, readReport } from '@krillmanager/host';
+import { metricsText, metricsType } from '@krillmanager/host/files/metrics-text';
 import type { RequestCounts } from '@krillmanager/logs/request-counts';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Answer, Routes } from '../serve.ts';
-import { metricsText, metricsType } from './metrics-text.ts';
 import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 
 /** Several servers may collect the metrics. */

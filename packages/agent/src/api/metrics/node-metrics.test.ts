@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
 import { auditFindings, describeFault, fault, type NodeStatus, noAudit } from '@krillmanager/core';
+import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
+import { metricsText } from '@krillmanager/host/files/metrics-text';
 import { requestCounts } from '@krillmanager/logs/request-counts';
-import { auditedCa, lackingCa } from '../../../../core/src/testing/ca-audit.ts';
-import { FakeHostFiles } from '../../../../testkit/src/world/fake-host-files.ts';
+import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { openAutomation } from '../../events/automation.ts';
-import { metricsText } from './metrics-text.ts';
 import { nodeMetrics } from './node-metrics.ts';
 
 const status = {

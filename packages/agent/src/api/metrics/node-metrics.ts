@@ -1,7 +1,7 @@
 import { faultsOf, type Metric, type NodeStatus, single } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
+import { secondsOf } from '@krillmanager/host/files/metrics-text';
 import type { BrickCounts, SeenByHeartbeats } from '@krillmanager/tasks';
-import { secondsOf } from './metrics-text.ts';
 import type { ServiceUsage } from './service-usage.ts';
 
 /** What the agent knows of its node. */

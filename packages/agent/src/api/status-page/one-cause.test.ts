@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, type NodeStatus, servingNames, summarise } from '@krillmanager/core';
-import { container, running, settings } from '../../../../tasks/src/testing/settled-view.ts';
+import { container, running, settings } from '@krillmanager/tasks/testing/settled-view';
 import { settled, unmounted } from '../../reconcile/testing/settled-node.ts';
 import type { View } from '../../reconcile/view.ts';
 import { nodeStatus } from '../../status/node-status.ts';

@@ -5,7 +5,7 @@ import {
   serving,
   settledView,
   volumeRecords,
-} from '../../../../tasks/src/testing/settled-view.ts';
+} from '@krillmanager/tasks/testing/settled-view';
 import type { View } from '../view.ts';
 
 /** A slave that has joined and serves. Each row of a table changes something. */

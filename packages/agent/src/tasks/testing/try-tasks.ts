@@ -1,5 +1,5 @@
 import type { Task } from '@krillmanager/tasks';
-import { type Some, tryTasks as tryAnyTasks } from '../../../../tasks/src/testing/try-tasks.ts';
+import { type Some, tryTasks as tryAnyTasks } from '@krillmanager/tasks/testing/try-tasks';
 import type { View } from '../../reconcile/view.ts';
 import { newShared } from '../shared.ts';
 import type { TaskPorts } from '../task-ports.ts';

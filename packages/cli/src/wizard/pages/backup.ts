@@ -1,11 +1,11 @@
 import { basename } from 'node:path';
 import { messageOf } from '@krillmanager/core';
+import { originalMustBeOff } from '@krillmanager/restore/describe-others';
 import { AskAgain, askChoice, askText, say } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
-import { originalMustBeOff } from '../../restore/describe-others.ts';
-import type { BackupOrigin } from '../../restore/read-origin.ts';
 import { describeName } from '../../status/check-names.ts';
 import { type Answers, firstAnswers } from '../answers.ts';
+import type { BackupOrigin } from '../read-origin.ts';
 import type { Ask, Surroundings } from './surroundings.ts';
 
 const anew = 'new';

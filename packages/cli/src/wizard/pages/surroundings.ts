@@ -1,7 +1,7 @@
 import type { Ip, Secret } from '@krillmanager/core';
-import type { BackupOrigin } from '../../restore/read-origin.ts';
 import type { Answers } from '../answers.ts';
 import type { Page } from '../ask-pages.ts';
+import type { BackupOrigin } from '../read-origin.ts';
 
 /** What the pages need to know of this server and others. */
 export interface Surroundings {

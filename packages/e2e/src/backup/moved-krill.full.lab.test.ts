@@ -1,0 +1,142 @@
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { hourMs, minuteMs, paths } from '@krillmanager/core';
+import { oldKrillData } from '@krillmanager/testkit/old-krill-data';
+import { eventually } from '@krillmanager/testkit/until';
+import { Cluster, wizardWithoutBgp } from '../harness/cluster.ts';
+import { openKrill } from '../harness/krill-login.ts';
+import { blocksOf } from '../harness/manual.ts';
+import { runPlainKrill } from './plain-krill.ts';
+
+const place = { dir: '/var/tmp/krillmanager-lab-moved', net: '10.74.0', net6: 'fd74::' };
+const cluster = new Cluster(place);
+const { lab } = cluster;
+
+jest.setTimeout(20 * minuteMs);
+
+beforeAll(async () => {
+  await lab.down();
+  await lab.up(1);
+  await cluster.install('h1');
+  for (const version of ['0.9.6', '0.13.1']) {
+    await lab.push('h1', oldKrillData(version), `/root/krill-${version}.tar.xz`);
+  }
+});
+afterAll(() => lab.down());
+
+/** Krill has the ROAs, they are served, and so is a change. */
+async function isPublished(): Promise<void> {
+  await cluster.awaitHealthy('h1');
+  const roas = await cluster.krillc('h1', 'roas', 'list', '--ca', 'example');
+  expect(roas.match(/ => 64496/g)).toHaveLength(3);
+  const served = '/var/lib/krillmanager/publish/rsync/current';
+  const found = () => lab.sh('h1', `find -L ${served} -type f -printf '%f %T@\\n'`);
+  const isThere = (text: string): boolean => text.match(/\.roa /g)?.length === 3;
+  await eventually(found, isThere, 2 * minuteMs);
+  const shown = await cluster.krillc(
+    'h1',
+    'pubserver',
+    'publishers',
+    'show',
+    '--publisher',
+    'example',
+  );
+  expect(shown.match(/\.roa/g)).toHaveLength(3);
+  const issues = await cluster.krillc('h1', 'show', '--ca', 'example');
+  expect(issues).toContain('192.0.2.0/24');
+  await cluster.krillc('h1', 'roas', 'update', '--ca', 'example', '--add', '192.0.2.0/24 => 64497');
+  await eventually(found, (text) => text.match(/\.roa /g)?.length === 4, 2 * minuteMs);
+}
+
+/** @param data.name of Krill's interface; the wizard proposes no name of the lab */
+async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean; name?: string }) {
+  const shown = lab.terminal('h1', wizardWithoutBgp, 80);
+  await shown.answer('Servers:');
+  await shown.shows('Krill:');
+  shown.press('down');
+  await shown.answer('from another backup');
+  await shown.answer('data directory:', archive);
+  if (data.isLive) {
+    await shown.shows('Is the Krill that made this data off?', 3 * minuteMs);
+    shown.press('down');
+    await shown.answer('yes, for good');
+  }
+  await shown.shows("Krill's interface", 3 * minuteMs);
+  await shown.answer("Krill's interface", data.name);
+  await shown.shows('Certificates');
+  // A present file has chosen it already.
+  if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
+  await shown.answer("from the cluster's own TLS CA");
+  await shown.answer('Who may');
+  // A present file lets all addresses in, and the wizard keeps that.
+  if (!data.hasFile) await shown.answer('Their addresses');
+  await shown.shows('Go on with this plan?');
+  shown.press('enter');
+  await shown.shows('Restored.', 8 * minuteMs);
+  expect(await shown.end()).toBe(0);
+}
+
+test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
+  await moveIn('/root/krill-0.9.6.tar.xz', { isLive: true, hasFile: false });
+  await isPublished();
+});
+
+test('a Krill 0.13.1 takes its place', async () => {
+  const restore = ['krillmanager', 'restore', '--yes', '/root/krill-0.13.1.tar.xz'];
+  await lab.exec('h1', restore, { timeoutMs: 5 * minuteMs });
+  await isPublished();
+});
+
+test('an older Krill is refused, and nothing changes', async () => {
+  await lab.sh('h1', `mkdir -p /root/old/cas/ca; printf '"0.8.2"' >/root/old/cas/version`);
+  const { code, stderr } = await lab.tryExec('h1', [
+    'krillmanager',
+    'restore',
+    '--yes',
+    '/root/old',
+  ]);
+  expect({ code, stderr }).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('cannot take over the data of Krill 0.8.2'),
+  });
+  await cluster.awaitHealthy('h1');
+});
+
+test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and loses nothing', async () => {
+  await lab.down();
+  await lab.up(1);
+  await cluster.install('h1');
+  const { token, user, password, payloads } = await runPlainKrill(lab, 'h1');
+  await lab.sh(
+    'h1',
+    `cd /root; tar --dereference -C /var/lib/krill -czf krill.tgz data -C /etc krill.conf
+    rm -r /var/lib/krill /etc/krill.conf; chown -R 1012:1012 /opt/hsm/tokens
+    mkdir -p /etc/krillmanager; cat >${paths.configuration}`,
+    { stdin: blocksOf('moving-in.md', 'yaml')[0] ?? '' },
+  );
+  await moveIn('/root/krill.tgz', { isLive: false, hasFile: true, name: 'krill.lab' });
+
+  const { uris } = await cluster.awaitHealthy();
+  expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');
+  expect(await cluster.adminToken()).toBe(token);
+  await cluster.trust('h1');
+  const valid = () => cluster.vrpsOn('h1');
+  expect(await valid()).toEqual(payloads);
+
+  const browser = await openKrill(cluster.ip('h1'), cluster.outside);
+  try {
+    await browser.logIn(user, password);
+    await browser.openCa('benchmark-0');
+    await browser.shows('10.0.0.0/24');
+    expect(await browser.addRoa('benchmark-0', '10.0.0.0/24', 64_999)).toBe(200);
+  } finally {
+    await browser.close();
+  }
+  await eventually(valid, (found) => found.includes('10.0.0.0/24 => AS64999'), 2 * minuteMs);
+  const shown = await cluster.krillc('h1', '--format=json', 'show', '--ca', 'benchmark-0');
+  const [, key = ''] = /"key_id": "(\w+)"/.exec(shown) ?? [];
+  expect(await lab.sh('h1', `ls ${paths.volume}/krill/data/keys`)).not.toContain(key);
+  await cluster.rsyncFollows('h1');
+  const crl = `${paths.publish}/rsync/current/benchmark-0/0/*.crl`;
+  const end = await lab.sh('h1', `openssl crl -inform der -noout -nextupdate -in ${crl}`);
+  expect(Date.parse(end.split('=')[1] ?? '') - Date.now()).toBeGreaterThan(71 * hourMs);
+});

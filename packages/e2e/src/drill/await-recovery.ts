@@ -1,0 +1,78 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '@krillmanager/core';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import type { Cluster, StatusJson } from '../harness/cluster.ts';
+import type { Fault } from './faults.ts';
+
+const usualMinutes = 8;
+/** The cluster gets this long to mend a fault itself, before the command is run that `status` names. */
+const timeoutMs = 45_000;
+
+/** Commands that lose nothing. The drill's faults never need `restore` or `recover`. */
+const cures =
+  /"(krillmanager (?:--slave-ips=\S+ )?(?:init|start|restart|accept|undrain|backup(?=" on this))[^"]*)"/;
+
+/**
+ * Waits until `status` is well on every node, with complete copies and no drained node.
+ * @param cure runs a command that `status` has named for a while
+ * @returns the problems that stay; none if the cluster is well
+ */
+export async function awaitRecovery(
+  cluster: Cluster,
+  hosts: readonly LabHost[],
+  struck: readonly Fault[],
+  cure: (host: LabHost, line: string) => Promise<unknown>,
+): Promise<readonly string[]> {
+  const minutes = Math.max(usualMinutes, ...struck.map(({ takesMinutes = 0 }) => takesMinutes));
+  const endMs = Date.now() + minutes * 60_000;
+  let namedSinceMs = new Map<string, number>();
+  for (let look = 0; ; look += 1) {
+    const host = hosts[look % hosts.length] ?? 'h1';
+    const status = await cluster.status(host).catch(messageOf);
+    const unseen = await Promise.all(struck.map(({ remains }) => remains?.(cluster) ?? []));
+    const problems = [...problemsIn(status), ...unseen.flat()];
+    if (problems.length === 0) {
+      const everywhere = hosts.map((each) => cluster.status(each).catch(messageOf));
+      if ((await Promise.all(everywhere)).every((each) => problemsIn(each).length === 0)) return [];
+    } else if (Date.now() > endMs) return problems;
+    // A server that waits for its master knows nothing of the cluster.
+    if (typeof status !== 'string' && status.nodes.length > 0) {
+      // `undrain` would hide whether the cluster readmits a node by itself.
+      const named = problems
+        .filter((problem) => !problem.includes('still shut out'))
+        .flatMap((problem) => cures.exec(problem)?.[1] ?? []);
+      namedSinceMs = new Map(named.map((line) => [line, namedSinceMs.get(line) ?? Date.now()]));
+      const [due] = [...namedSinceMs].find(([line, sinceMs]) => isDue(line, sinceMs)) ?? [];
+      const manager = status.nodes.find(
+        ({ swarm, storage }) => swarm === 'manager' && storage !== 'down',
+      );
+      if (due !== undefined) {
+        const local = problems.find((problem) => problem.includes(`"${due}" on this node`));
+        const ip = local?.match(/^[\d.]+/)?.[0] ?? manager?.ip;
+        await cure(ip ? cluster.hostOf(ip) : host, due);
+        namedSinceMs.delete(due);
+      }
+    }
+    await sleep(1500);
+  }
+}
+
+/** A drained node never comes back by itself. */
+const isDue = (line: string, sinceMs: number): boolean =>
+  Date.now() - sinceMs > (line.includes('undrain') ? 5000 : timeoutMs);
+
+function problemsIn(status: StatusJson | string): readonly string[] {
+  if (typeof status === 'string') return [status];
+  const { ok, copiesWhole, nodes, faults } = status;
+  const drained = nodes.filter(({ notes }) => notes.some((note) => note.startsWith('drained')));
+  // Release 85a6ef85 has no `faults`.
+  const told = faults?.map(({ nodes, what, todo }) => `${nodes}: ${what}; ${todo}`) ?? [
+    ...status.problems,
+    ...nodes.flatMap(({ problems }) => problems),
+  ];
+  return [
+    ...(ok || told.length > 0 ? told : ['not all is well']),
+    ...drained.map(({ ip }) => `${ip} is drained until "krillmanager undrain ${ip}"`),
+    ...(copiesWhole ? [] : ['the bricks are not complete']),
+  ];
+}

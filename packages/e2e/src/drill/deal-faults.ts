@@ -1,0 +1,98 @@
+import type { Random } from '@krillmanager/testkit/random';
+import { disagreements } from './disagreements.ts';
+import { type Fault, faults } from './faults.ts';
+import { lastingFaults } from './lasting-faults.ts';
+import { reverts } from './reverts.ts';
+import { tasks } from './tasks.ts';
+
+export const allFaults: readonly Fault[] = [
+  ...faults,
+  ...tasks,
+  ...disagreements,
+  ...reverts,
+  ...lastingFaults,
+];
+
+export const faultsNamed = (...names: readonly string[]): readonly Fault[] =>
+  names.flatMap((wanted) => {
+    if (wanted === 'lasting') return lastingFaults;
+    const fault = allFaults.find(({ name }) => name === wanted);
+    if (fault === undefined) throw new Error(`there is no fault "${wanted}"`);
+    return fault;
+  });
+
+/** One lasting fault takes half of this. */
+const longDrillMinutes = 10;
+
+export interface Choice {
+  readonly among: readonly Fault[];
+  /** No round begins after this time. */
+  readonly minutes: number;
+  /** The user has named these faults. Otherwise a short drill leaves the lasting ones out. */
+  readonly areChosen?: boolean;
+}
+
+export const faultsFor = ({ among, minutes, areChosen }: Choice): readonly Fault[] =>
+  among.filter(({ lastsAt }) => !lastsAt || areChosen || minutes >= longDrillMinutes);
+
+/** A drill of half an hour begins with a stall that outlasts the agent's timers, such as its watchdog. */
+export const openingRounds = ({ among, minutes }: Choice): readonly (readonly Fault[])[] =>
+  among
+    .filter(({ name }) => name === 'disk-stalls' && minutes >= 30)
+    .map((fault) => [{ ...fault, lastsMinutes: 15 }]);
+
+/**
+ * The faults of each round, in the order in which they strike. They come from a shuffled deck, so
+ * that a long drill has all of them. Some strike together, and a third of all are sequels.
+ */
+export function* dealFaults(
+  among: readonly Fault[],
+  random: Random,
+): Generator<readonly Fault[], never> {
+  const deck: Fault[] = [];
+  const draw = (): Fault => {
+    if (deck.length === 0) {
+      deck.push(...random.shuffle(among.flatMap((fault) => Array(fault.weight ?? 1).fill(fault))));
+    }
+    return deck.pop() as Fault;
+  };
+  let [dealt, sequels] = [0, 0];
+  const withSequel = (round: readonly Fault[]): readonly Fault[] => {
+    dealt += round.length;
+    if (3 * (sequels + 1) > dealt + 1) return round;
+    const [sequel] = random.shuffle(
+      among.filter((next) => round.every((each) => mayFollow(each, next))),
+    );
+    if (sequel === undefined) return round;
+    [dealt, sequels] = [dealt + 1, sequels + 1];
+    return [...round, { ...sequel, isSequel: true }];
+  };
+  for (;;) {
+    const [first, second] = [draw(), draw()];
+    if (random.happens(0.5) && mayMeet(first, second)) {
+      yield withSequel([first, second].toSorted((a, b) => rank(a) - rank(b)));
+    } else {
+      yield withSequel([first]);
+      yield withSequel([second]);
+    }
+  }
+}
+
+/** A lasting fault of one node relapses. To destroy a replica before the others have healed would lose data. */
+const mayFollow = (before: Fault, next: Fault): boolean =>
+  before.lastsAt
+    ? next === before && before.sparesHost === true
+    : !next.destroys && !tasks.includes(next) && mayMeet(before, next);
+
+const mayMeet = (one: Fault, other: Fault): boolean =>
+  one !== other &&
+  !one.isAlone &&
+  !other.isAlone &&
+  !one.lastsAt &&
+  !other.lastsAt &&
+  !(one.isLast && other.isLast) &&
+  !(one.does && other.does && one.does !== other.does) &&
+  !(one.destroys && other.destroys);
+
+/** A task begins before the fault that disturbs it. */
+const rank = (fault: Fault): number => (tasks.includes(fault) ? 0 : fault.isLast ? 2 : 1);

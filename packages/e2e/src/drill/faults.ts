@@ -1,0 +1,307 @@
+import { paths } from '@krillmanager/core';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import type { Random } from '@krillmanager/testkit/random';
+import type { Cluster } from '../harness/cluster.ts';
+import type { History } from './history.ts';
+
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly random: Random;
+  readonly history: History;
+  /** All hosts. A fault strikes the first ones. */
+  readonly hosts: readonly [LabHost, ...LabHost[]];
+  /** The host that ran Krill before the faults. */
+  readonly krill: LabHost;
+  /** Says that a host stands still, or goes on. */
+  readonly frozen: (host: LabHost, is: boolean) => void;
+  /** Makes a few changes, and waits until all validators have them. For a fault that is alone. */
+  readonly change: () => Promise<void>;
+  /** Starts an operator's command. It may fail, because other faults strike meanwhile. */
+  readonly command: (host: LabHost, line: string) => Promise<boolean>;
+}
+
+/** `leader` leads the Swarm, unless that is `krill`. Then it is just another host. */
+export type Roles = Readonly<Record<'krill' | 'leader' | 'other', LabHost>>;
+
+type Mend = () => Promise<unknown>;
+
+export interface Fault {
+  readonly name: string;
+  /** How many hosts it strikes; one if absent. */
+  readonly strikes?: number | 'all';
+  /** The least size of the cluster; one if absent. */
+  readonly needs?: number;
+  /** The hosts that it strikes need not serve meanwhile. */
+  readonly endsServing?: true;
+  /** It leaves its hosts without a shell, so it strikes after another fault. */
+  readonly isLast?: true;
+  /** These two never meet: after a boot on a full disk, the overlay of a lab's host is read-only. */
+  readonly does?: 'fill' | 'boot';
+  /** It destroys data of one copy. Two of these at once would leave no majority. */
+  readonly destroys?: true;
+  /** No other fault strikes and the writer rests, because it changes Krill's CAs itself. */
+  readonly isAlone?: true;
+  /** It strikes these hosts for minutes, and meets no other fault. Changes are timed meanwhile. */
+  readonly lastsAt?: readonly (keyof Roles)[];
+  /** If that is not the usual time. */
+  readonly lastsMinutes?: number;
+  /** It strikes when the faults before it have just ended, and have not healed yet. */
+  readonly isSequel?: true;
+  /** The host that it strikes need not pass on or serve these changes. */
+  readonly sparesHost?: true;
+  /** A mirror then needs a command that only its own `status` names. */
+  readonly stopsMirrors?: true;
+  /** How long the cluster may take to become well, if that is longer than after other faults. */
+  readonly takesMinutes?: number;
+  /** How often it is in a deck of faults; once if absent. */
+  readonly weight?: number;
+  /** What is left of it, if `status` cannot see that, or not at once. */
+  readonly remains?: (cluster: Cluster) => Promise<readonly string[]>;
+  /** @returns what an operator does to end it. Nothing, if the cluster has to mend it */
+  readonly strike: (scene: Scene) => Promise<Mend | undefined>;
+}
+
+/** Another fault may have ended the process, or a boot may have undone the change. */
+const run = async ({ cluster }: Scene, host: LabHost, script: string): Promise<undefined> =>
+  void (await cluster.lab.tryExec(host, ['sh', '-c', script]));
+
+const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fault => ({
+  name,
+  strikes,
+  endsServing: true,
+  isLast: true,
+  does: 'boot',
+  ...more,
+  strike: async ({ cluster: { lab }, hosts }) => {
+    const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
+    await lab.kill(...struck);
+    // `up` waits for the daemons of every host, and another fault may have frozen one.
+    if (strikes === 'all') return () => lab.up(hosts.length);
+    return async () => {
+      for (const host of struck) await lab.boot(host);
+    };
+  },
+});
+
+const daemons = {
+  agent: '--full "^[^ ]*krillmanager agent$"',
+  dockerd: '--exact dockerd',
+  containerd: '--exact containerd',
+  glusterd: '--exact glusterd',
+  brick: '--exact glusterfsd',
+  'volume-client': '--full "[p]rocess-name fuse"',
+  'self-heal': '--full "[p]rocess-name glustershd"',
+  krill: '--exact krill',
+  supervisor: '--oldest --full "^[^ ]*krillmanager krill-supervisor"',
+  krillsync: '--oldest --full "^[^ ]*(krillmanager )?krillsync "',
+  nginx: '--exact nginx',
+  rsyncd: '--exact rsync',
+};
+
+/** A dockerd that starts ends all containers. */
+const servers = { kill: ['dockerd', 'nginx', 'rsyncd'], freeze: ['nginx', 'rsyncd'] };
+
+const signalled = (what: 'kill' | 'freeze', [daemon, pattern]: [string, string]): Fault => ({
+  name: `${what}-${daemon}`,
+  ...(servers[what].includes(daemon) && { endsServing: true }),
+  strike: async (scene) => {
+    const host = ['krill', 'supervisor'].includes(daemon) ? scene.krill : scene.hosts[0];
+    const { stdout } = await scene.cluster.lab.tryExec(host, ['sh', '-c', `pgrep ${pattern}`]);
+    const pids = stdout.replaceAll('\n', ' ');
+    await run(scene, host, `kill -${what === 'kill' ? 'KILL' : 'STOP'} ${pids}`);
+    return what === 'kill' ? undefined : () => run(scene, host, `kill -CONT ${pids}`);
+  },
+});
+
+/** Takes all room, and also what becomes free later. */
+const fill = `systemd-run --quiet --unit=fill sh -c 'while :; do
+  for size in 1G 16M 256K 4K; do
+    while fallocate -o $(stat -c %s /srv/filler || echo 0) -l $size /srv/filler; do :; done
+  done 2>/dev/null; sleep 0.2; done'`;
+
+const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
+  name,
+  strikes,
+  needs,
+  does: 'fill',
+  strike: async (scene) => {
+    const hosts = strikes === 'all' ? scene.hosts : [scene.hosts[0]];
+    await Promise.all(hosts.map((host) => run(scene, host, fill)));
+    return () =>
+      Promise.all(hosts.map((host) => run(scene, host, 'systemctl stop fill; rm /srv/filler')));
+  },
+});
+
+const data = `${paths.brick}/krill/data`;
+/** As if the bricks were last compared a day ago, and the share with command-1.json were next. */
+const dayPasses = `echo '{"atMs":0,"nextShare":1}' >${paths.local}/compared.json`;
+
+/** Damages one copy of a file, which `script` gets as $file. */
+const damage = (name: string, path: string, script: string): Fault => ({
+  name,
+  needs: 3,
+  destroys: true,
+  strike: async (scene) => {
+    const host = firstHolder(scene);
+    await run(scene, host, `file=${data}/${path}; ${script}`);
+    return async () => {
+      await Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
+      // This agent compares. It also remembers its last run by the monotonic clock.
+      await run(scene, 'h1', 'systemctl restart krillmanager-agent');
+    };
+  },
+  remains: copiesDiffer(path, 'sha256sum $file; getfattr -e hex -n trusted.gfid $file'),
+});
+
+/** @param script gets the path in a copy as $file */
+const copiesDiffer =
+  (path: string, script: string) =>
+  async ({ lab }: Cluster): Promise<readonly string[]> => {
+    const argv = ['sh', '-c', `file=${data}/${path}; ${script}`];
+    const found = await Promise.all(holders.map((host) => lab.tryExec(host, argv)));
+    return new Set(found.map(({ stdout }) => stdout)).size > 1
+      ? [`the copies differ in ${path}`]
+      : [];
+  };
+
+const holders: readonly LabHost[] = ['h1', 'h2', 'h3'];
+
+const firstHolder = ({ hosts }: Scene): LabHost =>
+  hosts.find((each) => holders.includes(each)) ?? 'h1';
+
+const loneFile = (mark: string, index: string): string =>
+  `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
+  link=$(echo $id | sed -E 's,(..)(..).*,\\1/\\2/&,'); mkdir -p $(dirname $link); touch $file
+  setfattr -n trusted.gfid -v 0x$(echo $id | tr -d -) $file; ln $file $link
+  setfattr -n trusted.afr.${mark} -v 0x000000010000000000000000 $file; touch indices/${index}/$id`;
+
+export const faults: readonly Fault[] = [
+  power('power-one', 1, { needs: 3, weight: 2 }),
+  power('power-two', 2, { needs: 3 }),
+  power('power-all', 'all', { weight: 8 }),
+  {
+    name: 'cable',
+    endsServing: true,
+    weight: 2,
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.cut(host);
+      return () => lab.join(host);
+    },
+  },
+  {
+    // Two nodes do not see each other, and the others see both.
+    name: 'partition',
+    strikes: 2,
+    needs: 3,
+    weight: 2,
+    strike: async (scene) => {
+      const [host, other = host] = scene.hosts;
+      const ip = scene.cluster.ip(other);
+      const rules = (verb: string) =>
+        `iptables -${verb} INPUT -s ${ip} -j DROP; iptables -${verb} OUTPUT -d ${ip} -j DROP`;
+      await run(scene, host, rules('I'));
+      return () => run(scene, host, rules('D'));
+    },
+  },
+  {
+    // As a paused virtual machine. Without the cut, its kernel would keep its connections.
+    name: 'freeze-host',
+    endsServing: true,
+    isLast: true,
+    strike: async ({ cluster: { lab }, hosts: [host], frozen }) => {
+      await lab.cut(host);
+      frozen(host, true);
+      await lab.freeze(host);
+      return async () => {
+        await lab.join(host);
+        await lab.thaw(host);
+        frozen(host, false);
+      };
+    },
+  },
+  ...Object.entries(daemons).flatMap((each) => [
+    signalled('kill', each),
+    signalled('freeze', each),
+  ]),
+  {
+    // A copy falls behind while no self-heal daemon runs. A glusterd that reconnects would start them.
+    name: 'no-self-heal',
+    needs: 3,
+    strike: async (scene) => {
+      const [host] = scene.hosts;
+      for (const each of scene.hosts) await run(scene, each, `pkill -KILL ${daemons['self-heal']}`);
+      await run(scene, host, `pkill -STOP ${daemons.brick}; sleep 10`);
+      return () => run(scene, host, `pkill -CONT ${daemons.brick}`);
+    },
+  },
+  fullDisk('full-disk', 1, 3),
+  fullDisk('full-disks', 'all', 1),
+  {
+    name: 'starved',
+    isLast: true,
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.starve(host, 5);
+      return () => lab.starve(host, 100);
+    },
+  },
+  {
+    name: 'delay',
+    strike: async ({ cluster: { lab }, hosts: [host], random }) => {
+      await lab.delay(host, random.pick([20, 80, 200]));
+      return () => lab.delay(host, 0);
+    },
+  },
+  {
+    name: 'loss',
+    strike: async ({ cluster: { lab }, hosts: [host] }) => {
+      await lab.loss(host, 2);
+      return () => lab.loss(host, 0);
+    },
+  },
+  {
+    name: 'swarm-drained',
+    needs: 3,
+    strike: (scene) => {
+      const spare = scene.hosts.filter((host) => host !== scene.krill);
+      const script = spare.map((host) => `docker node update --availability drain ${host}`);
+      return run(scene, 'h1', script.join('; '));
+    },
+    remains: async ({ lab }) => {
+      const { stdout } = await lab.tryExec('h1', ['docker', 'node', 'ls']);
+      return stdout.includes('Drain') ? ['a node is drained in Docker'] : [];
+    },
+  },
+  damage(
+    'other-bytes',
+    'cas/benchmark-0/command-1.json',
+    'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc',
+  ),
+  damage(
+    'other-gfid',
+    'repo/rrdp/notification.xml',
+    'setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $file',
+  ),
+  {
+    // One copy alone has two files: one with a write begun, and one that it wants to give to another.
+    name: 'lone-file',
+    needs: 3,
+    destroys: true,
+    strike: (scene) => {
+      const host = firstHolder(scene);
+      const other = `krillmanager-client-${(holders.indexOf(host) + 1) % holders.length}`;
+      return run(scene, host, `${loneFile('dirty', 'dirty')}\n${loneFile(other, 'xattrop')}`);
+    },
+    remains: copiesDiffer('.tmp', 'ls $file/.tmp*-*'),
+  },
+  {
+    name: 'empty-peer-files',
+    needs: 3,
+    destroys: true,
+    strike: (scene) =>
+      run(
+        scene,
+        scene.hosts[0],
+        'systemctl stop glusterd; truncate -s0 /var/lib/glusterd/peers/*; systemctl start glusterd',
+      ),
+  },
+];

@@ -1,0 +1,93 @@
+import { randomInt } from 'node:crypto';
+import { parseArgs } from 'node:util';
+import { messageOf } from '@krillmanager/core';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import { Cluster } from '../harness/cluster.ts';
+import { smallTestbed } from '../harness/small-testbed.ts';
+import { allFaults, faultsNamed } from './deal-faults.ts';
+import { Drill } from './drill.ts';
+import { History } from './history.ts';
+import { describeDrill, runDrill } from './run-drill.ts';
+
+const usage = `Usage: scripts/drill [--nodes 1|3|5] [--minutes N] [--seed N] [--json] [--only FAULT,…]
+                     [--mirror] [--release FILE]
+
+Forms a cluster in a lab of its own, and strikes it with random faults. Exit code 1: a rule was broken.
+Then the lab stays up, for a look. SIGTERM ends the drill after its round, with all checks.
+LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
+
+  --nodes N       default: 3
+  --minutes N     no fault begins after this time (default: 10)
+  --seed N        the same seed gives the same faults (default: a random one)
+  --only FAULT,…  these faults only: ${allFaults.map(({ name }) => name).join(' ')}
+                  "lasting" stands for all from ${faultsNamed('lasting')[0]?.name} on. Without --only, they need 10 minutes or more
+  --mirror        also read a mirror that is 150 ms away
+  --release FILE  the archive of another release
+
+Example: scripts/drill --nodes 1 --minutes 5 --only power-all,full-disks
+`;
+
+function readOptions() {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean' } as const;
+  const { values } = parseArgs({
+    options: {
+      nodes: text,
+      minutes: text,
+      seed: text,
+      only: text,
+      release: text,
+      mirror: flag,
+      json: flag,
+      help: flag,
+    },
+  });
+  const whole = (name: 'nodes' | 'minutes' | 'seed', usual: number): number => {
+    if (/^\d{1,9}$/.test(values[name] ?? '0')) return Number(values[name] ?? usual);
+    throw new Error(`--${name} takes a whole number`);
+  };
+  const nodes = whole('nodes', 3);
+  if (![1, 3, 5].includes(nodes)) throw new Error('--nodes takes 1, 3 or 5');
+  const only = values.only === undefined ? null : faultsNamed(...values.only.split(','));
+  const among = (only ?? allFaults).filter(
+    ({ needs = 1, stopsMirrors }) => needs <= nodes && !(stopsMirrors && values.mirror),
+  );
+  if (among.length === 0) throw new Error('these faults need three nodes, or no mirror');
+  const [minutes, seed] = [whole('minutes', 10), whole('seed', randomInt(1_000_000))];
+  return { ...values, nodes, minutes, seed, among, areChosen: only !== null };
+}
+
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+async function main(options: ReturnType<typeof readOptions>): Promise<number> {
+  const { nodes, seed } = options;
+  const { LAB_DIR: dir = '/var/tmp/krillmanager-lab-drill', LAB_NET, LAB_NET6 } = process.env;
+  const cluster = new Cluster({ dir, net: LAB_NET ?? '10.89.0', net6: LAB_NET6 ?? 'fd89::' });
+  cluster.release = options.release ?? null;
+  const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
+  say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
+  await cluster.form(hosts, smallTestbed.configuration);
+  const history = new History(`${seed}-on-${nodes}`);
+  const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
+  await cluster.lab.up(nodes + mirrors.length);
+  const drill = await Drill.open(cluster, hosts, seed, history, mirrors);
+  const early = new AbortController();
+  process.once('SIGTERM', () => early.abort());
+  const result = await runDrill(drill, { ...options, say, stop: early.signal }).finally(() =>
+    drill.close(),
+  );
+  process.stdout.write(options.json ? `${JSON.stringify(result)}\n` : describeDrill(result));
+  if (result.ok) await cluster.lab.down();
+  else say(`  The lab is up: LAB_DIR=${dir} scripts/lab status`);
+  return result.ok ? 0 : 1;
+}
+
+let options: ReturnType<typeof readOptions> | undefined;
+try {
+  options = readOptions();
+  if (options.help) process.stdout.write(usage);
+  else process.exitCode = await main(options);
+} catch (error) {
+  say(`✗ ${messageOf(error)}${options ? '' : '\n  see "scripts/drill --help"'}`);
+  process.exitCode = options ? 1 : 2;
+}

@@ -1,0 +1,48 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { agentPort } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
+import { clusterHeader } from '@krillmanager/peers/plain-port';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import type { Cluster } from '../harness/cluster.ts';
+import type { History } from './history.ts';
+
+/** A shut-out lasts for 20 s at least, and most nodes know of it. */
+const everyMs = 3000;
+
+interface Told {
+  readonly shutOut?: { readonly kind: string; readonly nodes: readonly string[] };
+}
+
+/**
+ * Asks one agent after the other what the cluster has shut out, and records each answer once.
+ * @returns a function that ends it
+ */
+export function watchShutOuts(
+  cluster: Cluster,
+  { hosts, id }: { readonly hosts: readonly LabHost[]; readonly id: string },
+  history: History,
+): () => Promise<void> {
+  const over = new AbortController();
+  const seen = new Set<string>();
+  const ask = async (host: LabHost): Promise<void> => {
+    const { body } = await askHttp(`http://${cluster.ip(host)}:${agentPort}/status`, {
+      headers: { [clusterHeader]: id },
+      timeoutMs: 10_000,
+    });
+    const { shutOut }: Told = JSON.parse(body.toString());
+    if (shutOut === undefined || over.signal.aborted || seen.has(JSON.stringify(shutOut))) return;
+    seen.add(JSON.stringify(shutOut));
+    const hosts = shutOut.nodes.map((ip) => cluster.hostOf(ip));
+    history.record({ kind: 'shut-out', part: shutOut.kind, hosts });
+  };
+  const running = (async () => {
+    const rest = () => sleep(everyMs, true, { signal: over.signal }).catch(() => false);
+    // An agent is often away in a drill, and must not delay the question to the next one.
+    for (let turn = 0; await rest(); turn += 1)
+      ask(hosts[turn % hosts.length] as LabHost).catch(() => undefined);
+  })();
+  return () => {
+    over.abort();
+    return running;
+  };
+}

@@ -1,0 +1,48 @@
+import { expect, test } from '@jest/globals';
+import { minuteMs, paths } from '@krillmanager/core';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import { eventually } from '@krillmanager/testkit/until';
+import type { Cluster } from '../harness/cluster.ts';
+
+const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
+
+export function testSplitBrain(cluster: Cluster): void {
+  const { lab } = cluster;
+  test('bricks refuse writes one after the other, as on full disks: the split-brain ends by itself', async () => {
+    const isWhole = async () => (await cluster.awaitHealthy()).copiesWhole;
+    await eventually(isWhole, Boolean, 2 * minuteMs);
+    const onVolume = (script: string) => lab.sh('h1', `cd ${paths.volume}/split; ${script}`);
+    const onBrick = (host: LabHost, script: string) =>
+      lab.sh(host, `cd ${paths.brick}/split; ${script}`);
+    await lab.sh('h1', `mkdir ${paths.volume}/split`);
+    await onVolume('mkdir empty; touch blank; echo old | tee two three');
+    await onBrick('h1', 'chattr +i .');
+    await onVolume(
+      'for name in two three; do echo accepted >new; mv new $name; done; echo failed >new',
+    );
+    await onBrick('h2', 'chattr +i .');
+    // It reaches h3 alone. Then the files have two and three versions.
+    await expect(onVolume('mv new three')).rejects.toThrow();
+    await onBrick('h3', 'touch file-without-gfid; mkdir directory-without-gfid');
+    for (const host of hosts) await onBrick(host, 'chattr -i .');
+    await eventually(
+      () => onVolume('cat two 2>&1 || true'),
+      (text) => text.includes('Input/output error'),
+      minuteMs,
+    );
+
+    const read = () => Promise.all(hosts.map((host) => onBrick(host, 'cat two three')));
+    await eventually(
+      read,
+      (all) => all.every((text) => text === 'accepted\naccepted\n'),
+      4 * minuteMs,
+    );
+    await eventually(isWhole, Boolean, 2 * minuteMs);
+    expect(await onBrick('h3', 'ls -I new')).toBe('blank\nempty\nthree\ntwo\n');
+    // Without its GFID link, the file would stop the heal of the next new brick.
+    expect(await onBrick('h3', 'find ../.glusterfs -samefile new')).toMatch(
+      /^\S+\/[\da-f-]{36}\n$/,
+    );
+    await onVolume('rm -r ../split');
+  });
+}

@@ -1,0 +1,193 @@
+import { randomBytes } from 'node:crypto';
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { minuteMs, paths } from '@krillmanager/core';
+import { isFull } from '@krillmanager/testkit/counts';
+import type { LabHost } from '@krillmanager/testkit/lab';
+import { routinator } from '@krillmanager/testkit/relying-party';
+import { runProgram } from '@krillmanager/testkit/run-program';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { unpacked } from '@krillmanager/testkit/unpacked';
+import { eventually } from '@krillmanager/testkit/until';
+import { Cluster, ownPackage } from '../harness/cluster.ts';
+import { openKrill } from '../harness/krill-login.ts';
+import { blocksOf } from '../harness/manual.ts';
+import { smallTestbed } from '../harness/small-testbed.ts';
+
+const place = { dir: '/var/tmp/krillmanager-lab-recipes', net: '10.91.0', net6: 'fd91::' };
+const cluster = new Cluster(place);
+const { lab } = cluster;
+const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
+const dir = temporaryDirectory();
+
+jest.setTimeout(30 * minuteMs);
+
+/** The URIs of a plain Krill without a web server in front. */
+const configuration = `${smallTestbed.configuration}uris: { rrdpPath: /, rrdpPort: 3000, rsyncModule: rpki/data }\n`;
+
+/** Takes the place of ssh, whose last two arguments are the address and the command. */
+const ssh = `#!/bin/bash
+address=\${*: -2:1}
+exec ${join(import.meta.dirname, '../../../../scripts/lab')} exec "h\${address##*.}" -- sh -c "\${*: -1}"
+`;
+
+beforeAll(async () => {
+  await lab.down();
+  await lab.up(hosts.length);
+  const [inventory = ''] = blocksOf('ansible.md', 'ini');
+  writeFileSync(join(dir, 'inventory'), inventory.replaceAll('10.0.0', place.net));
+  writeFileSync(join(dir, 'cluster.yml'), blocksOf('ansible.md', 'yaml')[0] ?? '');
+  writeFileSync(join(dir, 'join-secret'), randomBytes(32).toString('hex'));
+  writeFileSync(join(dir, 'krillmanager.yaml'), configuration);
+  writeFileSync(join(dir, 'ssh'), ssh, { mode: 0o755 });
+  copyFileSync(ownPackage(), join(dir, 'krillmanager.deb'));
+});
+afterAll(async () => {
+  await lab.down();
+}, 5 * minuteMs);
+
+/** @returns the number of changes on each host */
+async function runPlaybook(): Promise<readonly number[]> {
+  const root = unpacked('ansible');
+  const env = {
+    ...process.env,
+    ...{ LAB_DIR: place.dir, LAB_NET: place.net, LAB_NET6: place.net6 },
+    LC_ALL: 'C.UTF-8',
+    PYTHONPATH: `${root}/usr/lib/python3/dist-packages`,
+    ANSIBLE_HOME: dir,
+    ANSIBLE_REMOTE_USER: 'root',
+    ANSIBLE_SSH_EXECUTABLE: join(dir, 'ssh'),
+    ANSIBLE_SSH_TRANSFER_METHOD: 'piped',
+    ANSIBLE_PIPELINING: '1',
+  };
+  const script = `cd ${dir}; /usr/bin/python3 ${root}/usr/bin/${blocksOf('ansible.md', 'sh')[0]}`;
+  const { code, stdout, stderr } = await runProgram(
+    'sh',
+    ['-c', `(${script}) </dev/null 2>&1 | cat`],
+    { env, timeoutMs: 25 * minuteMs },
+  );
+  if (code !== 0 || stdout.match(/unreachable=0 +failed=0/g)?.length !== 3)
+    throw new Error(stdout + stderr);
+  return [...stdout.matchAll(/ changed=(\d+)/g)].map(([, changes]) => Number(changes));
+}
+
+test('Ansible forms a cluster, and a second run changes nothing', async () => {
+  expect(await runPlaybook()).toEqual([6, 5, 5]);
+  expect((await cluster.awaitHealthy()).nodes).toHaveLength(3);
+  expect(await runPlaybook()).toEqual([0, 0, 0]);
+  await cluster.trust('h1');
+});
+
+test('validators get a repository with other URIs from each node', async () => {
+  const roas = smallTestbed.cas * smallTestbed.roas;
+  const validators = ['rpki-client', 'routinator', 'fort'] as const;
+  for (const [at, host] of hosts.entries()) {
+    const names = isFull ? validators : validators.slice(at, at + 1);
+    await cluster.rsyncFollows(host);
+    for (const name of names) {
+      for (const transport of ['rrdp', 'rsync'] as const) {
+        const { vrps, log } = await cluster.validate(host, name, transport);
+        expect(vrps.length === roas || log).toBe(true);
+      }
+    }
+    expect((await cluster.served(host, '1h')).rrdp).toBeGreaterThanOrEqual(names.length);
+    // The port of the URIs also leads to Krill, for publishers that know it by that address.
+    await lab.sh(host, 'curl -fsk https://krill.lab:3000/health');
+  }
+  const { stdout } = await lab.tryExec('h1', ['krillmanager', 'probe']);
+  console.log(stdout);
+  expect(stdout).toContain('https://rrdp.lab:3000/notification.xml');
+  expect(await lab.sh('h1', 'nft list table inet krillmanager')).toMatch(/9653.* drop/);
+});
+
+const run = (script = '') => lab.sh('h2', `cd /root; ${script}`);
+const shows = (ca: string, text: string) =>
+  eventually(
+    () => run(`krillc show --ca ${ca}`),
+    (shown) => shown.includes(text),
+    2 * minuteMs,
+  );
+const vrps = (isWanted: (found: readonly string[]) => boolean) =>
+  eventually(
+    async () => (await cluster.validate('h3', 'routinator', 'rrdp')).vrps,
+    isWanted,
+    2 * minuteMs,
+  );
+const own = '10.0.0.0/16 => AS64496';
+
+test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
+  const [publish = '', adopt = '', roa, end] = blocksOf('host-a-customer.md', 'sh');
+  // The page begins with a CA that has resources.
+  const ours = (publish + adopt).replaceAll('example', 'testbed').replaceAll('customer', 'example');
+  await run(ours.replace('10.1.0.0/16', '10.0.0.0/8 --asn AS64496'));
+  await shows('example', '10.0.0.0/8');
+  await run('krillc roas update --ca example --add "10.0.0.0/16 => 64496"');
+
+  await run(publish + adopt);
+  await shows('customer', '10.1.0.0/16');
+  await run(roa);
+  await vrps((found) => found.includes('10.1.0.0/16 => AS64500'));
+
+  const [role = ''] = blocksOf('host-a-customer.md', 'yaml');
+  const testbed = role.replace('krill:\n', 'krill:\n  mode: testbed\n  cas: 2\n  roas: 5\n');
+  await lab.sh('h1', `cat > ${paths.configuration}`, {
+    stdin: configuration.replace(/^krill:.*\n/m, testbed),
+  });
+  await lab.sh(
+    'h1',
+    (blocksOf('logins.md', 'sh')[0] ?? '').replace('joe@example.net', 'noc@customer.example'),
+    { stdin: 'word' },
+  );
+  await cluster.init();
+  const browser = await openKrill(cluster.ip('h3'), cluster.outside);
+  try {
+    await browser.logIn('noc@customer.example', 'word');
+    await browser.shows('10.1.0.0/16');
+    expect(await browser.addRoa('customer', '10.1.0.0/24', 64_500)).toBe(200);
+    expect(await browser.addRoa('example', '10.0.0.0/24', 64_500)).toBe(403);
+  } finally {
+    await browser.close();
+  }
+
+  await run(end);
+  await vrps((found) => found.includes(own) && !found.join().includes('AS64500'));
+  await cluster.awaitHealthy();
+});
+
+test('a key is rolled, and the ROA stays valid', async () => {
+  const [begin, activate, backup] = blocksOf('tasks-in-krill.md', 'sh', 'Key rollover');
+  const crls = () => lab.sh('h3', `ls ${paths.publish}/rsync/current/data/example/0/ | grep crl`);
+  const before = await crls();
+  await run(begin);
+  await shows('example', 'State: roll phase 2');
+  expect(await vrps(() => true)).toContain(own);
+  await run(activate);
+  expect(await vrps(() => true)).toContain(own);
+  await shows('example', 'State: active');
+  await eventually(crls, (now) => !now.includes(before), 2 * minuteMs);
+  expect(await vrps(() => true)).toContain(own);
+  expect(await run(backup)).toContain('It contains private keys');
+});
+
+test('an ASPA object is published, changed and withdrawn', async () => {
+  const [add, change, remove] = blocksOf('tasks-in-krill.md', 'sh', 'ASPA');
+  await lab.push('h3', routinator(), '/usr/local/bin/routinator');
+  const script = `routinator --no-rir-tals --extra-tals-dir=${paths.serving}/ta --allow-dubious-hosts --fresh \
+    --rrdp-root-cert=${paths.serving}/tls/authority.pem -r /tmp/routinator --enable-aspa vrps --format json`;
+  const providers = (wanted: string) =>
+    eventually(
+      async () =>
+        JSON.parse(await lab.sh('h3', script))
+          .aspas.flatMap((each: { providers: string[] }) => each.providers)
+          .join(),
+      (found) => found === wanted,
+      2 * minuteMs,
+    );
+  expect(await run(add)).toContain('AS64496 => AS64500, AS64501');
+  await providers('AS64500,AS64501');
+  await run(change);
+  await providers('AS64500,AS64502');
+  await run(remove);
+  await providers('');
+});

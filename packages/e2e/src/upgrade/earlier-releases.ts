@@ -1,0 +1,21 @@
+import { fileURLToPath } from 'node:url';
+import { runProgram } from '@krillmanager/testkit/run-program';
+
+/** A rollback to this one has to work. scripts/test.d/suites.yaml names the releases, too. */
+export const lastRelease = '89c7cb31';
+/** The releases whose volumes, files and commands later ones have to go on with. */
+export type EarlierRelease = '9a20383' | '85a6ef85' | '5c30b340' | '9de533c8' | typeof lastRelease;
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+
+/** Returns the path of its archive. */
+export async function earlierRelease(
+  commit: EarlierRelease,
+  { optimised = false } = {},
+): Promise<string> {
+  const options = { env: process.env, timeoutMs: 15 * 60_000 };
+  const program = `${root}/scripts/earlier-release`;
+  const argv = optimised ? [commit] : ['--trial', commit];
+  const { code, stdout, stderr } = await runProgram(program, argv, options);
+  if (code !== 0) throw new Error(`release ${commit} cannot be built: ${stderr}`);
+  return stdout.trim();
+}

@@ -1,0 +1,43 @@
+/**
+ * Runs in the VM: the agent's task for the clock, and the supervisor with a real Krill on the local
+ * disk. Docker and GlusterFS alone would keep the emulated CPUs busy.
+ */
+import { mkdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { View } from '@krillmanager/agent/reconcile/view';
+import { checkClock, doubtClock } from '@krillmanager/agent/tasks/clock';
+import { newShared } from '@krillmanager/agent/tasks/shared';
+import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager/host';
+import { krillApi, overSocket } from '@krillmanager/krill-api';
+import { placesBelow } from '@krillmanager/supervisor/paths';
+import { supervise } from '@krillmanager/supervisor/supervise';
+import { scheduler } from '@krillmanager/tasks';
+
+const lookEveryMs = 10_000;
+const places = placesBelow('/');
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+for (const file of [places.clock, places.troubles]) mkdirSync(dirname(file), { recursive: true });
+
+const ports = {
+  readTimeSync,
+  local: hostFiles(),
+  clock: systemClock,
+  monotonicMs,
+  shared: newShared(),
+};
+await doubtClock(ports);
+const tasks = scheduler([checkClock(ports)], { ...ports, isChosen: () => true, warn: say });
+setInterval(() => tasks.look({ role: 'member' } as View), lookEveryMs);
+
+process.exit(
+  await supervise({
+    places,
+    clusterId: 'vm',
+    say,
+    signal: new AbortController().signal,
+    isVolume: async () => true,
+    api: krillApi(overSocket(places.socket)),
+    majoritySeen: () => 'alone',
+    lookEveryMs,
+  }),
+);

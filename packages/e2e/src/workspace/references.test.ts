@@ -1,0 +1,99 @@
+import { globSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, normalize } from 'node:path';
+import { expect, test } from '@jest/globals';
+
+const root = join(import.meta.dirname, '../../../..');
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+const folders = '{packages,scripts,templates,docker,bench,docs}';
+const files = globSync(['*.md', `${folders}/**/*`], { cwd: root, exclude: ['**/node_modules'] })
+  .filter((path) => statSync(join(root, path)).isFile())
+  .sort();
+const pages = files.filter((file) => file.endsWith('.md'));
+const sources = files.filter((file) => !file.startsWith('docs/') && !pages.includes(file));
+
+/** A folder, or the number of a decision, is the beginning of a file's path. */
+const exists = (path: string): boolean => files.some((file) => file.startsWith(path));
+
+const withoutCode = (page: string): string => read(page).replaceAll(/^```.*?^```$/gms, '');
+const headings = (page: string): readonly string[] =>
+  [...withoutCode(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) => heading);
+/** As GitHub makes it. */
+const anchor = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+/** A renamed heading keeps its former anchor, because alerts and fault codes link to it. */
+const anchors = (page: string): readonly string[] => [
+  ...headings(page).map(anchor),
+  ...[...read(page).matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id = '']) => id),
+];
+
+test.each(pages)('the links of %s lead to files and headings', (page) => {
+  const links = [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g)];
+  const broken = links.filter(([, path = '', to = '']) => {
+    const file = path === '' ? page : normalize(join(dirname(page), path));
+    return !files.includes(file) || (to !== '' && !anchors(file).includes(to));
+  });
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test('each alert leads to a heading of the manual', () => {
+  const alerts = read('docs/monitoring/alerts.yml').split('- alert: ').slice(1);
+  const broken = alerts.filter((alert) => {
+    const [, page = '', to = ''] = / manual: "([^#]*)#([^"]*)"/.exec(alert) ?? [];
+    return !pages.includes(page) || !anchors(page).includes(to);
+  });
+  expect(broken).toEqual([]);
+});
+
+/** What the alerts and messages of 9a20383 and 85a6ef85 name. Operators keep their copies of alerts. */
+const releasedHeadings = [
+  'A CA does not reach its parent or repository',
+  'A clock is wrong',
+  'A disk fills up',
+  'A node dies',
+  'A node stays behind the others',
+  'All manifests of a node have expired',
+  'An update is held',
+  'Backup',
+  'Certificates',
+  'From Debian 12 to 13',
+  'krillsync does not take what Krill writes',
+  'Logs',
+  'Look',
+  'Look from outside',
+  'Removing it all',
+  "Restoring Krill's data",
+  'The process of a copy ends',
+  'Upgrading',
+  'What happens when …',
+  'What the agent answers',
+  'When Krill does not start',
+];
+
+test('each heading that a release names is in operations.md, or has a link there', () => {
+  const page = 'docs/operations.md';
+  const leadsOn = (heading: string): boolean =>
+    read(page).includes(`<a id="${anchor(heading)}"></a>[${heading}](`);
+  const lost = releasedHeadings.filter((each) => !headings(page).includes(each) && !leadsOn(each));
+  expect(lost).toEqual([]);
+});
+
+test.each(pages)('the files that %s names exist', (page) => {
+  const named = /`((?:packages|scripts|templates|docker|bench|docs)\/[\w./-]*\w)\/?(?=[ `])/g;
+  const paths = [...read(page).matchAll(named)].map(([, path = '']) => path);
+  expect(paths.filter((path) => !path.includes('NAME') && !exists(path))).toEqual([]);
+});
+
+test('the pages and headings that the sources name exist', () => {
+  const named = /(?<![\w./$])(docs\/[\w./-]*\w)(?:(?:,| says in) "([^"]+)")?/g;
+  const broken = sources.flatMap((source) =>
+    [...read(source).matchAll(named)]
+      .filter(([, path = '', heading]) => {
+        return !exists(path) || (heading !== undefined && !headings(path).includes(heading));
+      })
+      .map(([reference]) => `${source}: ${reference}`),
+  );
+  expect(broken).toEqual([]);
+});

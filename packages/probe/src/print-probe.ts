@@ -1,0 +1,53 @@
+import { table } from '@krillmanager/core';
+import type { ProbeResult } from './probe.ts';
+
+export function probeText({
+  ok,
+  uri,
+  addresses,
+  problems,
+  notes,
+  validUntil,
+}: ProbeResult): string {
+  const told = [
+    ...problems.map((problem) => `  ✗ ${problem}`),
+    ...addresses.flatMap((each) =>
+      each.problems.map((problem) => `  ✗ ${label(each)}: ${problem}`),
+    ),
+    ...notes.map((note) => `  ! ${note}`),
+    ...addresses.flatMap((each) => each.notes.map((note) => `  ! ${label(each)}: ${note}`)),
+  ];
+  return [
+    `${ok ? '✓ all addresses serve the same' : '✗ not all is well'}  (${uri})`,
+    ...(addresses.length > 0 ? ['', ...table(addresses.map(row))] : []),
+    ...(validUntil === null ? [] : ['', `  the first manifest expires at ${validUntil}`]),
+    ...(told.length > 0 ? ['', ...told] : []),
+    '',
+  ].join('\n');
+}
+
+type Row = ProbeResult['addresses'][number];
+
+const label = ({ address, transport }: Row): string => `${address} over ${transport}`;
+
+function row(result: Row): readonly string[] {
+  const { address, transport, ok, serial, ageSeconds, certificate, ms } = result;
+  return [
+    ok ? (ms === null ? '!' : '✓') : '✗',
+    address,
+    transport,
+    serial === null ? '' : `serial ${serial}`,
+    ageSeconds === null ? '' : `${duration(ageSeconds)} old`,
+    certificate === null ? '' : `certificate until ${certificate.notAfter.slice(0, 10)}`,
+    ms === null ? '' : times(ms),
+  ];
+}
+
+const times = ({ total, ...steps }: NonNullable<Row['ms']>): string =>
+  [...Object.entries(steps), ['all', total]].map(([step, ms]) => `${step} ${ms} ms`).join(', ');
+
+function duration(seconds: number): string {
+  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
+  return `${Math.floor(seconds / 3600)} h`;
+}

@@ -1,0 +1,105 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
+import {
+  type ClusterSettings,
+  onVolume,
+  printable,
+  Secret,
+  UserError,
+  usageError,
+  type VolumeFiles,
+} from '@krillmanager/core';
+import { readGivenFile } from '@krillmanager/host';
+import { type KrillConf, readKrillConf } from '@krillmanager/krill-data';
+import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
+import { appliedSecrets } from '@krillmanager/trial/settings-risks';
+import type { RestorePorts } from './ports.ts';
+
+export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
+
+/**
+ * Reads the krill.conf of a Krill that moves in. Its token joins the secrets that the data brings.
+ * @param given the file that the operator has named
+ */
+export async function openKrillConf(
+  backup: OpenedBackup,
+  given?: string,
+): Promise<KrillConf | null> {
+  const file = given ?? backup.krillConf;
+  if (file === null) return null;
+  const conf = readKrillConf(await readGivenFile('--krill-conf', file), given ?? 'krill.conf');
+  if (conf.token === null) return conf;
+  await mkdir(join(backup.secrets, onVolume.krillGuard), { recursive: true });
+  await writeFile(join(backup.secrets, onVolume.krillToken), conf.token, { mode: 0o600 });
+  return conf;
+}
+
+/** The keys of the section `krill`, with those of a krill.conf. */
+export function withKrillConf<T extends ClusterSettings['krill']>(
+  krill: T,
+  conf: KrillConf | null,
+): T {
+  if (conf === null) return krill;
+  const settings = { ...krill.settings, ...conf.settings };
+  const files = [...new Set([...(krill.files ?? []), ...conf.files])];
+  return {
+    ...krill,
+    ...(Object.keys(settings).length > 0 && { settings }),
+    ...(files.length > 0 && { files }),
+    ...(conf.secrets !== null && { secretsFile }),
+    ...(conf.isBgpOff && { bgp: false }),
+  };
+}
+
+export function describeKrillConf(conf: KrillConf | null): readonly string[] {
+  if (conf === null) return [];
+  const taken = [...(conf.token === null ? [] : ['admin_token']), ...Object.keys(conf.settings)];
+  return [
+    ...(taken.length > 0 ? [`of krill.conf, these come along: ${taken.join(', ')}`] : []),
+    ...(conf.secrets === null ? [] : [`its secrets go to ${secretsFile}, as krill.secretsFile`]),
+    ...(conf.isBgpOff ? ['the comparison with BGP stays off, as krill.bgp: false'] : []),
+    ...[...conf.translated].map(
+      ([user, role]) => `the user ${user} gets the role ${role} instead of inc_cas`,
+    ),
+    ...conf.left.map(([key, why]) => `${key} does not come along: ${why}`),
+  ].map(printable);
+}
+
+/** The cluster has one file of secrets. A signer or a login would lose its own. */
+async function refuseOtherSecrets(conf: KrillConf, { krill }: ClusterSettings, files: VolumeFiles) {
+  if (conf.secrets === null || krill.secretsFile === undefined) return;
+  const copy = await files.read(onVolume.krillSecrets);
+  // An interrupted restore has published the settings, but not yet their secrets.
+  if (copy === conf.secrets || (copy === null && krill.secretsFile === secretsFile)) return;
+  throw new UserError(
+    `krill.conf has secrets, and the cluster has others in ${krill.secretsFile}`,
+    {
+      hint: 'nothing was changed; move the hashes, PINs and secrets of krill.conf to that file, run "krillmanager init", and name the shorter krill.conf with --krill-conf',
+    },
+  );
+}
+
+/**
+ * Checks the users of a krill.conf, and lets a real Krill read its keys. It changes nothing.
+ * @param settings with those of `conf`
+ * @param present null before there is a cluster
+ * @throws UserError
+ */
+export async function checkKrillConf(
+  conf: KrillConf,
+  settings: ClusterSettings,
+  present: ClusterSettings | null,
+  { files, tryKrillOffline }: Pick<RestorePorts, 'files' | 'tryKrillOffline'>,
+): Promise<void> {
+  if (present !== null) await refuseOtherSecrets(conf, present, files);
+  if (Object.keys(conf.settings).length === 0) return;
+  const secrets = conf.secrets ?? (await appliedSecrets(settings, files)) ?? '';
+  await refuseNewRisks({ settings, krillSecrets: new Secret(secrets) }, present, files);
+  const refusal = await tryKrillOffline(settings, secrets);
+  if (refusal === null) return;
+  throw usageError(
+    `Krill does not work with this krill.conf: ${refusal}`,
+    'nothing was changed; correct or remove that key in a copy of the file, and name the copy with --krill-conf',
+  );
+}

@@ -1,0 +1,18 @@
+import type {
+  Clock,
+  ClusterSettings,
+  Containers,
+  HostFiles,
+  VolumeFiles,
+} from '@krillmanager/core';
+
+export interface RestorePorts {
+  readonly clock: Clock;
+  readonly containers: Containers;
+  readonly files: VolumeFiles;
+  readonly local: HostFiles;
+  /** The data directory that the restore replaces. */
+  readonly presentData: () => Promise<string>;
+  /** Returns why a real Krill refuses these settings, or null. */
+  readonly tryKrillOffline: (settings: ClusterSettings, secrets: string) => Promise<string | null>;
+}

@@ -1,0 +1,128 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
+import {
+  type ClusterSettings,
+  type Containers,
+  executable,
+  hardwareSigners,
+  krillSpec,
+  mebibyte,
+  printable,
+  readable,
+  releaseDir,
+  tmpfs,
+  UserError,
+  writable,
+} from '@krillmanager/core';
+import { imagesToLoad, loadImages } from '@krillmanager/docker';
+import {
+  type InstalledRelease,
+  installedRelease,
+  removeTree,
+  runContainer,
+} from '@krillmanager/host';
+import {
+  checkData,
+  checkManifests,
+  convertData,
+  copyForTrial,
+  findGone,
+  findOtherParties,
+  moveService,
+} from '@krillmanager/krill-data';
+import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
+import type { RestorePorts } from './ports.ts';
+
+type Ports = Pick<RestorePorts, 'containers' | 'local' | 'clock'>;
+
+/** @param directory of a release that is not installed yet */
+export async function loadedRelease(ports: Ports, directory?: string): Promise<InstalledRelease> {
+  const release = await installedRelease(directory);
+  // Before `init`, no agent has loaded Krill's image.
+  const missing = await imagesToLoad([release.images.krill], ports);
+  const all = Object.values(release.images);
+  if (missing.length > 0) await loadImages(await release.imageArchive(), all, ports);
+  return release;
+}
+
+export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, secrets: string) =>
+  tryKrillOffline(settings, secrets, await loadedRelease(ports), ports);
+
+/**
+ * Makes unpacked data fit for this cluster, and tries it with a real Krill that has no network.
+ * @param work gets a copy for a while
+ * @throws UserError that names the file, the key or the CA
+ */
+export const rehearseHere =
+  (ports: Ports & Pick<RestorePorts, 'presentData'>) =>
+  async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
+    const release = await loadedRelease(ports);
+    const { containers } = ports;
+    const { data } = backup;
+    const { domains, uris } = settings;
+    await convertData(backup, work, { containers, release, settings });
+    await checkManifests(data);
+    const untried = await checkData(data, hardwareSigners(settings).length > 0);
+    const formerAddress = await moveService(data, domains, uris.rsyncModule);
+    const copy = join(work, 'rehearsal');
+    await copyForTrial(data, copy);
+    const { refusal, warnings } = await runRehearsal(
+      { ...backup, data: copy },
+      settings,
+      release,
+      containers,
+      'start',
+    );
+    removeTree(copy);
+    if (refusal !== null) {
+      throw new UserError(`Krill does not work with this data: ${printable(refusal)}`, {
+        hint: 'nothing was changed; take another backup',
+      });
+    }
+    const others = await findOtherParties(data, `https://${domains.krill}/`);
+    const inHsm = untried.map(
+      (ca) => `the keys of CA ${ca} are not tried: they are in an HSM, or lost`,
+    );
+    return {
+      formerAddress,
+      warnings: [...inHsm, ...warnings.map(printable)],
+      others,
+      gone: await findGone(data, others, await ports.presentData()),
+    };
+  };
+
+/** @param how `exercise` also changes the data, and keeps Krill's rsync tree */
+export async function runRehearsal(
+  { data, trustAnchor }: OpenedBackup,
+  settings: ClusterSettings,
+  release: InstalledRelease,
+  containers: Containers,
+  how: 'start' | 'exercise',
+): Promise<Rehearsal> {
+  await mkdir(trustAnchor, { recursive: true });
+  // Krill syncs each file of its rsync tree, at every serial.
+  const treeBytes = settings.limits.krillRsyncTreeMiB * mebibyte;
+  const rsyncTree = tmpfs(`${rehearsalPlaces.data}/repo/rsync`, treeBytes);
+  const spec = {
+    ...krillSpec(release, '', settings),
+    name: `krill-rehearsal-${process.pid}`,
+    argv: [executable(release), 'krill-rehearsal', how],
+    // The unpacked files belong to root.
+    user: '0:0',
+    mounts: [
+      writable(data, rehearsalPlaces.data),
+      writable(trustAnchor, rehearsalPlaces.trustAnchor),
+      readable(release.directory, releaseDir(release)),
+      tmpfs(rehearsalPlaces.work),
+      ...(how === 'start' ? [rsyncTree] : []),
+    ],
+    isOffline: true,
+    health: null,
+  } as const;
+  const { code, stdout, said } = await runContainer(containers, spec, JSON.stringify(settings));
+  if (code === 0) return JSON.parse(stdout.toString());
+  const refusal = said.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
+  return { refusal, warnings: [] };
+}

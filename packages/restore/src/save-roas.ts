@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { messageOf, paths, rootOnly } from '@krillmanager/core';
+import { timeInName } from '@krillmanager/host';
+import { listCas } from '@krillmanager/krill-data';
+import { readRoas } from '@krillmanager/roas/read-roas';
+import type { Roa } from '@krillmanager/roas/roa';
+import { formatCsv } from '@krillmanager/roas/roa-csv';
+import type { RestorePorts } from './ports.ts';
+
+/**
+ * Saves the ROAs that a restore is about to replace. It never throws, because damaged data is a
+ * usual reason for a restore.
+ * @param restored Krill's data directory in the backup
+ */
+export async function saveRoas(
+  machine: Pick<RestorePorts, 'clock' | 'local' | 'presentData'>,
+  restored: string,
+  say: (line: string) => void,
+): Promise<void> {
+  try {
+    const data = await machine.presentData();
+    const returning = new Set(await listCas(restored));
+    const found = new Map<string, readonly Roa[]>();
+    for (const ca of await listCas(data)) {
+      const roas = await readRoas(data, ca).catch((error: unknown) =>
+        say(`! ${messageOf(error)}; they are not saved`),
+      );
+      if (roas?.length) found.set(ca, roas);
+    }
+    if (found.size === 0) return;
+    // A repeated restore must not replace the file of the first one.
+    const file = join(paths.backups, `roas-${timeInName(new Date(machine.clock.now()))}.csv`);
+    await machine.local.write(file, formatCsv([...found.values()].flat()), rootOnly);
+    say(`The present ROAs are saved. To bring them back: krillmanager roas apply ${file}`);
+    const gone = [...found.keys()].filter((ca) => !returning.has(ca));
+    if (gone.length > 0)
+      say(
+        `! Before that, create the CAs that the backup lacks, or delete their rows: ${gone.join(', ')}`,
+      );
+  } catch (error) {
+    say(`! the present ROAs are not saved: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,80 @@
+// A ROA that covers the repository's own address can cut validators off from its own repair.
+import {
+  type ClusterSettings,
+  isIp,
+  isLoopback,
+  messageOf,
+  parseIp,
+  prefixBits,
+} from '@krillmanager/core';
+import type { RoaPayload } from '@krillmanager/krill-api';
+import type { RoaStep } from './plan-roas.ts';
+import type { Resolve, RoaPorts } from './ports.ts';
+import { roaText } from './roa.ts';
+import { readServedRoas } from './served-roas.ts';
+
+type Repository = Pick<ClusterSettings, 'domains' | 'nodes'>;
+
+const risk = 'If that route becomes invalid, validators cannot fetch the repair';
+const advice = 'see docs/best-practice.md';
+
+/** For the audit. The ROAs of all publishers count. */
+export async function noteOwnAddresses(
+  machine: Pick<RoaPorts, 'network' | 'roaSources'>,
+  settings: ClusterSettings,
+): Promise<readonly string[]> {
+  if (settings.krill.mode === 'third-party') return [];
+  try {
+    const roas = await readServedRoas(await machine.roaSources().served());
+    const { covering, unchecked } = await findCovering(roas, settings, machine.network.resolve);
+    const notes = covering.map(
+      ({ roa, addresses }) =>
+        `the repository publishes the ROA ${roa}, which covers its own address ${addresses}. ${risk}: ${advice}`,
+    );
+    return [...new Set(notes), ...unchecked];
+  } catch (error) {
+    return [notChecked(messageOf(error))];
+  }
+}
+
+/** For `roas apply`. @param steps those of the CAs that publish here */
+export async function warnOfOwnAddresses(
+  steps: readonly Pick<RoaStep, 'added' | 'removed'>[],
+  repository: Repository,
+  resolve: Resolve,
+): Promise<readonly string[]> {
+  const changed = steps.flatMap(({ added, removed }) => [...added, ...removed]);
+  const { covering, unchecked } = await findCovering(changed, repository, resolve);
+  const notes = covering.map(
+    ({ roa, addresses }) =>
+      `the change of ${roa} affects the repository's own address ${addresses}. ${risk}`,
+  );
+  return [...new Set(notes), ...unchecked];
+}
+
+/** The nodes count beside the names, because a CDN or a mirror has to reach them. */
+async function findCovering(
+  roas: readonly RoaPayload[],
+  { domains, nodes }: Repository,
+  resolve: Resolve,
+) {
+  const own = new Map<string, string>(nodes.map((ip) => [prefixBits(ip), ip]));
+  const unchecked: string[] = [];
+  for (const name of roas.length === 0 ? [] : new Set([domains.rrdp, domains.rsync])) {
+    const found = (await resolve(name).catch(() => [])).filter(
+      (ip) => isIp(ip) && !isLoopback(parseIp(ip)),
+    );
+    if (found.length === 0)
+      unchecked.push(notChecked(`this server finds no public address for ${name}`));
+    for (const ip of found) own.set(prefixBits(ip), ip);
+  }
+  const covering = roas.flatMap((roa) => {
+    const prefix = prefixBits(roa.prefix);
+    const inside = [...own].flatMap(([bits, ip]) => (bits.startsWith(prefix) ? [ip] : []));
+    return inside.length === 0 ? [] : [{ roa: roaText(roa), addresses: inside.join(', ') }];
+  });
+  return { covering, unchecked };
+}
+
+const notChecked = (why: string): string =>
+  `whether a ROA covers the repository's own address is not checked: ${why}`;

@@ -1,0 +1,240 @@
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+import { payloadsIn } from '@krillmanager/audit/payload-text';
+import { minuteMs } from '@krillmanager/core';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { eventually } from '@krillmanager/testkit/until';
+import { addresses, formedWorld } from './crash-scenarios.ts';
+import type { FakeWorld } from './fake-world.ts';
+import { krillmanager } from './run-command.ts';
+import { withRealKrill } from './with-real-krill.ts';
+
+jest.setTimeout(3 * minuteMs);
+
+const [ip] = addresses(1);
+const [a, b] = ['benchmark-0', 'benchmark-1'];
+const header = 'ca,asn,prefix,max_length,comment';
+let world: FakeWorld;
+let real: Awaited<ReturnType<typeof withRealKrill>>;
+
+const rowsOf = (n: 0 | 1, length = 20, asn = 64_496) =>
+  Array.from({ length }, (_, at) => `benchmark-${n},${asn},10.0.${n}.${at}/32,32,host ${at}`);
+const usual = [header, ...rowsOf(0), ...rowsOf(1)];
+const run = (line: string) => krillmanager(world, ip, line, { replace: real.replace });
+const exported = async (options = '') =>
+  (await run(`roas export ${options}`.trim())).stdout.trimEnd().split('\n');
+
+function saved(lines: readonly string[]): string {
+  const file = join(temporaryDirectory(), 'file');
+  writeFileSync(file, lines.join('\n'));
+  return file;
+}
+const apply = (lines: readonly string[], options = '--yes') =>
+  run(`roas apply ${saved(lines)} ${options}`);
+const reset = () => apply(usual, '--yes --allow-removal');
+const vrps = () =>
+  globSync(`${real.publish}/rsync/current/*/*/*.roa`).flatMap((file) =>
+    payloadsIn(file, readFileSync(file)),
+  );
+const krillc = (line: string, ...more: string[]) => real.krill.krillc(...line.split(' '), ...more);
+const failure = (exitCode: number, message: RegExp) => ({
+  exitCode,
+  message: expect.stringMatching(message),
+});
+
+beforeAll(async () => {
+  [world, real] = [await formedWorld(1), await withRealKrill(2, 1)];
+  await eventually(
+    () => real.sync().then(vrps),
+    (all) => all.length === 2,
+    minuteMs,
+  );
+  await reset();
+});
+afterEach(async () => {
+  jest.restoreAllMocks();
+  await reset();
+});
+afterAll(() => real.krill.stop());
+
+test('export prints all CAs or one, as CSV or JSON', async () => {
+  expect(await exported()).toEqual(usual);
+  expect(await exported(`--ca ${b}`)).toEqual([header, ...rowsOf(1)]);
+  const [first] = (await run('roas export --json')).json.roas;
+  expect(first).toEqual({
+    ca: a,
+    asn: 64_496,
+    prefix: '10.0.0.0/32',
+    max_length: 32,
+    comment: 'host 0',
+  });
+  await expect(exported('--ca other')).rejects.toMatchObject(failure(2, /no CA other/));
+});
+
+test('export --from has the ROAs of a backup', async () => {
+  const { file } = (await run(`backup --json ${temporaryDirectory()}`)).json;
+  await apply(usual.slice(0, -1));
+  expect(await exported(`--from ${file}`)).toEqual(usual);
+});
+
+const changed = [
+  header,
+  `${a},1,10.0.0.0/24,25,"'=1,""x"""`,
+  ...rowsOf(0, 18),
+  `${a},64496,10.0.0.18/32,32,`,
+];
+
+test('apply changes a CA in one call, leaves the others, and ends when that is served', async () => {
+  const calls = jest.spyOn(real.api, 'updateRoas');
+  await apply(changed);
+  expect(vrps()).toContain('10.0.0.0/24-25 => 1');
+  expect(vrps()).not.toContain('10.0.0.19/32 => 64496');
+  expect(krillc(`roas list --ca ${a}`)).toContain('# =1,"x"');
+  expect(await exported()).toEqual([...changed, ...rowsOf(1)]);
+  expect((await apply(changed, '--json')).json).toMatchObject({ ok: true, steps: [] });
+  expect(calls).toHaveBeenCalledTimes(1);
+});
+
+test("a ROA for the repository's own address is a note of the audit, and a warning before its change", async () => {
+  const replace: typeof real.replace = (machine) => ({
+    ...real.replace(machine),
+    network: { ...machine.network, resolve: async () => ['10.0.1.19'] },
+  });
+  const notesOf = async (line: string) =>
+    (await krillmanager(world, ip, `${line} --json`, { replace })).json.notes;
+  const note = expect.stringMatching(/10.0.1.19\/32 => 64496.* own address 10.0.1.19/);
+  expect(await notesOf('audit')).toContainEqual(note);
+  expect(await notesOf(`roas apply --dry-run ${saved(usual.toSpliced(-2, 1))}`)).toEqual([]);
+  const without = saved(usual.slice(0, -1));
+  const asked = krillmanager(world, ip, `roas apply --no-input ${without}`, { replace });
+  await expect(asked).rejects.toMatchObject(failure(3, /own address 10.0.1.19/));
+  expect(await notesOf(`roas apply --yes ${without}`)).toEqual([note]);
+  expect(await notesOf('audit')).not.toContainEqual(note);
+});
+
+test('a dry run shows the difference, and nothing changes without a confirmation', async () => {
+  expect((await apply(changed, '--dry-run')).stdout.split('\n')).toEqual([
+    `CA ${a}: 1 to add, 1 to remove, 1 with another comment`,
+    '  + 10.0.0.0/24-25 => 1  # =1,"x"',
+    '  - 10.0.0.19/32 => 64496  # host 19',
+    '  ~ 10.0.0.18/32 => 64496',
+    `BGP, CA ${a}: not checked: Krill has no BGP data`,
+    '',
+  ]);
+  await expect(apply(changed, '--no-input')).rejects.toMatchObject(failure(3, /not checked/));
+  expect(await exported()).toEqual(usual);
+});
+
+test('the question has the routes that would become invalid', async () => {
+  const route = { asn: 7, prefix: '10.0.0.0/24', state: 'announcement_invalid_asn' };
+  jest.spyOn(real.api, 'analyseRoas').mockResolvedValueOnce([]).mockResolvedValueOnce([route]);
+  await expect(apply(changed, '--no-input')).rejects.toMatchObject(
+    failure(3, /10.0.0.0\/24 from AS7 would become invalid/),
+  );
+});
+
+test("a validator's file keeps the comments", async () => {
+  const rows = rowsOf(0, 19).map((row) => `AS64496,${row.split(',')[2]},32,ripe`);
+  await apply(['ASN,IP Prefix,Max Length,Trust Anchor', ...rows], `--yes --ca ${a}`);
+  expect(await exported(`--ca ${a}`)).toEqual([header, ...rowsOf(0, 19)]);
+});
+
+test('the JSON of export and of krillc changes nothing', async () => {
+  const lists = [
+    (await run('roas export --json')).stdout,
+    krillc(`--format json roas list --ca ${a}`),
+  ];
+  for (const list of lists)
+    expect((await apply([list], `--ca ${a} --dry-run`)).stdout).toBe('nothing to do\n');
+  await expect(apply([krillc(`roas list --ca ${a}`)])).rejects.toThrow('"krillc roas list"');
+});
+
+test('the plan counts the lines that it takes for comments', async () => {
+  const lines = ['# ours', ...usual.map((row, at) => (at === 1 ? `#${row}` : row))];
+  expect((await apply(lines, '--dry-run')).stdout).toMatch(
+    /1 to remove.*Skipped as comments: 2 lines \(1, 3\)/s,
+  );
+  expect((await apply(lines, '--dry-run --json')).json.commentLines).toEqual([1, 3]);
+});
+
+test('rows that Krill would refuse are named with the malformed ones, and nothing changes', async () => {
+  const rows = [
+    `${a},1,10.0.0.0/24,,`,
+    `${b},1,10.0.0.0/23,,`,
+    `${b},x,10.0.1.0/24,,`,
+    'c,1,::/0,,',
+  ];
+  await expect(apply([header, ...rows])).rejects.toMatchObject({
+    exitCode: 2,
+    findings: [/^line 3: .*not hold/, /^line 4: .*ASN/, /^line 5: .*no CA c/].map((why) =>
+      failure(2, why),
+    ),
+  });
+  await expect(run('roas apply /nowhere.csv')).rejects.toMatchObject(failure(2, /ENOENT/));
+  expect(await exported()).toEqual(usual);
+});
+
+test('a file without rows removes nothing', async () => {
+  expect((await apply([header], `--yes --allow-removal --ca ${a}`)).stderr).toContain('no rows');
+  expect(await exported()).toEqual(usual);
+});
+
+const few = [header, ...rowsOf(0, 5)];
+
+test("a removal above the hold's limits needs --allow-removal beside --yes", async () => {
+  expect((await apply(few, '--dry-run --json')).json.removal).toMatchObject({
+    lost: 15,
+    aboveLimits: true,
+  });
+  await expect(apply(few)).rejects.toMatchObject({
+    exitCode: 3,
+    hint: expect.stringContaining('--allow-removal'),
+  });
+  await expect(apply(few, '--allow-removal --no-input')).rejects.toMatchObject({ exitCode: 3 });
+  expect(await exported()).toEqual(usual);
+  await apply(few, '--yes --allow-removal');
+  expect(vrps()).toHaveLength(25);
+});
+
+test('it does not release the loss of another CA', async () => {
+  krillc(`roas update --ca ${b} --remove`, '10.0.1.0/32 => 64496');
+  await expect(apply(few, '--yes --allow-removal')).rejects.toMatchObject(
+    failure(5, /10.0.1.0\/32 => 64496/),
+  );
+  await real.sync();
+  expect(vrps()).toHaveLength(40);
+});
+
+test('a new origin AS is no removal', async () => {
+  await apply([header, ...rowsOf(0, 20, 7)]);
+  expect(vrps().filter((vrp) => vrp.endsWith(' 7'))).toHaveLength(20);
+});
+
+test('after a lost answer, the same command finishes the removal', async () => {
+  const { updateRoas } = real.api;
+  jest.spyOn(real.api, 'updateRoas').mockImplementationOnce(async (...call) => {
+    await updateRoas(...call);
+    throw new Error('socket hang up');
+  });
+  await expect(apply(few, '--yes --allow-removal')).rejects.toMatchObject(failure(1, /hang up/));
+  await expect(apply(few)).rejects.toMatchObject({ exitCode: 3 });
+  // The hold is no failure for a CA that is served as its file says.
+  await apply([header, ...rowsOf(1)]);
+  expect(vrps()).toHaveLength(40);
+  await apply(few, '--yes --allow-removal');
+  expect(vrps()).toHaveLength(25);
+});
+
+test('10,000 rows work, and their dry run takes seconds', async () => {
+  const rows = Array.from(
+    { length: 10_000 },
+    (_, n) => `testbed,1,2001:db8:${(2 * n + 1).toString(16)}::/48,48,`,
+  );
+  const beganMs = performance.now();
+  const { json } = await apply([header, ...rows], '--dry-run --json');
+  expect(performance.now() - beganMs).toBeLessThan(minuteMs);
+  expect(json.steps[0].added).toHaveLength(10_000);
+  await apply([header, ...rows]);
+  expect(await exported('--ca testbed')).toEqual([header, ...rows]);
+});

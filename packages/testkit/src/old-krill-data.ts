@@ -1,0 +1,8 @@
+import { join } from 'node:path';
+
+/**
+ * The archive of a plain Krill 0.9.6 or 0.13.1. Each had a CA with three ROAs, the address
+ * https://localhost:3700/, and its own repository.
+ */
+export const oldKrillData = (version: string): string =>
+  join(import.meta.dirname, `fixtures/krill-${version}.tar.xz`);

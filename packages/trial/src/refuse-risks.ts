@@ -1,0 +1,46 @@
+import {
+  describeRisk,
+  exitCodes,
+  NodeErrors,
+  printable,
+  type Secret,
+  type ServiceSettings,
+  UserError,
+  type VolumeFiles,
+} from '@krillmanager/core';
+import { appliedSecrets, settingsRisks } from './settings-risks.ts';
+
+interface Wanted {
+  readonly settings: ServiceSettings;
+  /** Absent if the copy on the volume stays. */
+  readonly krillSecrets?: Secret | undefined;
+}
+
+/**
+ * Refuses only what is new. A risk that is applied already must not stop a repair or another change.
+ * @returns the other risks, as warnings
+ * @throws NodeErrors (usage)
+ */
+export async function refuseNewRisks(
+  { settings, krillSecrets }: Wanted,
+  present: ServiceSettings | null,
+  files: Pick<VolumeFiles, 'read'>,
+): Promise<readonly string[]> {
+  const secrets = krillSecrets?.reveal() ?? (await appliedSecrets(settings, files));
+  const risks = settingsRisks(settings, secrets);
+  if (risks.length === 0) return [];
+  // Without the volume, the secrets count as unchanged: `init` may be about to repair its mount.
+  const applied = present
+    ? settingsRisks(present, (await appliedSecrets(present, files)) ?? secrets)
+    : [];
+  const known = new Set(applied.map(({ what }) => what));
+  const refused = risks.filter(({ what, isWarning }) => !isWarning && !known.has(what));
+  if (refused.length === 0) return risks.map((risk) => printable(describeRisk(risk)));
+  throw new NodeErrors(
+    'these settings would not work as they are written; nothing was changed',
+    // The wizard shows no hints.
+    refused.map(
+      (risk) => new UserError(printable(describeRisk(risk)), { exitCode: exitCodes.usage }),
+    ),
+  );
+}
