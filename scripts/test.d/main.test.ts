@@ -76,6 +76,20 @@ describe('--since', () => {
     expect(clone.run(`scripts/test --dry-run --since ${first}`).said).toContain('About 15 min');
   });
 
+  test("follows an import by name into test helpers, but not into another package's product", () => {
+    clone.commit({
+      'packages/a/src/scale.full.lab.test.ts': ['testkit/lab', 'b/testing/stage', 'b/product']
+        .map((path) => `export * from '@krillmanager/${path}';\n`)
+        .join(''),
+    });
+    clone.commit({ 'packages/b/src/product.ts': '' });
+    expect(chosen('--since HEAD~1')).toBe('unit cluster');
+    for (const helper of ['packages/testkit/src/lab.ts', 'packages/b/src/testing/stage.ts']) {
+      clone.commit({ [helper]: '' });
+      expect(chosen('--since HEAD~1')).toBe('unit cluster scale');
+    }
+  });
+
   test('takes no other suite for a unit test', () => {
     clone.write('packages/a/src/chain.test.ts', '');
     expect(chosen('--since HEAD')).toBe('unit cluster');

@@ -1,0 +1,47 @@
+/**
+ * The other packages that each package may import. `NAME/PATH` allows only that file or folder.
+ * A row names only rows above it, so packages form no cycle.
+ *
+ * Tests and `testing` folders may import every package above their own.
+ */
+export const allowedImports: Readonly<Record<string, string>> = {
+  core: '',
+  testkit: 'core',
+  krillsync: 'core/decode-text core/validator-limits',
+  docker: 'core',
+  host: 'core',
+  'krill-api': 'core host',
+  'krill-data': 'core host',
+  tasks: 'core host',
+  supervisor: 'core host krill-api krill-data',
+  tls: 'core host tasks',
+  peers: 'core host tls',
+  storage: 'core host tasks peers',
+  logs: 'core docker host tasks peers',
+  trial: 'core host supervisor peers',
+  backup: 'core host krill-data tasks supervisor peers',
+  audit: 'core krillsync/objects host krill-data tasks backup',
+  probe: 'core host tls audit',
+  roas: 'core host krill-api krill-data audit',
+  restore: 'core docker host krill-api krill-data supervisor trial backup roas',
+  agent: 'core docker host krill-api tasks supervisor tls peers storage logs trial backup audit',
+  cli: `core docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
+    audit probe roas restore agent/machine`,
+  simulation: '*',
+  e2e: '*',
+};
+
+/** The executable's entry point also starts these programs. */
+export const entryPoint = { file: 'packages/cli/src/main.ts', imports: 'agent krillsync' };
+
+/** The only libraries of `core`. It is pure, so it has none of Node's modules either. */
+export const coreLibraries = ['yaml', 'zod'];
+
+/** The packages that may use these libraries. All others go through a port. */
+export const libraryOwners: Readonly<Record<string, string>> = {
+  dockerode: 'docker',
+  execa: 'host storage logs',
+};
+
+/** A folder of the agent imports none that comes after it. */
+export const agentLayers = ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'];

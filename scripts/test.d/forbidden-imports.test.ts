@@ -1,0 +1,40 @@
+import { expect, test } from '@jest/globals';
+import { forbiddenImports } from './forbidden-imports.ts';
+
+const check = (file: string, specifier: string) =>
+  forbiddenImports(`packages/${file}`, `import { a } from '${specifier}';`);
+
+test.each([
+  ['tls/src/a.test.ts', '../../testkit/src/until.ts', 'by its name'],
+  ['tls/src/a.ts', '@krillmanager/testkit/until', 'the row of tls'],
+  ['tls/src/a.ts', '@krillmanager/tasks/testing/try-tasks', 'a helper of tests'],
+  ['tls/src/a.test.ts', '@krillmanager/simulation/fake-world', 'not above tls'],
+  ['testkit/src/a.ts', '@krillmanager/host', 'not above testkit'],
+  ['krillsync/src/a.ts', '@krillmanager/core', 'the row of krillsync'],
+  ['cli/src/a.ts', '@krillmanager/agent/machinery', 'the row of cli'],
+  ['core/src/a.ts', 'node:fs', 'core is pure'],
+  ['agent/src/a.ts', 'dockerode', 'only docker'],
+  ['agent/src/cluster/degraded/a.ts', '../../status/b.ts', 'a higher layer'],
+  ['new/src/a.ts', './b.ts', 'has no row'],
+])('%s must not import %s', (file, specifier, reason) => {
+  expect(check(file, specifier)).toEqual([expect.stringContaining(reason)]);
+});
+
+test.each([
+  ['tls/src/a.test.ts', '@krillmanager/testkit/until'],
+  ['cli/src/a.ts', '@krillmanager/agent/machine/machine'],
+  ['cli/src/main.ts', '@krillmanager/krillsync'],
+  ['agent/src/status/a.ts', '../cluster/b.ts'],
+  ['simulation/src/a.ts', '@krillmanager/cli'],
+])('%s may import %s', (file, specifier) => {
+  expect(check(file, specifier)).toEqual([]);
+});
+
+test.each([
+  "import type {\n  A,\n  B,\n} from 'node:fs';",
+  "export * from 'node:fs';",
+  "import 'node:fs';",
+  "const fs = await import(\n  'node:fs'\n);",
+])('finds the import in %j', (source) => {
+  expect(forbiddenImports('packages/core/src/a.ts', source)).toHaveLength(1);
+});

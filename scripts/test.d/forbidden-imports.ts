@@ -1,0 +1,61 @@
+// Applies the rules of allowed-imports.ts to one source file.
+import { dirname, join } from 'node:path';
+import {
+  agentLayers,
+  allowedImports,
+  coreLibraries,
+  entryPoint,
+  libraryOwners,
+} from './allowed-imports.ts';
+
+const scope = '@krillmanager/';
+const importPattern = /(?:^(?:import|export)\s[^;'=]*?\bfrom |^import |\bimport\(\s*)'([^']+)'/gm;
+const packageOrder = Object.keys(allowedImports);
+
+const packageOf = (file: string): string => file.split('/')[1] ?? '';
+const layerOf = (file: string): number => agentLayers.indexOf(file.split('/')[3] ?? '');
+const isTestCode = (file: string): boolean =>
+  /\.test\.ts$|\/testing\//.test(file) || allowedImports[packageOf(file)] === '*';
+
+/** One line for each forbidden import. @param file its path from the root of the repository */
+export function forbiddenImports(file: string, source: string): readonly string[] {
+  if (!packageOrder.includes(packageOf(file))) return [`${file}: its package has no row`];
+  return [...source.matchAll(importPattern)].flatMap(([, specifier = '']) => {
+    const reason = checkImport(file, specifier);
+    return reason === null ? [] : [`${file} imports ${specifier}: ${reason}`];
+  });
+}
+
+function checkImport(file: string, specifier: string): string | null {
+  if (specifier.includes('/testing/') && !isTestCode(file)) return 'that is a helper of tests';
+  if (specifier.startsWith('.')) return checkRelative(file, join(dirname(file), specifier));
+  if (specifier.startsWith(scope)) return checkPackage(file, specifier.slice(scope.length));
+  return isTestCode(file) ? null : checkLibrary(packageOf(file), specifier);
+}
+
+function checkRelative(file: string, target: string): string | null {
+  const importer = packageOf(file);
+  if (!target.startsWith(`packages/${importer}/`))
+    return `import another package by its name, as ${scope}PACKAGE/FILE`;
+  const isLayered = importer === 'agent' && layerOf(file) >= 0 && !isTestCode(file);
+  return isLayered && layerOf(target) > layerOf(file)
+    ? 'that is a higher layer of the agent'
+    : null;
+}
+
+function checkPackage(file: string, target: string): string | null {
+  const importer = packageOf(file);
+  const [imported = ''] = target.split('/');
+  if (packageOrder.indexOf(imported) >= packageOrder.indexOf(importer))
+    return `${imported} is not above ${importer} in the table`;
+  if (isTestCode(file)) return null;
+  const row = `${allowedImports[importer]} ${file === entryPoint.file ? entryPoint.imports : ''}`;
+  const isAllowed = row.split(/\s+/).some((prefix) => `${target}/`.startsWith(`${prefix}/`));
+  return isAllowed ? null : `the row of ${importer} does not allow it`;
+}
+
+function checkLibrary(importer: string, library: string): string | null {
+  if (importer === 'core' && !coreLibraries.includes(library)) return 'core is pure';
+  const owners = libraryOwners[library]?.split(' ');
+  return owners && !owners.includes(importer) ? `only ${owners.join(', ')} may use it` : null;
+}
