@@ -82,10 +82,12 @@ describe('--since', () => {
         .map((path) => `export * from '@krillmanager/${path}';\n`)
         .join(''),
     });
-    clone.commit({ 'packages/b/src/product.ts': '' });
+    clone.write('packages/b/src/product.ts', '');
+    clone.commit();
     expect(chosen('--since HEAD~1')).toBe('unit cluster');
     for (const helper of ['packages/testkit/src/lab.ts', 'packages/b/src/testing/stage.ts']) {
-      clone.commit({ [helper]: '' });
+      clone.write(helper, '');
+      clone.commit();
       expect(chosen('--since HEAD~1')).toBe('unit cluster scale');
     }
   });

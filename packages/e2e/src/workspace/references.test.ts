@@ -97,3 +97,12 @@ test('the pages and headings that the sources name exist', () => {
   );
   expect(broken).toEqual([]);
 });
+
+test.each(globSync('packages/*', { cwd: root }))('the README of %s describes it', (folder) => {
+  const readme = read(`${folder}/README.md`);
+  expect(readme).toContain(`\n${JSON.parse(read(`${folder}/package.json`)).description}.\n`);
+  const firstColumn = [...readme.matchAll(/^\| `([^|]+)` \|/gm)];
+  const paths = firstColumn.flatMap(([, cell = '']) => cell.split('`, `'));
+  const cwd = join(root, folder, 'src');
+  expect(paths.filter((path) => globSync(path, { cwd }).length === 0)).toEqual([]);
+});
