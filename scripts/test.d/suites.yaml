@@ -359,13 +359,13 @@ degraded:
   proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
   paths:
     - packages/agent/src/cluster/degraded
-    - packages/core/src/{degraded,plan/check-spare}
+    - packages/core/src/{degraded,plan/check-drain-safety}
 drain:
   needs: [hosts, routinator]
   minutes: 3
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost
   paths:
-    - packages/core/src/{execute/observe-drain-safety,plan/check-spare,plan/plan-node,plan/steps/node}
+    - packages/core/src/{execute/observe-drain-safety,plan/check-drain-safety,plan/plan-node,plan/steps/node}
     - packages/{cli/src/commands/drain,agent/src/cluster/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
@@ -441,7 +441,7 @@ own-settings:
     - packages/audit/src/{follow,tasks/self-probe}
     - packages/supervisor/src/{krill-configuration,krill-secrets}
     - packages/trial
-    - packages/core/src/{config/krill-,plan/plan-own-settings,plan/steps/own-settings}
+    - packages/core/src/{config/krill-,plan/plan-custom-settings,plan/steps/custom-settings}
     - packages/core/src/services/{krill,proxy,nginx-directives}
     - docs/{serving,logins,hsm,krill-settings}.md
     - "{templates/nginx.conf,docker/krill}"
