@@ -37,7 +37,7 @@ audit-remedies:
   minutes: 4
   proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
   paths:
-    - packages/{audit/src/compare-ca,audit/src/follow-key,core/src/model/audit-faults}
+    - packages/{audit/src/compare-ca,audit/src/evaluate-key,core/src/model/audit-faults}
     - docker/{krill,images.lock.json}
 ca-life:
   needs: [krill, routinator]
@@ -119,7 +119,7 @@ real-krill:
   paths:
     - packages/{krill-api,core/src/config/krill-,core/src/services/krill-settings}
     - docker/{krill,images.lock.json}
-    - packages/supervisor/src/{watch-hang,judge-silence,krill-activity,trial}
+    - packages/supervisor/src/{watch-hang,detect-hang,krill-activity,trial}
 reissue:
   needs: [root, krill, routinator]
   minutes: 2

@@ -43,10 +43,16 @@ import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
 import { prepareHost } from './machine/prepare-host.ts';
-import { type FailedLook, loopWatch, runLoop, type Tick, WakeUp } from './reconcile/loop.ts';
+import {
+  type FailedObservation,
+  loopWatchdog,
+  runLoop,
+  type Tick,
+  WakeUp,
+} from './reconcile/loop.ts';
 import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
-import { watchKrillsEnd } from './reconcile/watch-krills-end.ts';
+import { watchKrillKill } from './reconcile/watch-krill-kill.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
 import { serviceChecks, watchServices } from './status/service-health.ts';
@@ -207,9 +213,9 @@ export async function runAgent(
   const controlServer = httpServer(control);
   await listenForRoot(controlServer, paths.controlSocket);
   await notifySystemd('READY=1');
-  const watch = loopWatch(monotonicMs);
+  const watch = loopWatchdog(monotonicMs);
   // No new agent could start on a stalled disk, and this one has to keep clients away.
-  const hangs = (): boolean => watch.hangs() && !freshness.isDiskStalled();
+  const hangs = (): boolean => watch.isHung() && !freshness.isDiskStalled();
   const endFeeding = feedWatchdog({ hangs }, log);
   const endKeeping = keepMemorySmall();
   const endListing = keepPeerList(
@@ -217,7 +223,7 @@ export async function runAgent(
     () => barrierPeers(link.seen(), shared.barrierNames),
     (line) => log.warn(line),
   );
-  const endWatching = watchKrillsEnd(() => {
+  const endWatching = watchKrillKill(() => {
     endSilentVolume(machine, link)
       .catch((error: unknown) =>
         log.warn(
@@ -233,9 +239,9 @@ export async function runAgent(
     store: localStore(machine.local),
     clock: machine.clock,
     wakeUp,
-    stopped: () => signal.aborted,
-    moved: watch.moved,
-    seen: (done, doing) => {
+    isStopped: () => signal.aborted,
+    onProgress: watch.onProgress,
+    onTick: (done, doing) => {
       if (doing !== known.doing) log[done.error === null ? 'info' : 'warn'](doing);
       learn(known, done, doing);
       // No task runs on an old view. The history still learns of the failure.
@@ -258,7 +264,7 @@ export async function runAgent(
   await within(2000, tasks.collectEvents().then(actions.save)).catch(() => undefined);
 }
 
-function learn(known: Known, done: Tick | FailedLook, doing: string): void {
+function learn(known: Known, done: Tick | FailedObservation, doing: string): void {
   known.doing = doing;
   known.blind =
     done.view === null ? (damagedRecord(doing) ?? fault('look-fails', doing, seeLog)) : null;

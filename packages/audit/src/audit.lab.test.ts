@@ -14,7 +14,7 @@ import {
 } from '@krillmanager/core';
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import { eventually } from '@krillmanager/testkit/until';
-import type { Audited } from './audit-cas.ts';
+import type { AuditInput } from './audit-cas.ts';
 import { hashOf } from './publication-point.ts';
 import { embeddedCertificate, readCertificate } from './read-objects.ts';
 import { configuredRoa } from './roa-text.ts';
@@ -29,7 +29,7 @@ const ca = 'benchmark-0';
 const own = (tree: string) => ({ own: { uri: repository, tree, anchor: bed.anchor } });
 /** When no change counts as on its way any more. */
 const later = { now: () => Date.now() + 2 * hourMs };
-const ofCa = async (given: Partial<Audited> = {}) =>
+const ofCa = async (given: Partial<AuditInput> = {}) =>
   (await bed.audit({ ...later, ...given })).find(({ handle }) => handle === ca) as CaAudit;
 
 /** The CA alone is ours. All above it is in another Krill and another repository. */

@@ -1,4 +1,4 @@
-import { directoryOf, OutOfReach, type PublishedFiles } from './published-files.ts';
+import { directoryOf, type PublishedFiles, Unverifiable } from './published-files.ts';
 import { type Certificate, readCertificate } from './read-objects.ts';
 import { attempt, type Outcome, orThrow, Rejected } from './rejected.ts';
 import type { Submit, Validator, Verdict } from './rpki-client.ts';
@@ -17,15 +17,18 @@ export interface Chain {
 }
 
 /** rpki-client's limit. */
-const deepest = 12;
+const maxChainDepth = 12;
 
-/** Null if it is not published. @throws OutOfReach, Rejected */
-export function certificateAt(uri: string, published: PublishedFiles): CaCertificate | null {
+/** Null if it is not published. @throws Unverifiable, Rejected */
+export function readPublishedCertificate(
+  uri: string,
+  published: PublishedFiles,
+): CaCertificate | null {
   const der = published.read(uri);
   if (der === null) return null;
-  const found = readCertificate(der);
-  if (found === undefined) throw new Rejected('chain', `${uri} is no certificate`);
-  return { ...found, uri, der };
+  const certificate = readCertificate(der);
+  if (certificate === undefined) throw new Rejected('chain', `${uri} is no certificate`);
+  return { ...certificate, uri, der };
 }
 
 /**
@@ -39,64 +42,71 @@ export async function fetchChains(
 ): Promise<(certificate: CaCertificate) => Outcome<Chain>> {
   // Krill knows the present URIs of its own certificates. Their children may name former ones.
   const ownUris = new Map(certificates.map(({ id, uri }) => [id, uri]));
-  const issuerOf = (child: Certificate) =>
+  const issuerUriOf = (child: Certificate) =>
     child.issuerUri && (ownUris.get(child.issuerId) ?? child.issuerUri);
 
-  for (let [level, depth] = [certificates, 0]; level.length > 0 && depth < deepest; depth += 1) {
-    const uris = [...new Set(level.flatMap((each) => issuerOf(each) ?? []))];
+  for (
+    let [level, depth] = [certificates, 0];
+    level.length > 0 && depth < maxChainDepth;
+    depth += 1
+  ) {
+    const uris = [...new Set(level.flatMap((child) => issuerUriOf(child) ?? []))];
     await published.fetch([...uris, ...level.flatMap(({ crlUri }) => crlUri ?? [])]);
     level = uris
-      .map((uri) => attempt(() => certificateAt(uri, published)))
-      .flatMap((found) => (found === null || found instanceof Error ? [] : [found]));
+      .map((uri) => attempt(() => readPublishedCertificate(uri, published)))
+      .flatMap((certificate) =>
+        certificate === null || certificate instanceof Error ? [] : [certificate],
+      );
   }
 
-  const issuers = new Map<string, Outcome<Chain>>();
-  const issuerAt = (uri: string): Chain => {
-    if (!issuers.has(uri)) {
-      issuers.set(uri, new OutOfReach(`${uri} leads to no trust anchor`));
-      issuers.set(
+  const chainByUri = new Map<string, Outcome<Chain>>();
+  const issuerChainAt = (uri: string): Chain => {
+    if (!chainByUri.has(uri)) {
+      chainByUri.set(uri, new Unverifiable(`${uri} leads to no trust anchor`));
+      chainByUri.set(
         uri,
         attempt(() => submitIssuer(uri)),
       );
     }
-    return orThrow(issuers.get(uri) as Outcome<Chain>);
+    return orThrow(chainByUri.get(uri) as Outcome<Chain>);
   };
 
   const submitIssuer = (uri: string): Chain => {
-    const found = certificateAt(uri, published);
-    if (found === null) throw outdated(uri);
-    const chain = submitChain(found);
+    const certificate = readPublishedCertificate(uri, published);
+    if (certificate === null) throw issuerMovedError(uri);
+    const chain = submitChain(certificate);
     // A copy outside its issuer's publication point is not what validators take.
-    const point = chain.issuer?.certificate.manifestUri ?? uri;
-    if (directoryOf(point) !== directoryOf(uri)) throw outdated(uri);
+    const parentManifestUri = chain.issuer?.certificate.manifestUri ?? uri;
+    if (directoryOf(parentManifestUri) !== directoryOf(uri)) throw issuerMovedError(uri);
     return chain;
   };
 
   const submitChain = (certificate: CaCertificate): Chain => {
     const { uri, der, key, crlUri, issuerId, issuerUri } = certificate;
-    const above = issuerOf(certificate);
-    const issuer = above ? issuerAt(above) : null;
+    const currentIssuerUri = issuerUriOf(certificate);
+    const issuer = currentIssuerUri ? issuerChainAt(currentIssuerUri) : null;
     if (issuer !== null) {
-      if (issuer.certificate.id !== issuerId) throw outdated(issuer.certificate.uri);
+      if (issuer.certificate.id !== issuerId) throw issuerMovedError(issuer.certificate.uri);
       validator.place(issuerUri, issuer.certificate.der);
       const crl = crlUri && published.read(crlUri);
       if (crl) validator.place(crlUri, crl);
     }
-    const submit = issuer?.submit ?? validator.trust(uri, der, key);
+    const submit = issuer?.submit ?? validator.addTrustAnchor(uri, der, key);
     return { certificate, issuer, submit, verdict: submit(uri, der) };
   };
   return (certificate) => attempt(() => submitChain(certificate));
 }
 
 /** Validators come from the top, and do not use the URI by which a certificate names its issuer. */
-const outdated = (uri: string) => new OutOfReach(`the issuer's certificate is no longer at ${uri}`);
+const issuerMovedError = (uri: string) =>
+  new Unverifiable(`the issuer's certificate is no longer at ${uri}`);
 
-/** @throws Rejected with the highest certificate that rpki-client rejects, or OutOfReach */
-export function requireValid({ certificate: { uri, crlUri }, issuer, verdict }: Chain): void {
-  if (issuer !== null) requireValid(issuer);
+/** @throws Rejected with the highest certificate that rpki-client rejects, or Unverifiable */
+export function assertChainValid({ certificate: { uri, crlUri }, issuer, verdict }: Chain): void {
+  if (issuer !== null) assertChainValid(issuer);
   const why = verdict();
   if (why === null) return;
   const text = `rpki-client rejects ${uri}: ${why}${why.includes('CRL') ? ` (${crlUri})` : ''}`;
   // Validators get a trust anchor by their TAL, perhaps a newer one.
-  throw issuer === null ? new OutOfReach(text) : new Rejected('chain', text);
+  throw issuer === null ? new Unverifiable(text) : new Rejected('chain', text);
 }

@@ -7,10 +7,10 @@ import {
 } from '@krillmanager/core';
 import type { CaConfiguration, CertifiedKey } from '@krillmanager/krill-data';
 import { findAs0BesideProviders } from './aspa-as0.ts';
-import type { Followed } from './follow-key.ts';
+import type { KeyResult } from './evaluate-key.ts';
 import { aspaText, isCovered, kindOf } from './payload-text.ts';
-import { iso } from './publication-point.ts';
-import { holdsAll } from './resources.ts';
+import { isoTime } from './publication-point.ts';
+import { containsAll } from './resources.ts';
 import { configuredRoa } from './roa-text.ts';
 import type { SubmittedKey } from './submit-keys.ts';
 
@@ -19,10 +19,10 @@ export type Ca = CaConfiguration & {
   readonly keys: readonly CertifiedKey[];
 };
 
-interface Judge {
+interface ComparisonContext {
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
-  readonly follow: (key: CertifiedKey) => Followed;
-  readonly isOnItsWay: (key: CertifiedKey, reason: AuditReason, changedAtMs?: number) => boolean;
+  readonly resultOf: (key: CertifiedKey) => KeyResult;
+  readonly isPending: (key: CertifiedKey, reason: AuditReason, changedAtMs?: number) => boolean;
   readonly canSign: (keyId: string) => boolean;
   /** A manifest that expires before this time is late. */
   readonly lateBeforeMs: number;
@@ -39,91 +39,107 @@ type Finding = { readonly payload: string } & (
 );
 
 /** Compares what a CA has configured with what relying parties take. */
-export function compareCa(ca: Ca, judge: Judge): CaAudit {
-  const { follow, isOnItsWay } = judge;
+export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
+  const { resultOf, isPending } = context;
   const configured = new Set([
     ...[...ca.roas].map(configuredRoa),
     ...[...ca.aspas].map(([customer, providers]) => aspaText(customer, providers)),
     ...ca.routerKeys,
   ]);
-  const findings = findDifferences(ca, configured, judge);
+  const findings = classifyPayloads(ca, configured, context);
   const {
     roas = [],
     aspas = [],
     routerKeys = [],
   } = Object.groupBy(findings, ({ payload }) => kindOf(payload));
-  const current = ca.keys.filter(({ isCurrent }) => isCurrent);
-  const broken = current.flatMap((key) => {
-    const { rejected } = follow(key);
-    if (rejected === null || isOnItsWay(key, rejected.reason)) return [];
+  const currentKeys = ca.keys.filter(({ isCurrent }) => isCurrent);
+  const keyFailures = currentKeys.flatMap((key) => {
+    const { rejected } = resultOf(key);
+    if (rejected === null || isPending(key, rejected.reason)) return [];
     return [{ reason: rejected.reason, why: rejected.message }];
   });
-  const { reasons, ...ofRoas } = sumUp(roas, configured, broken);
-  const concerned = findings.some(({ state }) => state === 'unchecked') ? ca.keys : current;
+  const { reasons, ...roaSummary } = summarise(roas, configured, keyFailures);
+  const relevantKeys = findings.some(({ state }) => state === 'unchecked') ? ca.keys : currentKeys;
   return {
     handle: ca.handle,
-    ...ofRoas,
+    ...roaSummary,
     reasons: reasons.map(({ payloads, ...cause }) => ({ ...cause, roas: payloads })),
-    aspas: sumUp(aspas, configured),
-    routerKeys: sumUp(routerKeys, configured),
-    lostCertificate: broken.some(({ reason }) => reason === 'revoked' || reason === 'withdrawn'),
-    resourcesChanged: hasOtherResources(ca, judge),
-    cannotSign: whyNoSigning(ca, judge),
-    unchecked: concerned.map((key) => follow(key).unchecked).find((why) => why !== null) ?? null,
+    aspas: summarise(aspas, configured),
+    routerKeys: summarise(routerKeys, configured),
+    lostCertificate: keyFailures.some(
+      ({ reason }) => reason === 'revoked' || reason === 'withdrawn',
+    ),
+    resourcesChanged: hasParentChangedResources(ca, context),
+    cannotSign: whyCannotSign(ca, context),
+    unchecked:
+      relevantKeys.map((key) => resultOf(key).unchecked).find((why) => why !== null) ?? null,
   };
 }
 
-function findDifferences(ca: Ca, configured: ReadonlySet<string>, judge: Judge): Finding[] {
-  const { follow, submitted, isOnItsWay } = judge;
+function classifyPayloads(
+  ca: Ca,
+  configured: ReadonlySet<string>,
+  context: ComparisonContext,
+): Finding[] {
+  const { resultOf, submitted, isPending } = context;
   // During a key rollover, the payloads move from one key to the other.
-  const takenFrom = Map.groupBy(
+  const keysByValidPayload = Map.groupBy(
     ca.keys.flatMap((key) =>
-      [...(follow(key).payloads ?? [])].flatMap(([payload, why]) =>
-        why ? [] : [{ payload, key }],
+      [...(resultOf(key).payloads ?? [])].flatMap(([payload, rejection]) =>
+        rejection ? [] : [{ payload, key }],
       ),
     ),
     ({ payload }) => payload,
   );
-  const changes = new Map(
+  const changeTimes = new Map(
     [...ca.changedAtMs].map(([name, atMs]) => [
       kindOf(name) === 'roas' ? configuredRoa(name) : name,
       atMs,
     ]),
   );
-  const differs = (payload: string, key: CertifiedKey, cause: Cause): Finding => {
+  const classifyDifference = (payload: string, key: CertifiedKey, cause: Cause): Finding => {
     const name = kindOf(payload) === 'aspas' ? payload.replace(/ .*/, '') : payload;
-    if (isOnItsWay(key, cause.reason, changes.get(name))) return { payload, state: 'pending' };
+    if (isPending(key, cause.reason, changeTimes.get(name))) return { payload, state: 'pending' };
     return { payload, state: configured.has(payload) ? 'missing' : 'extra', ...cause };
   };
-  const unlessLatest = (key: CertifiedKey, reason: AuditReason, why: string): Cause =>
-    submitted.get(key)?.isLatest
+  const explainStalePublication = (key: CertifiedKey, reason: AuditReason, why: string): Cause =>
+    submitted.get(key)?.isLatestManifestPublished
       ? { reason: 'interrupted', why: interruptedChange }
       : { reason, why };
 
-  const findLacking = (payload: string): Finding => {
+  const classifyMissing = (payload: string): Finding => {
     const key = ca.keys.find((each) => {
-      const held = submitted.get(each)?.received.resources;
-      return each.isCurrent && held && isCovered(payload, held);
+      const resources = submitted.get(each)?.krillCert.resources;
+      return each.isCurrent && resources && isCovered(payload, resources);
     });
     if (key === undefined) return { payload, state: 'missing', ...whyUncovered(payload, ca) };
-    const { rejected, payloads } = follow(key);
-    if (rejected) return differs(payload, key, { reason: rejected.reason, why: rejected.message });
+    const { rejected, payloads } = resultOf(key);
+    if (rejected)
+      return classifyDifference(payload, key, { reason: rejected.reason, why: rejected.message });
     if (payloads === null) return { payload, state: 'unchecked' };
-    const why = payloads.get(payload);
-    if (why) return differs(payload, key, { reason: 'object', why });
-    return differs(payload, key, unlessLatest(key, 'unpublished', 'it is not published'));
+    const rejection = payloads.get(payload);
+    if (rejection) return classifyDifference(payload, key, { reason: 'object', why: rejection });
+    return classifyDifference(
+      payload,
+      key,
+      explainStalePublication(key, 'unpublished', 'it is not published'),
+    );
   };
 
-  return [...configured.union(takenFrom)].map((payload) => {
-    const keys = takenFrom.get(payload)?.map(({ key }) => key) ?? [];
-    const [first] = keys;
+  return [...configured.union(keysByValidPayload)].map((payload) => {
+    const keys = keysByValidPayload.get(payload)?.map(({ key }) => key) ?? [];
+    const [firstKey] = keys;
     const flaw = configured.has(payload) ? findAs0BesideProviders(payload, ca.handle) : null;
     if (flaw !== null) return { payload, state: 'missing', ...flaw };
-    if (first === undefined) return findLacking(payload);
+    if (firstKey === undefined) return classifyMissing(payload);
     if (!configured.has(payload)) {
-      return differs(payload, first, unlessLatest(first, 'extra', 'it is still published'));
+      return classifyDifference(
+        payload,
+        firstKey,
+        explainStalePublication(firstKey, 'extra', 'it is still published'),
+      );
     }
-    return { payload, state: keys.some((key) => !follow(key).unchecked) ? 'valid' : 'unchecked' };
+    return { payload, state: keys.some((key) => !resultOf(key).unchecked) ? 'valid' : 'unchecked' };
   });
 }
 
@@ -133,29 +149,29 @@ const whyUncovered = (payload: string, { keys }: Ca): Cause => ({
   why: `no certificate of the CA has this ${kindOf(payload) === 'roas' ? 'prefix' : 'AS number'}`,
 });
 
-/** @param broken causes that count also if no payload has them */
-function sumUp(
+/** @param keyFailures causes that count also if no payload has them */
+function summarise(
   findings: readonly Finding[],
   configured: ReadonlySet<string>,
-  broken: readonly Cause[] = [],
+  keyFailures: readonly Cause[] = [],
 ): Comparison {
-  const having = (wanted: Finding['state']) =>
+  const payloadsInState = (wanted: Finding['state']) =>
     findings.filter(({ state }) => state === wanted).map(({ payload }) => payload);
   const causes: (Cause & { payload?: string })[] = [
     ...findings.filter((each) => 'why' in each),
-    ...broken,
+    ...keyFailures,
   ];
-  const reasons = [...Map.groupBy(causes, ({ why }) => why)].map(([why, same]) => ({
-    reason: (same[0] as Cause).reason,
+  const reasons = [...Map.groupBy(causes, ({ why }) => why)].map(([why, group]) => ({
+    reason: (group[0] as Cause).reason,
     why,
-    payloads: same.flatMap(({ payload }) => payload ?? []),
+    payloads: group.flatMap(({ payload }) => payload ?? []),
   }));
   return {
     configured: findings.filter(({ payload }) => configured.has(payload)).length,
-    valid: having('valid').length,
-    missing: having('missing'),
-    extra: having('extra'),
-    pending: having('pending'),
+    valid: payloadsInState('valid').length,
+    missing: payloadsInState('missing'),
+    extra: payloadsInState('extra'),
+    pending: payloadsInState('pending'),
     reasons: reasons.toSorted(byGravity),
   };
 }
@@ -164,11 +180,16 @@ function sumUp(
  * Krill asks all parents of a CA together. It revokes a key that it does not know, and that may be the
  * only certified one. So each of its keys must be seen in the parent's repository.
  */
-function hasOtherResources({ keys }: Ca, { submitted, follow }: Judge): boolean {
+function hasParentChangedResources(
+  { keys }: Ca,
+  { submitted, resultOf }: ComparisonContext,
+): boolean {
   const seen = keys.flatMap((key) => {
-    const { found, received } = submitted.get(key) ?? {};
-    const isLost = ['revoked', 'withdrawn'].includes(follow(key).rejected?.reason ?? '');
-    return !found || !received || found instanceof Error || isLost ? [] : [{ found, received }];
+    const { publishedCert, krillCert } = submitted.get(key) ?? {};
+    const isLost = ['revoked', 'withdrawn'].includes(resultOf(key).rejected?.reason ?? '');
+    return !publishedCert || !krillCert || publishedCert instanceof Error || isLost
+      ? []
+      : [{ found: publishedCert, received: krillCert }];
   });
   return (
     seen.length === keys.length &&
@@ -176,24 +197,24 @@ function hasOtherResources({ keys }: Ca, { submitted, follow }: Judge): boolean 
       ({ found, received }) =>
         found.notBeforeMs >= received.notBeforeMs &&
         !(
-          holdsAll(found.resources, received.resources) &&
-          holdsAll(received.resources, found.resources)
+          containsAll(found.resources, received.resources) &&
+          containsAll(received.resources, found.resources)
         ),
     )
   );
 }
 
-function whyNoSigning({ keys, identityKey }: Ca, judge: Judge): string | null {
-  const lost = [...keys.map(({ id }) => id), identityKey].find(
-    (id) => id !== '' && !judge.canSign(id),
+function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): string | null {
+  const lostKeyId = [...keys.map(({ id }) => id), identityKey].find(
+    (id) => id !== '' && !context.canSign(id),
   );
-  if (lost !== undefined) return `Krill does not have its key ${lost}`;
-  const endsMs = Math.min(
+  if (lostKeyId !== undefined) return `Krill does not have its key ${lostKeyId}`;
+  const firstExpiryMs = Math.min(
     ...keys.flatMap((key) => {
-      const point = judge.submitted.get(key)?.point;
+      const point = context.submitted.get(key)?.point;
       return [key.manifestEndsMs, ...(!point || point instanceof Error ? [] : [point.endsMs])];
     }),
   );
-  if (endsMs >= judge.lateBeforeMs) return null;
-  return `its next manifest is late: the present one expires at ${iso(endsMs)}`;
+  if (firstExpiryMs >= context.lateBeforeMs) return null;
+  return `its next manifest is late: the present one expires at ${isoTime(firstExpiryMs)}`;
 }

@@ -16,25 +16,25 @@ export async function withCache<T>(
   use: (answers: Answers) => Promise<T>,
 ): Promise<T> {
   if (cache === undefined) return use(new Map());
-  const stored = await readFile(cache.file)
+  const storedEntry = await readFile(cache.file)
     .then(deserialize)
     .catch(() => null);
-  const isFresh = stored?.atMs >= cache.sinceMs && stored.atMs <= nowMs;
-  const kept: { atMs: number; answers: Answers } = isFresh
-    ? stored
+  const isFresh = storedEntry?.atMs >= cache.sinceMs && storedEntry.atMs <= nowMs;
+  const entry: { atMs: number; answers: Answers } = isFresh
+    ? storedEntry
     : { atMs: nowMs, answers: new Map() };
-  const known = kept.answers.size;
+  const initialSize = entry.answers.size;
   try {
-    return await use(kept.answers);
+    return await use(entry.answers);
   } finally {
-    if (kept.answers.size > known) await store(cache.file, serialize(kept));
+    if (entry.answers.size > initialSize) await trySave(cache.file, serialize(entry));
   }
 }
 
 /** A full disk must not cost the result of the audit. */
-async function store(file: string, content: Buffer): Promise<void> {
-  const next = `${file}.${process.pid}`;
-  await writeFile(next, content)
-    .then(() => rename(next, file))
-    .catch(() => rm(next, { force: true }));
+async function trySave(file: string, content: Buffer): Promise<void> {
+  const temporaryFile = `${file}.${process.pid}`;
+  await writeFile(temporaryFile, content)
+    .then(() => rename(temporaryFile, file))
+    .catch(() => rm(temporaryFile, { force: true }));
 }

@@ -1,3 +1,3 @@
-export { isShare } from '@krillmanager/krillsync/objects';
+export { exceedsShare } from '@krillmanager/krillsync/objects';
 export { configuredRoa, publishedRoa } from './roa-text.ts';
 export { lostObjects, readSnapshot, roaPayloads } from './snapshot-payloads.ts';

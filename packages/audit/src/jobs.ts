@@ -1,7 +1,7 @@
 import { type HoldReview, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
 import type { Job } from '@krillmanager/tasks';
-import type { Following } from './follow/follow-rrdp.ts';
+import type { RrdpResult } from './follow/follow-rrdp.ts';
 import type { AuditContext } from './run-audit.ts';
 
 /** The regular audit. It records its result on the volume, and also a failure. */
@@ -24,7 +24,7 @@ export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, A
 };
 
 /** Finds what clients do not get from this node. */
-export const probeSelfJob: Job<undefined, Omit<Following, 'objects'>, AuditContext> = {
+export const probeSelfJob: Job<undefined, Omit<RrdpResult, 'objects'>, AuditContext> = {
   name: 'probe-self',
   // rpki-client gives a repository 15 minutes.
   timeoutMs: 20 * minuteMs,

@@ -1,7 +1,7 @@
 import { readPayloads } from '@krillmanager/krillsync/objects';
 import { readCertificate } from './read-objects.ts';
-import { holds, type Resources } from './resources.ts';
-import { isHeld, publishedRoa } from './roa-text.ts';
+import { asNumbers, containsRange, type Resources } from './resources.ts';
+import { isRoaCovered, publishedRoa } from './roa-text.ts';
 
 /**
  * A payload is a text, as Krill writes it: a ROA as in roa-text.ts, an ASPA as "AS64496 => AS1, AS2",
@@ -13,7 +13,7 @@ export const kindOf = (payload: string) =>
 
 export function aspaText(customer: number, providers: Iterable<number>): string {
   const sorted = [...providers].toSorted((a, b) => a - b);
-  return `AS${customer} => ${sorted.map((as) => `AS${as}`).join(', ')}`;
+  return `AS${customer} => ${sorted.map((asn) => `AS${asn}`).join(', ')}`;
 }
 
 export function payloadsIn(name: string, der: Buffer): readonly string[] {
@@ -23,15 +23,15 @@ export function payloadsIn(name: string, der: Buffer): readonly string[] {
     const [customer = 0, ...providers] = keys.join().split(/[ ,]/).map(Number);
     return [aspaText(customer, providers)];
   }
-  const router = what === 'router keys' ? readCertificate(der) : undefined;
-  return (router?.resources.get(0) ?? []).map(([as]) =>
-    `ROUTER-${as.toString(16).padStart(8, '0')}-${router?.id}`.toUpperCase(),
+  const routerCertificate = what === 'router keys' ? readCertificate(der) : undefined;
+  return (routerCertificate?.resources.get(asNumbers) ?? []).map(([asn]) =>
+    `ROUTER-${asn.toString(16).padStart(8, '0')}-${routerCertificate?.id}`.toUpperCase(),
   );
 }
 
 /** Whether a certificate with these resources can sign it. */
 export function isCovered(payload: string, resources: Resources): boolean {
-  if (kindOf(payload) === 'roas') return isHeld(payload, resources);
-  const as = BigInt(/^AS(\d+)/.exec(payload)?.[1] ?? `0x${payload.split('-')[1]}`);
-  return holds(resources, 0, [as, as]);
+  if (kindOf(payload) === 'roas') return isRoaCovered(payload, resources);
+  const asn = BigInt(/^AS(\d+)/.exec(payload)?.[1] ?? `0x${payload.split('-')[1]}`);
+  return containsRange(resources, asNumbers, [asn, asn]);
 }

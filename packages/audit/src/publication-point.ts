@@ -5,36 +5,37 @@ import { readFileList } from './read-objects.ts';
 import { Rejected } from './rejected.ts';
 
 export const hashOf = (object: Buffer): string => createHash('sha256').update(object).digest('hex');
-export const iso = (ms: number): string => new Date(ms).toISOString();
+export const isoTime = (ms: number): string => new Date(ms).toISOString();
 
 /**
  * Reads a manifest and its files. rpki-client's file mode does not compare the two.
- * @param take gets each file once, so that not all are in memory
- * @throws Rejected, OutOfReach
+ * @param visit gets each file once, so that not all are in memory
+ * @throws Rejected, Unverifiable
  */
-export function readPoint<T>(
+export function readPublicationPoint<T>(
   uri: string,
   published: PublishedFiles,
   nowMs: number,
-  take: (uri: string, der: Buffer) => T,
+  visit: (uri: string, der: Buffer) => T,
 ) {
-  const rejected = (why: string) => new Rejected('manifest', why);
+  const rejection = (why: string) => new Rejected('manifest', why);
   const der = published.read(uri);
-  if (der === null) throw rejected(`its manifest ${uri} is not published`);
-  const [listed, times] = [readFileList(der), manifestTimes(der)];
-  if (!listed || !times) throw rejected(`${uri} is no manifest`);
-  const [beginsMs, endsMs] = [times.thisUpdate * 1000, times.nextUpdate * 1000];
-  if (endsMs <= nowMs) throw rejected(`its manifest expired at ${iso(endsMs)}`);
-  if (beginsMs > nowMs) throw rejected(`its manifest is not valid before ${iso(beginsMs)}`);
-  const manifest = take(uri, der);
+  if (der === null) throw rejection(`its manifest ${uri} is not published`);
+  const [hashByName, times] = [readFileList(der), manifestTimes(der)];
+  if (!hashByName || !times) throw rejection(`${uri} is no manifest`);
+  const [thisUpdateMs, endsMs] = [times.thisUpdate * 1000, times.nextUpdate * 1000];
+  if (endsMs <= nowMs) throw rejection(`its manifest expired at ${isoTime(endsMs)}`);
+  if (thisUpdateMs > nowMs)
+    throw rejection(`its manifest is not valid before ${isoTime(thisUpdateMs)}`);
+  const manifest = visit(uri, der);
   const files = new Map<string, T>();
-  for (const [name, hash] of listed) {
+  for (const [name, hash] of hashByName) {
     const file = `${directoryOf(uri)}${name}`;
     const object = published.read(file);
     if (object === null || hashOf(object) !== hash) {
-      throw rejected(`${file} is not as its manifest lists it`);
+      throw rejection(`${file} is not as its manifest lists it`);
     }
-    files.set(file, take(file, object));
+    files.set(file, visit(file, object));
   }
   return { manifest, files, endsMs };
 }

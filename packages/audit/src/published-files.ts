@@ -5,7 +5,7 @@ import { makeDirectory, type Shell } from './shell.ts';
 
 /** What relying parties get now. */
 export interface PublishedFiles {
-  /** Null if there is no such file. @throws OutOfReach */
+  /** Null if there is no such file. @throws Unverifiable */
   read(uri: string): Buffer | null;
   /** Call it before `read`. With a manifest comes its directory. */
   fetch(uris: readonly string[]): Promise<void>;
@@ -15,7 +15,7 @@ export interface PublishedFiles {
 export type Answers = Map<string, Buffer | null | string>;
 
 /** Nothing is known of a file, mostly because another repository does not answer. */
-export class OutOfReach extends Error {}
+export class Unverifiable extends Error {}
 
 /** The cluster's own repository, as this node serves it. */
 export interface OwnRepository {
@@ -47,7 +47,7 @@ const plainUri =
 
 export const isPlainUri = (uri: string): boolean => plainUri.test(uri);
 
-export const isOwn = (uri: string, own: OwnRepository | null): boolean =>
+export const isOwnUri = (uri: string, own: OwnRepository | null): boolean =>
   own !== null && (uri.startsWith(own.uri) || uri === own.anchor?.uri);
 
 export const directoryOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
@@ -62,82 +62,89 @@ export function openPublished(
   shell: Shell,
   answers: Answers = new Map(),
 ): PublishedFiles {
-  const fetched = new Map<string, Fetched>();
-  let connections = 0;
+  const directories = new Map<string, FetchedDirectory>();
+  let directoryCount = 0;
 
   const answerFor = (uri: string) => {
     const directory = directoryOf(uri);
-    const { path = '', failure = null } = fetched.get(directory) ?? {};
+    const { path = '', failure = null } = directories.get(directory) ?? {};
     if (path !== '' && !answers.has(uri)) {
-      answers.set(uri, failure ?? readPlainFile(join(path, uri.slice(directory.length))));
+      answers.set(uri, failure ?? readRegularFile(join(path, uri.slice(directory.length))));
     }
     return answers.get(uri);
   };
 
   const fetch = async (uris: readonly string[]): Promise<void> => {
-    const wanted = [...new Set(uris)].filter(
-      (uri) => !isOwn(uri, own) && isPlainUri(uri) && !answers.has(uri),
+    const uncachedUris = [...new Set(uris)].filter(
+      (uri) => !isOwnUri(uri, own) && isPlainUri(uri) && !answers.has(uri),
     );
-    const asked = wanted.filter((uri) => !fetched.get(directoryOf(uri))?.isWhole);
-    const found = await fetchDirectories(Map.groupBy(asked, directoryOf), shell, connections);
-    connections += found.size;
-    for (const [directory, result] of found) fetched.set(directory, result);
-    for (const uri of wanted) answerFor(uri);
+    const urisToFetch = uncachedUris.filter(
+      (uri) => !directories.get(directoryOf(uri))?.isComplete,
+    );
+    const newDirectories = await fetchDirectories(
+      Map.groupBy(urisToFetch, directoryOf),
+      shell,
+      directoryCount,
+    );
+    directoryCount += newDirectories.size;
+    for (const [directory, result] of newDirectories) directories.set(directory, result);
+    for (const uri of uncachedUris) answerFor(uri);
   };
 
   const read = (uri: string): Buffer | null => {
-    if (!isPlainUri(uri)) throw new OutOfReach(`${printable(uri)} is no usual URI`);
-    if (own !== null && isOwn(uri, own)) return readOwn(uri, own);
+    if (!isPlainUri(uri)) throw new Unverifiable(`${printable(uri)} is no usual URI`);
+    if (own !== null && isOwnUri(uri, own)) return readOwn(uri, own);
     const answer = answerFor(uri);
-    if (answer === undefined) throw new OutOfReach(`${uri} was not fetched`);
+    if (answer === undefined) throw new Unverifiable(`${uri} was not fetched`);
     if (typeof answer !== 'string') return answer;
-    throw new OutOfReach(`${uri.split('/')[2]} does not answer: ${answer}`);
+    throw new Unverifiable(`${uri.split('/')[2]} does not answer: ${answer}`);
   };
   return { fetch, read };
 }
 
 function readOwn(uri: string, own: OwnRepository): Buffer | null {
-  if (uri === own.anchor?.uri) return readPlainFile(own.anchor.file);
-  if (own.tree === null) throw new OutOfReach('this node serves nothing');
-  return readPlainFile(join(own.tree, uri.slice(own.uri.length)));
+  if (uri === own.anchor?.uri) return readRegularFile(own.anchor.file);
+  if (own.tree === null) throw new Unverifiable('this node serves nothing');
+  return readRegularFile(join(own.tree, uri.slice(own.uri.length)));
 }
 
-interface Fetched {
+interface FetchedDirectory {
   readonly path: string;
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   readonly failure: string | null;
 }
 
 const hasManifest = (uris: readonly string[]): boolean => uris.some((uri) => uri.endsWith('.mft'));
 
-/** @param first the number of the first local directory */
+/** @param firstNumber the number of the first local directory */
 async function fetchDirectories(
-  wanted: ReadonlyMap<string, readonly string[]>,
+  urisByDirectory: ReadonlyMap<string, readonly string[]>,
   shell: Shell,
-  first: number,
+  firstNumber: number,
 ) {
-  const fetched = new Map<string, Fetched>();
-  if (wanted.size === 0) return fetched;
+  const directories = new Map<string, FetchedDirectory>();
+  if (urisByDirectory.size === 0) return directories;
   makeDirectory(shell);
-  const lines = [...wanted].map(
-    ([directory, uris], at) => `${first + at} ${hasManifest(uris) ? directory : uris.join(' ')}\n`,
+  const lines = [...urisByDirectory].map(
+    ([directory, uris], index) =>
+      `${firstNumber + index} ${hasManifest(uris) ? directory : uris.join(' ')}\n`,
   );
   const output = await shell.run(script, lines.join(''));
   const results = new Map(
-    [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)].map((each) => [Number(each[1]), each]),
+    [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)].map((match) => [Number(match[1]), match]),
   );
-  for (const [at, [directory, uris]] of [...wanted].entries()) {
-    const [, , code, said = 'no answer in time'] = results.get(first + at) ?? [];
-    const isAnswered = code === '0' || (code === '23' && said.includes('No such file'));
-    const failure = isAnswered ? null : printable(said.replace(/^rsync: (?:\[\w+\] )?/, ''));
-    const path = join(shell.directory, String(first + at));
-    fetched.set(directory, { path, failure, isWhole: hasManifest(uris) });
+  for (const [index, [directory, uris]] of [...urisByDirectory].entries()) {
+    const [, , code, message = 'no answer in time'] = results.get(firstNumber + index) ?? [];
+    const isAnswered = code === '0' || (code === '23' && message.includes('No such file'));
+    const failure = isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));
+    const path = join(shell.directory, String(firstNumber + index));
+    directories.set(directory, { path, failure, isComplete: hasManifest(uris) });
   }
-  return fetched;
+  return directories;
 }
 
 /** Thousands of small files are read faster without a thread in between. */
-function readPlainFile(path: string): Buffer | null {
+function readRegularFile(path: string): Buffer | null {
   let file: number;
   try {
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
@@ -146,8 +153,8 @@ function readPlainFile(path: string): Buffer | null {
     throw error;
   }
   try {
-    const found = fstatSync(file);
-    return found.isFile() && found.size <= largestBytes ? readFileSync(file) : null;
+    const stats = fstatSync(file);
+    return stats.isFile() && stats.size <= largestBytes ? readFileSync(file) : null;
   } finally {
     closeSync(file);
   }

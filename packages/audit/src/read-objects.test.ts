@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { embeddedCertificate, readCertificate, readFileList } from './read-objects.ts';
-import { holds, prefixRange, readResources } from './resources.ts';
-import { configuredRoa, isHeld, prefixCover, publishedRoa } from './roa-text.ts';
+import { containsRange, prefixRange, readResources } from './resources.ts';
+import { configuredRoa, isRoaCovered, prefixCoverTest, publishedRoa } from './roa-text.ts';
 
 const element = (tag: number, content: Buffer): Buffer =>
   Buffer.concat([Buffer.from([tag, 0x82, content.length >> 8, content.length & 255]), content]);
@@ -57,10 +57,10 @@ test('a prefix is held only if one range has all of it', () => {
   ]);
   const held = ['10.0.0.128/25', '192.0.2.0/25', '2001:db8:1::/48'];
   const others = ['10.0.0.0/23', '192.0.2.128/25', '9.0.0.0/8', '2001:db8::/31'];
-  expect([...held, ...others].filter((prefix) => isHeld(`${prefix} => 1`, resources))).toEqual(
-    held,
-  );
-  expect(holds(new Map([[128, null]]), 128, six)).toBe(true);
+  expect(
+    [...held, ...others].filter((prefix) => isRoaCovered(`${prefix} => 1`, resources)),
+  ).toEqual(held);
+  expect(containsRange(new Map([[128, null]]), 128, six)).toBe(true);
 });
 
 test.each([
@@ -72,5 +72,5 @@ test.each([
   ['2 128 20010db80001/48-48', true],
   ['2 32 /0-0', false],
 ])('10.0.16.0/20 or 2001:db8::/32 covers %s: %s', (key, covers) => {
-  expect(prefixCover(new Set(['1 32 0a0010/20-20', '1 128 20010db8/32-32']))(key)).toBe(covers);
+  expect(prefixCoverTest(new Set(['1 32 0a0010/20-20', '1 128 20010db8/32-32']))(key)).toBe(covers);
 });

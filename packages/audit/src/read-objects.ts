@@ -7,7 +7,7 @@ import {
   readTime,
   signedContent,
 } from '@krillmanager/krillsync/objects';
-import { type Resources, readResources, whole } from './resources.ts';
+import { type Resources, readResources, rootElement } from './resources.ts';
 
 /** Times are in milliseconds since the epoch. */
 export interface Certificate {
@@ -41,45 +41,48 @@ const hexOf = (der: Buffer, element: Element | undefined): string =>
 
 /** RFC 6487, 4. Undefined if it is not well-formed. */
 export function readCertificate(der: Buffer): Certificate | undefined {
-  const body = childAt(der, whole(der), 0);
-  const fields = (body && allChildren(der, body)) ?? [];
+  const tbsCertificate = childAt(der, rootElement(der), 0);
+  const fields = (tbsCertificate && allChildren(der, tbsCertificate)) ?? [];
   const [, , , , validity, subject, key] = fields;
-  const [notBefore, notAfter] = [0, 1].map((at) => readTime(der, childAt(der, validity, at)));
+  const [notBefore, notAfter] = [0, 1].map((index) => readTime(der, childAt(der, validity, index)));
   if (notBefore === undefined || notAfter === undefined || key === undefined) return undefined;
   const extensions = readExtensions(der, fields.at(-1));
-  const uriIn = (oid: string, ending: string) =>
-    urisIn(extensions.get(oid)).find((uri) => uri.startsWith('rsync://') && uri.endsWith(ending));
+  const findRsyncUri = (oid: string, ending: string) =>
+    collectUris(extensions.get(oid)).find(
+      (uri) => uri.startsWith('rsync://') && uri.endsWith(ending),
+    );
   // Both extensions end with a SHA-1.
-  const idIn = (oid: string): string => extensions.get(oid)?.subarray(-20).toString('hex') ?? '';
+  const readKeyId = (oid: string): string =>
+    extensions.get(oid)?.subarray(-20).toString('hex') ?? '';
   return {
-    id: idIn(oids.id),
-    issuerId: idIn(oids.issuerId),
-    issuerUri: uriIn(oids.issuer, '.cer'),
+    id: readKeyId(oids.id),
+    issuerId: readKeyId(oids.issuerId),
+    issuerUri: findRsyncUri(oids.issuer, '.cer'),
     notBeforeMs: notBefore * 1000,
     notAfterMs: notAfter * 1000,
     key: der.subarray(subject?.end, key.end),
     resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),
-    crlUri: uriIn(oids.crl, '.crl'),
-    manifestUri: uriIn(oids.access, '.mft'),
+    crlUri: findRsyncUri(oids.crl, '.crl'),
+    manifestUri: findRsyncUri(oids.access, '.mft'),
   };
 }
 
-const [uriTag, constructed, deepest] = [0x86, 0x20, 6];
+const [uriTag, constructedBit, maxDepth] = [0x86, 0x20, 6];
 
-function urisIn(
+function collectUris(
   der: Buffer | undefined,
-  element = der && whole(der),
+  element = der && rootElement(der),
   depth = 0,
 ): readonly string[] {
-  if (!der || !element || depth > deepest) return [];
+  if (!der || !element || depth > maxDepth) return [];
   if (element.tag === uriTag) return [der.toString('latin1', element.start, element.end)];
-  if ((element.tag & constructed) === 0) return [];
-  return children(der, element).flatMap((child) => urisIn(der, child, depth + 1));
+  if ((element.tag & constructedBit) === 0) return [];
+  return children(der, element).flatMap((child) => collectUris(der, child, depth + 1));
 }
 
 /** The certificate in a manifest or a ROA (RFC 6488, 2.1.4). */
 export function embeddedCertificate(der: Buffer): Buffer {
-  const list = childAt(der, childAt(der, childAt(der, whole(der), 1), 0), 3);
+  const list = childAt(der, childAt(der, childAt(der, rootElement(der), 1), 0), 3);
   return der.subarray(list?.start ?? 0, childAt(der, list, 0)?.end ?? 0);
 }
 
@@ -88,7 +91,7 @@ const maxEntries = 2_000_000;
 /** The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). */
 export function readFileList(object: Buffer): ReadonlyMap<string, string> | undefined {
   const der = signedContent(object)?.content;
-  const manifest = der && whole(der);
+  const manifest = der && rootElement(der);
   const list = manifest && children(der, manifest).at(-1);
   const entries = list && allChildren(der, list, maxEntries);
   if (!der || !entries) return undefined;

@@ -1,5 +1,5 @@
 import type { AuditReason } from '@krillmanager/core';
-import { OutOfReach } from './published-files.ts';
+import { Unverifiable } from './published-files.ts';
 
 /** Why relying parties take nothing of a key. */
 export class Rejected extends Error {
@@ -12,13 +12,13 @@ export class Rejected extends Error {
 }
 
 /** A result, or why there is none. */
-export type Outcome<T> = T | Rejected | OutOfReach;
+export type Outcome<T> = T | Rejected | Unverifiable;
 
-export function attempt<T>(make: () => T): Outcome<T> {
+export function attempt<T>(check: () => T): Outcome<T> {
   try {
-    return make();
+    return check();
   } catch (error) {
-    if (error instanceof Rejected || error instanceof OutOfReach) return error;
+    if (error instanceof Rejected || error instanceof Unverifiable) return error;
     throw error;
   }
 }

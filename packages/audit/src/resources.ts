@@ -12,45 +12,53 @@ type Range = readonly [bigint, bigint];
 /** By the bits of an address, or 0 for AS numbers. Null: the certificate inherits them. */
 export type Resources = ReadonlyMap<number, readonly Range[] | null>;
 
+export const asNumbers = 0;
 const maxRanges = 1_000_000;
 
 /** Reads the two extensions of RFC 3779. What is not well-formed counts as no resource. */
 export function readResources(
-  addresses: Buffer | undefined,
-  numbers: Buffer | undefined,
+  ipExtension: Buffer | undefined,
+  asExtension: Buffer | undefined,
 ): Resources {
-  const found = new Map<number, readonly Range[] | null>();
-  if (numbers)
-    found.set(0, rangesOf(numbers, childAt(numbers, childAt(numbers, whole(numbers), 0), 0), 0));
-  if (!addresses) return found;
-  for (const family of listOf(addresses, whole(addresses))) {
-    const bits = addresses[(childAt(addresses, family, 0)?.start ?? 0) + 1] === 1 ? 32 : 128;
-    found.set(bits, rangesOf(addresses, childAt(addresses, family, 1), bits));
+  const resources = new Map<number, readonly Range[] | null>();
+  if (asExtension)
+    resources.set(
+      0,
+      readRanges(
+        asExtension,
+        childAt(asExtension, childAt(asExtension, rootElement(asExtension), 0), 0),
+        0,
+      ),
+    );
+  if (!ipExtension) return resources;
+  for (const family of listOf(ipExtension, rootElement(ipExtension))) {
+    const bits = ipExtension[(childAt(ipExtension, family, 0)?.start ?? 0) + 1] === 1 ? 32 : 128;
+    resources.set(bits, readRanges(ipExtension, childAt(ipExtension, family, 1), bits));
   }
-  return found;
+  return resources;
 }
 
-export const whole = (der: Buffer) => readElement(der, 0, der.length);
+export const rootElement = (der: Buffer) => readElement(der, 0, der.length);
 const listOf = (der: Buffer, list: Element | undefined): readonly Element[] =>
   (list?.tag === tags.sequence && allChildren(der, list, maxRanges)) || [];
 
-function rangesOf(der: Buffer, list: Element | undefined, bits: number): readonly Range[] | null {
+function readRanges(der: Buffer, list: Element | undefined, bits: number): readonly Range[] | null {
   if (list?.tag === tags.null) return null;
-  return listOf(der, list).flatMap((each) => {
-    const [first, last] = each.tag === tags.sequence ? listOf(der, each) : [each, each];
+  return listOf(der, list).flatMap((entry) => {
+    const [first, last] = entry.tag === tags.sequence ? listOf(der, entry) : [entry, entry];
     return first && last
-      ? [[rangeAt(der, first, bits)[0], rangeAt(der, last, bits)[1]] as const]
+      ? [[readRange(der, first, bits)[0], readRange(der, last, bits)[1]] as const]
       : [];
   });
 }
 
 /** A BIT STRING is a prefix, and an INTEGER is an AS number. */
-function rangeAt(der: Buffer, { tag, start, end }: Element, bits: number): Range {
+function readRange(der: Buffer, { tag, start, end }: Element, bits: number): Range {
   const isPrefix = tag === tags.bitString;
   const value = BigInt(`0x0${der.toString('hex', isPrefix ? start + 1 : start, end)}`);
   if (!isPrefix) return [value, value];
-  const given = (end - start - 1) * 8;
-  return prefixRange(value << BigInt(bits - given), given - (der[start] ?? 0), bits);
+  const encodedBits = (end - start - 1) * 8;
+  return prefixRange(value << BigInt(bits - encodedBits), encodedBits - (der[start] ?? 0), bits);
 }
 
 export const prefixRange = (first: bigint, length: number, bits: number): Range => [
@@ -59,7 +67,7 @@ export const prefixRange = (first: bigint, length: number, bits: number): Range 
 ];
 
 /** The ranges of a certificate are sorted, and no two of them touch (RFC 3779, 2.2.3.6). */
-export function holds(resources: Resources, bits: number, [first, last]: Range): boolean {
+export function containsRange(resources: Resources, bits: number, [first, last]: Range): boolean {
   const ranges = resources.get(bits);
   if (!ranges) return ranges === null;
   let [low, high] = [0, ranges.length - 1];
@@ -72,5 +80,7 @@ export function holds(resources: Resources, bits: number, [first, last]: Range):
   return range !== undefined && range[0] <= first && last <= range[1];
 }
 
-export const holdsAll = (parent: Resources, child: Resources): boolean =>
-  [...child].every(([bits, ranges]) => ranges?.every((each) => holds(parent, bits, each)) ?? true);
+export const containsAll = (parent: Resources, child: Resources): boolean =>
+  [...child].every(
+    ([bits, ranges]) => ranges?.every((range) => containsRange(parent, bits, range)) ?? true,
+  );

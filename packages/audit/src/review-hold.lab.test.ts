@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { dayMs, minuteMs } from '@krillmanager/core';
-import { type Reviewed, reviewHold } from './review-hold.ts';
+import { type ReviewInput, reviewHold } from './review-hold.ts';
 import { repository, startTestBed } from './testing/test-bed.ts';
 
 jest.setTimeout(5 * minuteMs);
@@ -27,7 +27,7 @@ function snapshotOf(tree: string, cas = 'our-*'): string {
   return saved(`<snapshot>${objects.join('')}</snapshot>`);
 }
 
-const review = (served: string, offered: string, given: Partial<Reviewed> = {}) =>
+const review = (served: string, offered: string, given: Partial<ReviewInput> = {}) =>
   reviewHold({
     served: snapshotOf(served),
     offered: snapshotOf(offered),

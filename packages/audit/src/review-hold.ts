@@ -1,9 +1,9 @@
 import type { HeldLoss, HoldReview } from '@krillmanager/core';
 import { listCas, readCertifiedKeys } from '@krillmanager/krill-data';
-import { isShare } from '@krillmanager/krillsync/objects';
-import { directoryOf, OutOfReach, openPublished } from './published-files.ts';
+import { exceedsShare } from '@krillmanager/krillsync/objects';
+import { directoryOf, openPublished, Unverifiable } from './published-files.ts';
 import { type Certificate, readCertificate } from './read-objects.ts';
-import { prefixCover, publishedRoa } from './roa-text.ts';
+import { prefixCoverTest, publishedRoa } from './roa-text.ts';
 import type { Shell } from './shell.ts';
 import {
   lostObjects,
@@ -11,11 +11,11 @@ import {
   readSnapshot,
   roaPayloads,
   type Snapshot,
-  type Surroundings,
-  validityIn,
+  type ValidityContext,
+  validityTest,
 } from './snapshot-payloads.ts';
 
-export interface Reviewed extends Omit<Surroundings, 'certificates'> {
+export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
   /** The paths of the snapshot that is served, and of the one that Krill offers. */
   readonly served: string;
   readonly offered: string;
@@ -27,50 +27,51 @@ export interface Reviewed extends Omit<Surroundings, 'certificates'> {
 }
 
 /** A review must not take long, and a parent that does not answer takes 10 s or more. */
-const maxAsked = 4;
+const maxIssuersToFetch = 4;
 const maxPoints = 100;
 
 /** Finds what routers would lose by a held update, and what they wait for (ADR 34). */
-export async function reviewHold(given: Reviewed): Promise<HoldReview> {
+export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   // This one first, because Krill deletes it after its next serial.
-  const offered = await readSnapshot(given.offered);
-  const served = await readSnapshot(given.served);
-  const certificates = await receivedCertificates(given.data);
-  const compare = () => comparePayloads(served, offered, { ...given, certificates });
-  const { review, losing } = compare();
-  if (review.isHarmless || given.shell === null) return review;
+  const offered = await readSnapshot(input.offered);
+  const served = await readSnapshot(input.served);
+  const certificates = await readKrillCertificates(input.data);
+  const compare = () => comparePayloads(served, offered, { ...input, certificates });
+  const { review, objectsWithLosses } = compare();
+  if (review.isHarmless || input.shell === null) return review;
 
   // Krill has no certificate of other publishers, or of a CA that has lost all its resources.
-  const unknown = losing.flatMap(({ certificate }) => {
-    const { issuerId = '', issuerUri = given.uri } = certificate ?? {};
-    const isKnown = certificates.has(issuerId) || issuerUri.startsWith(given.uri);
+  const unknownIssuers = objectsWithLosses.flatMap(({ certificate }) => {
+    const { issuerId = '', issuerUri = input.uri } = certificate ?? {};
+    const isKnown = certificates.has(issuerId) || issuerUri.startsWith(input.uri);
     return isKnown ? [] : [[issuerId, issuerUri] as const];
   });
-  const asked = new Map([...new Map(unknown)].slice(0, maxAsked));
-  const published = openPublished(null, given.shell);
-  await published.fetch([...asked.values()]);
-  for (const [id, uri] of asked) {
+  const issuersToFetch = new Map([...new Map(unknownIssuers)].slice(0, maxIssuersToFetch));
+  const published = openPublished(null, input.shell);
+  await published.fetch([...issuersToFetch.values()]);
+  for (const [id, uri] of issuersToFetch) {
     try {
       const der = published.read(uri);
-      const found = der && readCertificate(der);
-      if (found !== undefined) certificates.set(id, found?.id === id ? found : null);
+      const certificate = der && readCertificate(der);
+      if (certificate !== undefined)
+        certificates.set(id, certificate?.id === id ? certificate : null);
     } catch (error) {
-      if (!(error instanceof OutOfReach)) throw error;
+      if (!(error instanceof Unverifiable)) throw error;
     }
   }
-  return asked.size === 0 ? review : compare().review;
+  return issuersToFetch.size === 0 ? review : compare().review;
 }
 
 /** A damaged CA must not prevent the review of the others. Its payloads count as valid. */
-async function receivedCertificates(data: string) {
-  const found = new Map<string, Certificate | null>();
+async function readKrillCertificates(data: string) {
+  const certificateById = new Map<string, Certificate | null>();
   for (const ca of await listCas(data)) {
     for (const key of await readCertifiedKeys(data, ca).catch(() => [])) {
       const certificate = readCertificate(key.certificate);
-      if (certificate) found.set(certificate.id, certificate);
+      if (certificate) certificateById.set(certificate.id, certificate);
     }
   }
-  return found;
+  return certificateById;
 }
 
 const payloadsOf = (objects: readonly PublishedObject[], kind?: string): ReadonlySet<string> =>
@@ -79,49 +80,54 @@ const payloadsOf = (objects: readonly PublishedObject[], kind?: string): Readonl
 function comparePayloads(
   served: Snapshot,
   offered: Snapshot,
-  { limits, ...around }: Surroundings & Pick<Reviewed, 'limits'>,
+  { limits, ...context }: ValidityContext & Pick<ReviewInput, 'limits'>,
 ) {
-  const validNow = served.objects.filter(validityIn(served, around));
-  const validThen = offered.objects.filter(validityIn(offered, around));
-  const kept = payloadsOf(offered.objects);
-  const isCovered = prefixCover(
-    payloadsOf(validThen, roaPayloads).difference(payloadsOf(served.objects)),
+  const validServed = served.objects.filter(validityTest(served, context));
+  const validOffered = offered.objects.filter(validityTest(offered, context));
+  const offeredPayloads = payloadsOf(offered.objects);
+  const isCoveredByNewRoa = prefixCoverTest(
+    payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects)),
   );
-  const losing = lostObjects(validNow, offered)
-    .map((each) =>
-      each.what === roaPayloads
-        ? { ...each, payloads: each.payloads.filter((key) => !isCovered(key)) }
-        : each,
+  const objectsWithLosses = lostObjects(validServed, offered)
+    .map((object) =>
+      object.what === roaPayloads
+        ? { ...object, payloads: object.payloads.filter((key) => !isCoveredByNewRoa(key)) }
+        : object,
     )
     .filter(({ payloads }) => payloads.length > 0);
   const losses = [...new Set(served.objects.map(({ what }) => what))].map(
     (what): HeldLoss => ({
       what,
-      lost: payloadsOf(losing, what).size,
+      lost: payloadsOf(objectsWithLosses, what).size,
       of: payloadsOf(served.objects, what).size,
     }),
   );
-  const gone = vanishedPoints(served, offered, kept);
-  const points = [...Map.groupBy(losing, ({ uri }) => directoryOf(uri))]
+  const vanished = vanishedPoints(served, offered, offeredPayloads);
+  const points = [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
     // As in krillsync, the manifest and the CRL count as objects.
     .filter(([, lost]) => Math.max(payloadsOf(lost).size, lost.length + 2) >= limits.least)
-    .flatMap(([point]) => (gone.has(point) ? [point] : []));
-  const [example] = payloadsOf(losing, roaPayloads);
-  const removal = { of: served.names.size, removed: losing.length, points, losses };
+    .flatMap(([point]) => (vanished.has(point) ? [point] : []));
+  const [example] = payloadsOf(objectsWithLosses, roaPayloads);
+  const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
   const review: HoldReview = {
-    isHarmless: points.length === 0 && !isShare(removal, limits),
+    isHarmless: points.length === 0 && !exceedsShare(removal, limits),
     losses,
     points: points.toSorted().slice(0, maxPoints),
     example: example === undefined ? null : publishedRoa(example),
-    waiting: payloadsOf(validThen).difference(payloadsOf(validNow)).size,
+    waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
   };
-  return { review, losing };
+  return { review, objectsWithLosses };
 }
 
 /** The publication points of which neither a name nor a payload is left. */
-function vanishedPoints(served: Snapshot, offered: Snapshot, kept: ReadonlySet<string>) {
+function vanishedPoints(served: Snapshot, offered: Snapshot, offeredPayloads: ReadonlySet<string>) {
   const manifests = [...served.names].filter((uri) => uri.endsWith('.mft'));
-  const moved = served.objects.filter(({ payloads }) => payloads.some((key) => kept.has(key)));
-  const left = [...served.names.intersection(offered.names), ...moved.map(({ uri }) => uri)];
-  return new Set(manifests.map(directoryOf)).difference(new Set(left.map(directoryOf)));
+  const survivingObjects = served.objects.filter(({ payloads }) =>
+    payloads.some((key) => offeredPayloads.has(key)),
+  );
+  const survivingUris = [
+    ...served.names.intersection(offered.names),
+    ...survivingObjects.map(({ uri }) => uri),
+  ];
+  return new Set(manifests.map(directoryOf)).difference(new Set(survivingUris.map(directoryOf)));
 }

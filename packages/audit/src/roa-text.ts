@@ -1,5 +1,5 @@
 import { canonicalAddress, coveringPrefixes, resourceRange } from '@krillmanager/core';
-import { holds, type Resources } from './resources.ts';
+import { containsRange, type Resources } from './resources.ts';
 
 /**
  * A ROA is a text here, as krillc takes it: "192.0.2.0/24 => 64496", or "2001:db8::/32-48 => 64496".
@@ -8,40 +8,40 @@ import { holds, type Resources } from './resources.ts';
 
 /** @param stored as Krill stores it */
 export function configuredRoa(stored: string): string {
-  const [address = '', length, longest = length, as] = stored.split(/\/|-| => /);
+  const [address = '', length, maxLength = length, asn] = stored.split(/\/|-| => /);
   // Krill before 0.9 stored no maximum length if it was the prefix's own.
-  return as === undefined
-    ? textOf(address, length, length, longest)
-    : textOf(address, length, longest, as);
+  return asn === undefined
+    ? formatRoa(address, length, length, maxLength)
+    : formatRoa(address, length, maxLength, asn);
 }
 
 /** @param key as `readPayloads` gives it */
 export function publishedRoa(key: string): string {
-  const [as, bits, hex = '', length, longest] = key.split(/[ /-]/);
+  const [asn, bits, hex = '', length, maxLength] = key.split(/[ /-]/);
   const digits = hex.padEnd(Number(bits) / 4, '0');
   const address =
     bits === '32' ? Buffer.from(digits, 'hex').join('.') : digits.replaceAll(/(.{4})(?!$)/g, '$1:');
-  return textOf(address, length, longest, as);
+  return formatRoa(address, length, maxLength, asn);
 }
 
 /** Tells whether one of these ROAs has another one's prefix, or a shorter one that contains it. */
-export function prefixCover(keys: ReadonlySet<string>): (key: string) => boolean {
-  const covering = coveringPrefixes(
+export function prefixCoverTest(keys: ReadonlySet<string>): (key: string) => boolean {
+  const findCovering = coveringPrefixes(
     [...keys].map((key) => ({ prefix: prefixOf(publishedRoa(key)) })),
   );
-  return (key) => keys.size > 0 && covering(prefixOf(publishedRoa(key))).length > 0;
+  return (key) => keys.size > 0 && findCovering(prefixOf(publishedRoa(key))).length > 0;
 }
 
 const prefixOf = (roa: string): string => roa.split(/[ -]/)[0] ?? '';
 
-function textOf(
+function formatRoa(
   address: string,
-  ...[length, longest, as]: readonly (string | undefined)[]
+  ...[length, maxLength, asn]: readonly (string | undefined)[]
 ): string {
-  return `${canonicalAddress(address)}/${length}${longest === length ? '' : `-${longest}`} => ${as}`;
+  return `${canonicalAddress(address)}/${length}${maxLength === length ? '' : `-${maxLength}`} => ${asn}`;
 }
 
-export function isHeld(roa: string, resources: Resources): boolean {
+export function isRoaCovered(roa: string, resources: Resources): boolean {
   const { bits, first, last } = resourceRange(prefixOf(roa));
-  return holds(resources, bits, [first, last]);
+  return containsRange(resources, bits, [first, last]);
 }

@@ -1,10 +1,10 @@
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { printable } from '@krillmanager/core';
-import { isPlainUri, OutOfReach } from './published-files.ts';
+import { isPlainUri, Unverifiable } from './published-files.ts';
 import { makeDirectory, type Shell } from './shell.ts';
 
-/** Why rpki-client rejects a file, or null. Call it after `run`. @throws OutOfReach without a verdict */
+/** Why rpki-client rejects a file, or null. Call it after `run`. @throws Unverifiable without a verdict */
 export type Verdict = () => string | null;
 
 /** Submits a file below one trust anchor. The name tells its type. */
@@ -26,19 +26,19 @@ times`;
 
 /** Collects files for rpki-client's file mode, which needs no network and no manifests (ADR 32). */
 export function openValidator(shell: Shell) {
-  const lists: string[][] = [];
-  const placed = new Set<string>();
+  const fileListByAnchor: string[][] = [];
+  const placedUris = new Set<string>();
   let verdicts: ReadonlyMap<string, string | null> = new Map();
-  let files = 0;
+  let fileCount = 0;
 
   const write = (path: string, content: Buffer | string): void =>
-    writeForAll(join(shell.directory, path), content);
+    writeWorldReadable(join(shell.directory, path), content);
 
   const verdictOf =
     (path: string, name: string): Verdict =>
     () => {
       const verdict = verdicts.get(path);
-      if (verdict === undefined) throw new OutOfReach(`rpki-client gave no verdict on ${name}`);
+      if (verdict === undefined) throw new Unverifiable(`rpki-client gave no verdict on ${name}`);
       return verdict;
     };
 
@@ -46,62 +46,68 @@ export function openValidator(shell: Shell) {
   return {
     /** Puts a certificate or a CRL where rpki-client looks for this URI. */
     place(uri: string | undefined, der: Buffer): void {
-      if (uri === undefined || placed.has(uri) || !isPlainUri(uri)) return;
-      placed.add(uri);
+      if (uri === undefined || placedUris.has(uri) || !isPlainUri(uri)) return;
+      placedUris.add(uri);
       write(uri.slice('rsync://'.length), der);
     },
 
     /** @param uri as its children name it: rpki-client 9 finds a trust anchor only by that */
-    trust(uri: string, der: Buffer, key: Buffer): Submit {
-      const list: string[] = [];
-      const anchor = lists.push(list) - 1;
-      write(`${anchor}.tal`, `${uri}\n\n${key.toString('base64')}\n`);
-      write(`ta/${anchor}/${basename(uri)}`, der);
+    addTrustAnchor(uri: string, der: Buffer, key: Buffer): Submit {
+      const fileList: string[] = [];
+      const anchorIndex = fileListByAnchor.push(fileList) - 1;
+      write(`${anchorIndex}.tal`, `${uri}\n\n${key.toString('base64')}\n`);
+      write(`ta/${anchorIndex}/${basename(uri)}`, der);
       return (name, object) => {
-        const path = `_/${files++}${extname(name)}`;
+        const path = `_/${fileCount++}${extname(name)}`;
         write(path, object);
         // With a URI, it reads each file only when it comes to it.
-        list.push(`rsync://${path}\n`);
+        fileList.push(`rsync://${path}\n`);
         return verdictOf(path, name);
       };
     },
 
     /** @returns its CPU time in milliseconds */
     async run(): Promise<number> {
-      if (files === 0) return 0;
-      for (const [anchor, list] of lists.entries()) write(`${anchor}.tal.list`, list.join(''));
+      if (fileCount === 0) return 0;
+      for (const [anchorIndex, fileList] of fileListByAnchor.entries())
+        write(`${anchorIndex}.tal.list`, fileList.join(''));
       const output = await shell.run(script, '');
       verdicts = readVerdicts(output);
       if (verdicts.size === 0) {
-        throw new Error(`rpki-client fails: ${shown(/^last: (.*)/m.exec(output)?.[1] ?? output)}`);
+        throw new Error(
+          `rpki-client fails: ${sanitiseText(/^last: (.*)/m.exec(output)?.[1] ?? output)}`,
+        );
       }
       const times = [...output.slice(-100).matchAll(/(\d+)m([\d.]+)s/g)];
-      return times.reduce((ms, [, m, s]) => ms + 1000 * (60 * Number(m) + Number(s)), 0);
+      return times.reduce(
+        (ms, [, minutes, seconds]) => ms + 1000 * (60 * Number(minutes) + Number(seconds)),
+        0,
+      );
     },
   };
 }
 
-const shown = (text: string): string => printable(text).slice(0, 200);
+const sanitiseText = (text: string): string => printable(text).slice(0, 200);
 
 function readVerdicts(output: string): ReadonlyMap<string, string | null> {
   // Of a file that it cannot parse, it tells the cause only on standard error.
   const warnings = [...output.matchAll(/^rpki-client: (_\/[\w.]+): (.*)$/gm)];
   const causes = new Map(warnings.reverse().map(([, path, why]) => [path, why]));
   // rpki-client 8.2 writes "Failed, why", and 9 has a field for that.
-  const records = /"file": "(.*)",\s+"validation": "(.*?)",?(?:\s+"error": "(.*)")?/g;
+  const recordPattern = /"file": "(.*)",\s+"validation": "(.*?)",?(?:\s+"error": "(.*)")?/g;
   return new Map(
-    [...output.matchAll(records)].map(
+    [...output.matchAll(recordPattern)].map(
       ([, path = '', result = '', error = /, (.*)/.exec(result)?.[1]]) => [
         path,
-        result === 'OK' ? null : shown(error ?? causes.get(path) ?? 'it is not valid'),
+        result === 'OK' ? null : sanitiseText(error ?? causes.get(path) ?? 'it is not valid'),
       ],
     ),
   );
 }
 
 /** rpki-client runs as another user, and our umask may be strict. */
-function writeForAll(path: string, content: Buffer | string | null): void {
-  if (!existsSync(dirname(path))) writeForAll(dirname(path), null);
+function writeWorldReadable(path: string, content: Buffer | string | null): void {
+  if (!existsSync(dirname(path))) writeWorldReadable(dirname(path), null);
   if (content === null) mkdirSync(path);
   else writeFileSync(path, content);
   chmodSync(path, content === null ? 0o755 : 0o644);

@@ -1,9 +1,9 @@
 import { eachObject, manifestTimes, readPayloads } from '@krillmanager/krillsync/objects';
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
-import { holdsAll } from './resources.ts';
+import { containsAll } from './resources.ts';
 
 /** Without the key, which would keep the whole object in memory. */
-type Claim = Omit<Certificate, 'key'>;
+type CertificateFields = Omit<Certificate, 'key'>;
 
 /** The `what` of a ROA. */
 export const roaPayloads = 'ROA payloads';
@@ -14,7 +14,7 @@ export interface PublishedObject {
   readonly what: string;
   readonly payloads: readonly string[];
   /** Undefined if it cannot be read. */
-  readonly certificate: Claim | undefined;
+  readonly certificate: CertificateFields | undefined;
 }
 
 export type Snapshot = Awaited<ReturnType<typeof readSnapshot>>;
@@ -29,7 +29,9 @@ export async function readSnapshot(path: string) {
     names.add(uri);
     if (uri.endsWith('.crl')) return;
     const der = Buffer.from(base64.toString('latin1'), 'base64');
-    const certificate = claimOf(uri.endsWith('.cer') ? der : embeddedCertificate(der));
+    const certificate = readCertificateFields(
+      uri.endsWith('.cer') ? der : embeddedCertificate(der),
+    );
     if (uri.endsWith('.mft')) {
       const times = manifestTimes(der);
       if (certificate && times) manifestEndsMs.set(certificate.issuerId, times.nextUpdate * 1000);
@@ -41,48 +43,62 @@ export async function readSnapshot(path: string) {
   return { objects, names, manifestEndsMs };
 }
 
-function claimOf(der: Buffer): Claim | undefined {
-  const found = readCertificate(der);
-  if (found === undefined) return undefined;
-  const { key: _, ...claim } = found;
-  return claim;
+function readCertificateFields(der: Buffer): CertificateFields | undefined {
+  const certificate = readCertificate(der);
+  if (certificate === undefined) return undefined;
+  const { key: _, ...fields } = certificate;
+  return fields;
 }
 
 /** What a snapshot does not show. */
-export interface Surroundings {
+export interface ValidityContext {
   readonly nowMs: number;
   /** The rsync URI of the repository. */
   readonly uri: string;
   /** The latest certificates of CAs, by key identifier. Null: the parent publishes none. */
-  readonly certificates: ReadonlyMap<string, Claim | null>;
+  readonly certificates: ReadonlyMap<string, CertificateFields | null>;
 }
 
 /**
  * Tells whether relying parties reject an object for its resources, for an expiry, or for a
  * withdrawn CA certificate. It checks no signature, and takes what it cannot judge for valid.
  */
-export function validityIn({ objects, manifestEndsMs }: Snapshot, around: Surroundings) {
-  const published = new Map(
+export function validityTest({ objects, manifestEndsMs }: Snapshot, context: ValidityContext) {
+  const publishedCertById = new Map(
     objects.flatMap(({ uri, certificate }) =>
       certificate && uri.endsWith('.cer') ? [[certificate.id, certificate] as const] : [],
     ),
   );
-  const judged = new Map<Claim, boolean>();
+  const validityCache = new Map<CertificateFields, boolean>();
 
-  const judge = ({ notAfterMs, resources, issuerId, issuerUri }: Claim): boolean => {
-    if (Math.min(notAfterMs, manifestEndsMs.get(issuerId) ?? Infinity) <= around.nowMs)
+  const checkValidity = ({
+    notAfterMs,
+    resources,
+    issuerId,
+    issuerUri,
+  }: CertificateFields): boolean => {
+    if (Math.min(notAfterMs, manifestEndsMs.get(issuerId) ?? Infinity) <= context.nowMs)
       return false;
-    const latest = around.certificates.get(issuerId);
-    if (latest === null || (latest && !holdsAll(latest.resources, resources))) return false;
-    const issuer = published.get(issuerId);
-    if (issuer) return holdsAll(issuer.resources, resources) && isValid(issuer);
-    return !issuerUri?.startsWith(around.uri) && (latest?.notAfterMs ?? Infinity) > around.nowMs;
+    const latestIssuerCert = context.certificates.get(issuerId);
+    if (
+      latestIssuerCert === null ||
+      (latestIssuerCert && !containsAll(latestIssuerCert.resources, resources))
+    )
+      return false;
+    const publishedIssuerCert = publishedCertById.get(issuerId);
+    if (publishedIssuerCert)
+      return containsAll(publishedIssuerCert.resources, resources) && isValid(publishedIssuerCert);
+    return (
+      !issuerUri?.startsWith(context.uri) &&
+      (latestIssuerCert?.notAfterMs ?? Infinity) > context.nowMs
+    );
   };
 
-  const isValid = (claim: Claim): boolean => {
+  const isValid = (fields: CertificateFields): boolean => {
     // Set first, because certificates may name each other as issuers.
-    if (!judged.has(claim)) judged.set(claim, true).set(claim, judge(claim));
-    return judged.get(claim) === true;
+    if (!validityCache.has(fields))
+      validityCache.set(fields, true).set(fields, checkValidity(fields));
+    return validityCache.get(fields) === true;
   };
   return ({ certificate }: PublishedObject): boolean => !certificate || isValid(certificate);
 }
@@ -95,9 +111,12 @@ export function lostObjects(
   served: readonly PublishedObject[],
   offered: Snapshot,
 ): readonly PublishedObject[] {
-  const kept = new Set(offered.objects.flatMap(({ payloads }) => payloads));
+  const offeredPayloads = new Set(offered.objects.flatMap(({ payloads }) => payloads));
   return served
     .filter(({ uri, what }) => what === roaPayloads || !offered.names.has(uri))
-    .map((each) => ({ ...each, payloads: each.payloads.filter((key) => !kept.has(key)) }))
+    .map((object) => ({
+      ...object,
+      payloads: object.payloads.filter((key) => !offeredPayloads.has(key)),
+    }))
     .filter(({ payloads }) => payloads.length > 0);
 }

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
-import { shown } from '@krillmanager/audit/follow/ask-server';
+import { sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { mebibyte, messageOf } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
@@ -86,7 +86,7 @@ async function fetchNotification(address: string, { uri, read }: Source, client:
 const noRoute = ['ENETUNREACH', 'EAFNOSUPPORT', 'EADDRNOTAVAIL'];
 
 function withoutAnswer(address: string, error: unknown): RrdpResult {
-  const why = shown(messageOf(error));
+  const why = sanitiseText(messageOf(error));
   // Many machines have IPv4 only. That is no fault of the server.
   const isHere = noRoute.includes(errorCode(error) ?? '');
   return {
@@ -121,7 +121,7 @@ function readAnswer(
     return [read(plain), null];
   } catch (error) {
     const type = headers['content-type'] ?? 'no content type';
-    return [null, shown(`no valid notification (${type}): ${messageOf(error)}`)];
+    return [null, sanitiseText(`no valid notification (${type}): ${messageOf(error)}`)];
   }
 }
 
@@ -140,7 +140,7 @@ const relevant = (headers: IncomingHttpHeaders): Readonly<Record<string, string>
   Object.fromEntries(
     shownHeaders.flatMap((name) => {
       const value = headers[name];
-      return value === undefined ? [] : [[name, shown(String(value))]];
+      return value === undefined ? [] : [[name, sanitiseText(String(value))]];
     }),
   );
 
@@ -184,7 +184,7 @@ async function certificateProblem(
     { name, trust },
   );
   const known = fault ?? warning;
-  if (known !== undefined) return shown(`its certificate ${known}`);
+  if (known !== undefined) return sanitiseText(`its certificate ${known}`);
   // The judge knows wildcards that Node refuses.
   return certificateFault === ofNames
     ? null

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { rsyncOptions, rsyncSeconds, shown } from '@krillmanager/audit/follow/ask-server';
+import { rsyncOptions, rsyncSeconds, sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { bracketed, messageOf, parseIp } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { type AddressResult, unknownResult } from './address-result.ts';
@@ -53,9 +53,9 @@ export async function askOverRsync(
 }
 
 function compare(found: ReturnType<ManifestTimes>, { uri, thisUpdate }: Manifest): string | null {
-  if (found === undefined) return `${shown(uri)} is no manifest there`;
+  if (found === undefined) return `${sanitiseText(uri)} is no manifest there`;
   if (found.thisUpdate >= thisUpdate) return null;
-  return `it is behind: ${shown(uri)} is of ${iso(found.thisUpdate)}, and over RRDP of ${iso(thisUpdate)}`;
+  return `it is behind: ${sanitiseText(uri)} is of ${iso(found.thisUpdate)}, and over RRDP of ${iso(thisUpdate)}`;
 }
 
 const iso = (time: number): string => new Date(time * 1000).toISOString();
@@ -71,7 +71,7 @@ function explain(error: unknown): Pick<AddressResult, 'problems' | 'notes'> {
     return { problems: ['no complete answer in time'], notes: [] };
   }
   const [said = ''] = String(stderr).trim().split('\n');
-  const why = shown(said === '' ? messageOf(error) : said);
+  const why = sanitiseText(said === '' ? messageOf(error) : said);
   return noRoute.test(why)
     ? { problems: [], notes: [`this machine has no route to it: ${why}`] }
     : { problems: [why], notes: [] };

@@ -1,5 +1,11 @@
 import { dirname, join } from 'node:path';
-import { isShare, lostObjects, publishedRoa, readSnapshot, roaPayloads } from '@krillmanager/audit';
+import {
+  exceedsShare,
+  lostObjects,
+  publishedRoa,
+  readSnapshot,
+  roaPayloads,
+} from '@krillmanager/audit';
 import {
   type Answers,
   acceptUpdate,
@@ -94,7 +100,8 @@ export async function compareServed(
     (text) => replacing(parseRoaText(text).prefix).length === 0,
   ).length;
   const aboveLimits =
-    settings.hold.enabled && isShare({ of: all.size, removed: lost, points: [] }, settings.hold);
+    settings.hold.enabled &&
+    exceedsShare({ of: all.size, removed: lost, points: [] }, settings.hold);
   return {
     surplus,
     differing: [...missing.map(roaText), ...surplus],

@@ -7,7 +7,7 @@ import {
   repositoryUris,
 } from '@krillmanager/core';
 import { caObjects, repository } from '@krillmanager/krill-data/testing/sample-data';
-import { judge } from '@krillmanager/supervisor/guard';
+import { decideStart } from '@krillmanager/supervisor/guard';
 import type { FakeService } from '@krillmanager/testkit/fakes/swarm-world';
 import type { VolumeTree } from './volume-tree.ts';
 
@@ -93,15 +93,15 @@ function publish(tree: VolumeTree, serial: number): void {
 const modeOf = (tree: VolumeTree) => tree.json<ClusterSettings>(onVolume.krillSettings)?.krill.mode;
 
 /** The decision of the real supervisor. Null if it refuses. */
-function permission(tree: VolumeTree): ReturnType<typeof judge> | null {
+function permission(tree: VolumeTree): ReturnType<typeof decideStart> | null {
   const record = tree.json<{ state: string; mode?: string }>(onVolume.krillState);
   try {
-    return judge({
+    return decideStart({
       state: record?.state ?? 'absent',
-      begun: record?.mode,
-      wanted: modeOf(tree),
+      recordedMode: record?.mode,
+      configuredMode: modeOf(tree),
       hasContent: tree.hasBelow(`${onVolume.krillData}/cas`),
-      permitted: tree.files.has(onVolume.krillPermit),
+      hasPermit: tree.files.has(onVolume.krillPermit),
     });
   } catch {
     return null;

@@ -4,13 +4,14 @@ import {
   type Automation,
   controlRoutes,
   describeTick,
+  isFailure,
   type MembershipWatch,
   membershipWatch,
   type NodePorts,
   newAttempts,
   newShared,
+  nodeListAge,
   nodeStatus,
-  nodesRead,
   openAutomation,
   pauseAfter,
   type ServedContent,
@@ -18,7 +19,6 @@ import {
   type Tick,
   takeTrust,
   tick,
-  wentWrong,
 } from '@krillmanager/agent/logic';
 import { nodeFacts } from '@krillmanager/agent/machine/node-facts';
 import { rejoinPool } from '@krillmanager/agent/machine/recruitment';
@@ -163,7 +163,7 @@ export class SimulatedNode {
       role: 'member',
       recruitedOver: () => null,
       withKrillPortTaken: () => [],
-      membership: { look: (seen) => this.#membership.look(seen) },
+      membership: { check: (seen) => this.#membership.check(seen) },
       glusterd: this.glusterd,
       storageTls: this.storageTls,
       agents,
@@ -294,7 +294,7 @@ export class SimulatedNode {
       // No other cause makes a look fail here.
       if (done.view === null) throw new Error(done.error);
       this.#tick = done;
-      this.#failures = wentWrong(done) ? this.#failures + 1 : 0;
+      this.#failures = isFailure(done) ? this.#failures + 1 : 0;
       this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
       await this.#tasks.look(done.view);
     } catch {
@@ -487,7 +487,7 @@ export class SimulatedNode {
     });
     tasks.learn(status);
     const installation = this.installation.state;
-    return { ...status, ...nodesRead(last.view, this.machine.host.clock.now()), installation };
+    return { ...status, ...nodeListAge(last.view, this.machine.host.clock.now()), installation };
   }
 
   async containers(): Promise<readonly ContainerState[]> {

@@ -5,12 +5,12 @@ import { monotonicMs } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { awaitShutOutKrill } from './await-shut-out.ts';
 import { placesBelow } from './paths.ts';
-import { renewalHopelessMs } from './policy.ts';
+import { maxRenewalAgeMs } from './policy.ts';
 
 test.each([
   ['no shut-out', undefined, false],
-  ['one whose Krill may still run', renewalHopelessMs - 3000, true],
-  ['an older one', 2 * renewalHopelessMs, false],
+  ['one whose Krill may still run', maxRenewalAgeMs - 3000, true],
+  ['an older one', 2 * maxRenewalAgeMs, false],
   ['one from before a reboot', -60_000, false],
 ])('after %s (%s ms ago), the next Krill waits: %s', async (_, agoMs, waits) => {
   const places = placesBelow(temporaryDirectory());

@@ -11,16 +11,17 @@ import type { Supervision } from './supervision.ts';
  */
 export async function awaitShutOutKrill(
   { places, say }: Pick<Supervision, 'places' | 'say'>,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   const record = await readFile(places.majority, 'utf8')
     .then(parseMajority)
     .catch(() => null);
-  const leftMs = (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + maxShutOutKillMs - monotonicMs();
+  const remainingMs =
+    (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + maxShutOutKillMs - monotonicMs();
   // A time to come is from before a reboot.
-  if (leftMs <= 0 || leftMs > maxShutOutKillMs) return;
+  if (remainingMs <= 0 || remainingMs > maxShutOutKillMs) return;
   const because = 'a node is shut out: waiting until no Krill can run there any more';
   await writeFile(places.waiting, because);
   say(because);
-  await pause(leftMs, undefined, { signal: wanted });
+  await pause(remainingMs, undefined, { signal });
 }

@@ -5,7 +5,7 @@ import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { checkup } from './checkup.ts';
 import { placesBelow } from './paths.ts';
-import { lastingLooks, lateLooks } from './policy.ts';
+import { lastingChecks, lateChecks } from './policy.ts';
 import { answersOfKrill, apiWith } from './testing/answers-of-krill.ts';
 
 const startedMs = Date.parse('2026-12-01T12:00:00Z');
@@ -66,7 +66,7 @@ describe('a serial that Krill has not written is published again, repeatedly if 
   ])('%s', async (_why, change, counts) => {
     krill({ ...change, written: 10 });
     const seen: number[] = [];
-    for (const times of [1, 1, lastingLooks - 2]) {
+    for (const times of [1, 1, lastingChecks - 2]) {
       await looks(times);
       seen.push(asked.length);
     }
@@ -91,7 +91,7 @@ describe('a serial that Krill has not written is published again, repeatedly if 
   });
 
   test('but not while the serial changes', async () => {
-    for (let serial = 11; serial < 11 + 2 * lastingLooks; serial++) {
+    for (let serial = 11; serial < 11 + 2 * lastingChecks; serial++) {
       krill({ recorded: serial, written: serial - 1, at: before });
       expect(await look()).toEqual([]);
     }
@@ -102,7 +102,7 @@ describe('a serial that Krill has not written is published again, repeatedly if 
 describe('lasting problems are reported', () => {
   test('files that stay at an old serial', async () => {
     krill({ recorded: 11, written: 10, at: since });
-    expect(await looks(lateLooks - 1)).toEqual([]);
+    expect(await looks(lateChecks - 1)).toEqual([]);
     krill({ recorded: 12, written: 10, at: since });
     expect(await looks(1)).toEqual([
       expect.stringContaining('Krill is at serial 12, but its files'),
@@ -113,7 +113,7 @@ describe('lasting problems are reported', () => {
 
   test('a Krill that writes its files elsewhere, so that there are none', async () => {
     rmSync(join(data, 'repo/rrdp/notification.xml'));
-    expect(await looks(lateLooks)).toEqual([expect.stringContaining('its files on the volume')]);
+    expect(await looks(lateChecks)).toEqual([expect.stringContaining('its files on the volume')]);
   });
 
   const [now, hour] = [Date.now(), 3_600_000];
@@ -123,7 +123,7 @@ describe('lasting problems are reported', () => {
     ['is for later', `${now + hour}-sync_main_with_parent_ta`, null],
   ])('a task that %s', async (_what, task, told) => {
     writeFileSync(join(data, 'tasks/pending', task), '');
-    expect(await looks(lateLooks - 1)).toEqual([]);
+    expect(await looks(lateChecks - 1)).toEqual([]);
     expect(await looks(1)).toEqual(told === null ? [] : [expect.stringContaining(told)]);
     rmSync(join(data, 'tasks/pending', task));
     expect(await looks(1)).toEqual([]);
@@ -133,7 +133,7 @@ describe('lasting problems are reported', () => {
 
   test('a parent or a repository that a CA cannot reach', async () => {
     krill({ issues: { main: { repo_issue: { msg: 'refused' }, ...parent('late') } } });
-    expect(await looks(lastingLooks - 1)).toEqual([]);
+    expect(await looks(lastingChecks - 1)).toEqual([]);
     // Krill may have stopped trying.
     expect(asked).toEqual(['/api/v1/bulk/cas/sync/parent', '/api/v1/bulk/cas/sync/repo']);
     krill({ issues: { main: { repo_issue: null, ...parent('silent') } } });
@@ -158,7 +158,7 @@ describe('lasting problems are reported', () => {
     answers.set('/api/v1/cas/main/parents/up', JSON.stringify(server_info));
     const task = join(data, 'tasks/running/1-task');
     writeFileSync(task, JSON.stringify({ type, ca_handle: 'main', ...more }));
-    expect(await looks(lateLooks - 1)).toEqual([]);
+    expect(await looks(lateChecks - 1)).toEqual([]);
     expect(await looks(1)).toEqual(
       whom ? [expect.stringContaining(`${whom}: rir.lab has not`)] : [],
     );
@@ -168,7 +168,7 @@ describe('lasting problems are reported', () => {
 
   test('no problem of a repository that Krill does not have', async () => {
     answers.delete('/stats/repo');
-    expect(await looks(lastingLooks)).toEqual([]);
+    expect(await looks(lastingChecks)).toEqual([]);
     answers.clear();
     expect(await looks(1)).toBe(null);
   });

@@ -5,7 +5,7 @@ import { actionsOf } from './actions.ts';
 import { type ExchangingKrill, type Wait, waitFinder } from './exchanges/find-waits.ts';
 import { leaveSession } from './leave-session.ts';
 import type { Places } from './paths.ts';
-import { lastingLooks, lateLooks } from './policy.ts';
+import { lastingChecks, lateChecks } from './policy.ts';
 import {
   isUnwritten,
   nothingWritten,
@@ -64,20 +64,20 @@ export function checkup(krill: Asked, startedMs: number) {
     if (late !== null && isLeft(late, streakOf(standstill), startedMs))
       await ifAnswered(publishAgain({ api, say, places }, late, startedMs));
     if (issues === null) return null;
-    if ([...issues.keys()].some((key) => streakOf(key) === lastingLooks / 2)) {
+    if ([...issues.keys()].some((key) => streakOf(key) === lastingChecks / 2)) {
       // Krill repeats some failed exchanges only after hours.
       for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
     }
     // A wait is found at its second look.
     const silent = new Map(
-      waits.filter(({ task }) => streakOf(task) + 1 >= lateLooks).map(unanswered),
+      waits.filter(({ task }) => streakOf(task) + 1 >= lateChecks).map(unanswered),
     );
     const failed = [...issues].filter(
-      ([key]) => reportedKeys.includes(key) || streakOf(key) >= lastingLooks,
+      ([key]) => reportedKeys.includes(key) || streakOf(key) >= lastingChecks,
     );
     const exchanges = new Map([...failed, ...silent]);
     reportedKeys = [...exchanges.keys()];
-    const overdue = [...unpublished].filter(([key]) => streakOf(key) >= lateLooks);
+    const overdue = [...unpublished].filter(([key]) => streakOf(key) >= lateChecks);
     return [...overdue.map(([, each]) => each), ...exchanges.values()];
   };
 }
@@ -107,7 +107,7 @@ function publishAgain(
  * it has certainly failed.
  */
 const isLeft = ({ recordedMs }: Publication, looks: number, startedMs: number): boolean =>
-  looks % lastingLooks === 0 || (looks === 2 && recordedMs < startedMs);
+  looks % lastingChecks === 0 || (looks === 2 && recordedMs < startedMs);
 
 /** The key stays the same while no file is written, whatever Krill records meanwhile. */
 const lateness = ({ recorded, written }: Publication): [string, Fault] => [

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { judge } from './guard.ts';
+import { decideStart } from './guard.ts';
 import type { Refusal } from './refusal.ts';
 
 type Row = [unknown, boolean, boolean, string];
@@ -20,10 +20,10 @@ const rows: readonly Row[] = [
   [undefined, false, true, 'not known'],
 ];
 
-const modes = { begun: 'testbed', wanted: 'testbed' };
+const modes = { recordedMode: 'testbed', configuredMode: 'testbed' };
 
 test.each(rows)('%s, with content %s, with permit %s: %s', (state, hasContent, permitted, then) => {
-  const judged = () => judge({ state, hasContent, permitted, ...modes });
+  const judged = () => decideStart({ state, hasContent, hasPermit: permitted, ...modes });
   if (then === 'run' || then === 'initialise') expect(judged()).toBe(then);
   else expect(judged).toThrow(then);
 });
@@ -36,17 +36,24 @@ test.each([
   ['testbed', 'own', 'start over'],
   // The record of an earlier release has no mode.
   [undefined, 'own', 'start over'],
-])('an initialisation of mode %s that died, when %s is wanted: %s', (begun, wanted, then) => {
-  for (const hasContent of [true, false]) {
-    const found = judgedOrRefused({ hasContent, begun, wanted });
-    if (then === 'resume') expect(found).toBe('resume');
-    else expect(found).toMatchObject({ startOver: true });
-  }
-});
+])(
+  'an initialisation of mode %s that died, when %s is configured: %s',
+  (recordedMode, configuredMode, then) => {
+    for (const hasContent of [true, false]) {
+      const found = judgedOrRefused({ hasContent, recordedMode, configuredMode });
+      if (then === 'resume') expect(found).toBe('resume');
+      else expect(found).toMatchObject({ startOver: true });
+    }
+  },
+);
 
-function judgedOrRefused(evidence: { hasContent: boolean; begun: unknown; wanted: unknown }) {
+function judgedOrRefused(evidence: {
+  hasContent: boolean;
+  recordedMode: unknown;
+  configuredMode: unknown;
+}) {
   try {
-    return judge({ state: 'initialising', permitted: false, ...evidence });
+    return decideStart({ state: 'initialising', hasPermit: false, ...evidence });
   } catch (error) {
     return error as Refusal;
   }

@@ -19,7 +19,7 @@ import { Refusal } from './refusal.ts';
 import type { Permission, Supervision } from './supervision.ts';
 
 /** Krill's directory as the operator sees it. */
-const onHost = `${paths.volume}/${onVolume.krill}`;
+const hostPath = `${paths.volume}/${onVolume.krill}`;
 
 /** FUSE_SUPER_MAGIC of statfs(2): GlusterFS mounts are FUSE mounts. */
 const fuseMagic = 0x65735546;
@@ -29,7 +29,7 @@ export const isOnFuse = async (path: string): Promise<boolean> =>
   (await statfs(path)).type === fuseMagic;
 
 /** @throws Refusal unless this cluster prepared the directory for Krill on its volume. */
-export async function assertPlace({
+export async function assertOwnVolume({
   places,
   clusterId,
   isVolume,
@@ -54,7 +54,7 @@ export async function assertPlace({
       'krill-foreign-volume',
       `the volume belongs to cluster ${sentinel.id}, not ${clusterId}`,
       {
-        todo: `if ${onHost}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
+        todo: `if ${hostPath}/guard was restored from there, remove its cluster.json and run "krillmanager init"; else find out which volume is mounted ("gluster volume info", "findmnt") and mount that of this cluster`,
       },
     );
   }
@@ -65,13 +65,13 @@ export async function assertPlace({
  * directory by its former name while something on this node keeps using it. Krill would load it.
  * @throws Error in that case: this container's mounts lead there too, so another one must start
  */
-export async function assertPresentData({ krill, data }: Places): Promise<void> {
+export async function assertDataNotStale({ krill, data }: Places): Promise<void> {
   const inodeOf = async (path: string) =>
     (await orWhenMissing(null, stat(path, { bigint: true })))?.ino;
-  const present = await inodeOf(data);
-  if (present === undefined) return;
+  const dataInode = await inodeOf(data);
+  if (dataInode === undefined) return;
   for (const name of await readdir(krill)) {
-    if (/^data-\d/.test(name) && (await inodeOf(`${krill}/${name}`)) === present) {
+    if (/^data-\d/.test(name) && (await inodeOf(`${krill}/${name}`)) === dataInode) {
       throw new Error(`this node still takes ${name} for Krill's data: starting again`);
     }
   }
@@ -81,24 +81,27 @@ export async function assertPresentData({ krill, data }: Places): Promise<void> 
  * Tries a write. The volume's free space does not tell: it is that of the fullest copy, and the
  * others may be enough.
  */
-export async function hasRoom({ state }: Places): Promise<boolean> {
-  const guard = dirname(state);
+export async function hasFreeSpace({ state }: Places): Promise<boolean> {
+  const guardDirectory = dirname(state);
   try {
-    await writeFile(join(guard, `${probe}${randomUUID()}`), 'room', { flush: true });
+    await writeFile(join(guardDirectory, `${probePrefix}${randomUUID()}`), 'room', { flush: true });
     return true;
   } catch (error) {
-    if (isFull(error)) return false;
+    if (isDiskFull(error)) return false;
     throw error;
   } finally {
     // A file that only one copy has taken cannot be removed before it is healed.
-    const left = (await readdir(guard).catch(() => [])).filter((name) => name.startsWith(probe));
-    for (const name of left) await rm(join(guard, name), { force: true }).catch(() => undefined);
+    const probeFiles = (await readdir(guardDirectory).catch(() => [])).filter((name) =>
+      name.startsWith(probePrefix),
+    );
+    for (const name of probeFiles)
+      await rm(join(guardDirectory, name), { force: true }).catch(() => undefined);
   }
 }
 
-const probe = '.room.';
+const probePrefix = '.room.';
 
-export const isFull = (error: unknown): boolean =>
+export const isDiskFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
 
 // Krill is not refused for a field that its supervisor does not need.
@@ -111,7 +114,7 @@ const settingsSchema = recordOf<object>(() => ({
 const permitSchema = recordOf<object>(() => ({}));
 
 /** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
-export async function permission(places: Places): Promise<Permission> {
+export async function checkStartPermission(places: Places): Promise<Permission> {
   if ((await orWhenMissing(null, stat(places.blocked))) !== null) {
     throw new Refusal('node-doubted', 'the cluster may have gone on without this server', {
       todo: 'see "krillmanager status" here, and on the other servers',
@@ -120,17 +123,17 @@ export async function permission(places: Places): Promise<Permission> {
   const record = await readGuarded(places.state, krillStateSchema);
   const settings = await readGuarded(places.settings, settingsSchema);
   // In every mode, an initialised Krill has a CA, unless the operator has deleted it.
-  const authorities = await listCas(places.data);
-  const permitted = (await readGuarded(places.permit, permitSchema)) !== null;
+  const cas = await listCas(places.data);
+  const hasPermit = (await readGuarded(places.permit, permitSchema)) !== null;
   const state = record === null ? 'absent' : record.state;
   const hasContent =
-    authorities.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
-  return judge({
+    cas.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
+  return decideStart({
     state,
     hasContent,
-    permitted,
-    begun: record?.mode,
-    wanted: (settings && openSettings(settings))?.krill.mode,
+    hasPermit,
+    recordedMode: record?.mode,
+    configuredMode: (settings && openSettings(settings))?.krill.mode,
   });
 }
 
@@ -138,31 +141,31 @@ interface Evidence {
   /** The recorded state. A later release may have written an unknown one. */
   readonly state: unknown;
   readonly hasContent: boolean;
-  readonly permitted: boolean;
+  readonly hasPermit: boolean;
   /** The recorded mode of an unfinished initialisation, and the configured mode. */
-  readonly begun: unknown;
-  readonly wanted: unknown;
+  readonly recordedMode: unknown;
+  readonly configuredMode: unknown;
 }
 
 /** Each command of their initialisation can be skipped if it was already done. */
-const resumable: readonly unknown[] = ['own', 'third-party'];
+const resumableModes: readonly unknown[] = ['own', 'third-party'];
 
 /**
  * In 2025, a repository was lost because Krill started on an empty directory. This check prevents
  * that.
  * @throws Refusal if Krill must not start
  */
-export function judge(evidence: Evidence): Permission {
-  const { state, hasContent, permitted, begun, wanted } = evidence;
+export function decideStart(evidence: Evidence): Permission {
+  const { state, hasContent, hasPermit, recordedMode, configuredMode } = evidence;
   switch (state) {
     case 'initialised':
       if (hasContent) return 'run';
       throw new Refusal('data-empty', 'it was initialised, but its data directory is empty', {
         // Krill starts as soon as the directory has content, so a direct copy would be incomplete.
-        todo: `run "krillmanager restore FILE" with a backup; copy nothing into ${onHost}/data yourself, and do not start over`,
+        todo: `run "krillmanager restore FILE" with a backup; copy nothing into ${hostPath}/data yourself, and do not start over`,
       });
     case 'initialising':
-      if (begun === wanted && resumable.includes(begun)) return 'resume';
+      if (recordedMode === configuredMode && resumableModes.includes(recordedMode)) return 'resume';
       throw new Refusal(
         'krill-init-interrupted',
         'an initialisation was interrupted and cannot be resumed',
@@ -177,11 +180,11 @@ export function judge(evidence: Evidence): Permission {
           'krill-no-record',
           'there is a repository, but no record that it was initialised here',
           {
-            todo: `restore ${onHost}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
+            todo: `restore ${hostPath}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
           },
         );
       }
-      if (permitted) return 'initialise';
+      if (hasPermit) return 'initialise';
       throw new Refusal('krill-no-permit', 'no initialisation was permitted', {
         todo: 'run "krillmanager init"',
       });

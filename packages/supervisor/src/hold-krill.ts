@@ -1,8 +1,8 @@
 import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { systemClock, viewWithoutLinks } from '@krillmanager/host';
-import { deadline } from './abortable.ts';
+import { abortAfter } from './abortable.ts';
 import { keepLocks, type LockKeeper } from './lock-keeper.ts';
-import { contendEveryMs, unreachableMs } from './policy.ts';
+import { acquireEveryMs, unreachableMs } from './policy.ts';
 import { TwoLocks } from './two-locks.ts';
 
 /**
@@ -11,22 +11,22 @@ import { TwoLocks } from './two-locks.ts';
  */
 export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
   // flock(1) would create the file that a link names.
-  const guard = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
-  const contend = () => {
-    const late = deadline(unreachableMs, 'the volume does not answer');
-    return TwoLocks.contend([`${guard}/lock.a`, `${guard}/lock.b`], late);
+  const guardDirectory = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
+  const tryAcquire = () => {
+    const timeout = abortAfter(unreachableMs, 'the volume does not answer');
+    return TwoLocks.tryAcquire([`${guardDirectory}/lock.a`, `${guardDirectory}/lock.b`], timeout);
   };
-  let locks = await contend();
-  const isFree = async (): Promise<boolean> => {
-    locks = await contend();
+  let locks = await tryAcquire();
+  const retry = async (): Promise<boolean> => {
+    locks = await tryAcquire();
     return locks.held;
   };
   if (!locks.held)
-    await waitAWhile(isFree, { clock: systemClock, timeoutMs, everyMs: contendEveryMs });
+    await waitAWhile(retry, { clock: systemClock, timeoutMs, everyMs: acquireEveryMs });
   if (locks.held) return keepLocks(locks, () => 'unknown');
-  const taken = locks.why === 'taken';
+  const isTaken = locks.why === 'taken';
   throw new UserError(
-    taken ? "a Krill that does not answer holds Krill's locks" : `no locks: ${locks.said}`,
+    isTaken ? "a Krill that does not answer holds Krill's locks" : `no locks: ${locks.detail}`,
     { hint: 'see "krillmanager status", and run the command again' },
   );
 }

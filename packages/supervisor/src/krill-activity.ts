@@ -19,30 +19,33 @@ const byPrecedence = ['running', 'storage', 'asleep', 'stopped'] as const;
 /** @throws Error if the process has ended */
 export async function readActivity(pid: number, proc = '/proc'): Promise<Activity> {
   const tasks = `${proc}/${pid}/task`;
-  const threads = await Promise.all((await readdir(tasks)).map((id) => read(`${tasks}/${id}`)));
+  const threads = await Promise.all(
+    (await readdir(tasks)).map((id) => readThread(`${tasks}/${id}`)),
+  );
   return {
     switches: threads.reduce((sum, { switches }) => sum + switches, 0),
     state: byPrecedence.find((each) => threads.some(({ state }) => state === each)) ?? 'running',
   };
 }
 
-async function read(thread: string): Promise<Activity> {
+async function readThread(thread: string): Promise<Activity> {
   const status = await orWhenMissing('', readFile(`${thread}/status`, 'utf8'));
-  const waitsIn = await readFile(`${thread}/wchan`, 'utf8').catch(() => unknownPlace);
+  const waitChannel = await readFile(`${thread}/wchan`, 'utf8').catch(() => unknownWaitChannel);
   const counts = [...status.matchAll(/voluntary_ctxt_switches:\s+(\d+)/g)];
   return {
     switches: counts.reduce((sum, [, count]) => sum + Number(count), 0),
-    state: stateOf(/^State:\s+(\S)/m.exec(status)?.[1], waitsIn),
+    state: stateOf(/^State:\s+(\S)/m.exec(status)?.[1], waitChannel),
   };
 }
 
-const unknownPlace = '0';
+const unknownWaitChannel = '0';
 
 /** A call on a FUSE mount is an ordinary sleep. Only the kernel's function tells it from others. */
-function stateOf(letter: string | undefined, waitsIn: string): Activity['state'] {
+function stateOf(letter: string | undefined, waitChannel: string): Activity['state'] {
   if (letter === 'T' || letter === 't') return 'stopped';
   if (letter === 'D') return 'storage';
   if (letter !== 'S') return 'running';
-  const isStorage = waitsIn === unknownPlace || /fuse|request_wait_answer/.test(waitsIn);
+  const isStorage =
+    waitChannel === unknownWaitChannel || /fuse|request_wait_answer/.test(waitChannel);
   return isStorage ? 'storage' : 'asleep';
 }

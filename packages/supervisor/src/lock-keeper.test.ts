@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { type LastSigns, whyOverdue } from './lock-keeper.ts';
+import { type LockEvidence, whyOverdue } from './lock-keeper.ts';
 
 const none = -100;
-const seen = (seenMs: number, unbrokenMs: number) => ({ seenMs, unbrokenMs });
-type Row = [boolean, number, number, LastSigns['majority'], string];
+const seen = (seenAgoMs: number, unbrokenMs: number) => ({ seenAgoMs, unbrokenMs });
+type Row = [boolean, number, number, LockEvidence['majority'], string];
 const rows: readonly Row[] = [
   [false, 1000, none, 'unknown', 'it was renewed just now'],
   [false, 4000, 3900, 'unknown', 'a contender may have a lock for a moment'],
@@ -22,5 +22,7 @@ const rows: readonly Row[] = [
 test.each(rows)(
   '%s, %d ms after a renewal, refused after %d ms, majority %j: %s',
   (overdue, renewedMs, refusedAfterMs, majority) =>
-    expect(whyOverdue({ renewedMs, refusedAfterMs, majority }) !== null).toBe(overdue),
+    expect(whyOverdue({ renewedAgoMs: renewedMs, refusedAfterMs, majority }) !== null).toBe(
+      overdue,
+    ),
 );

@@ -3,64 +3,66 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
 import { parseMajority } from './majority.ts';
 import {
-  aloneHopelessMs,
   checkEveryMs,
   majorityOverdueMs,
-  renewalHopelessMs,
+  maxRenewalAgeAloneMs,
+  maxRenewalAgeMs,
   renewalOverdueMs,
   renewEveryMs,
 } from './policy.ts';
 import type { TwoLocks } from './two-locks.ts';
 
 /** The majority that the agents' heartbeats show now; unknown without heartbeats. */
-export type MajoritySeen = () => LastSigns['majority'];
+export type MajoritySeen = () => LockEvidence['majority'];
 
 export type LockKeeper = ReturnType<typeof keepLocks>;
 
 /** Renews the locks from the moment that they are held, and reports at once if they may be lost. */
 export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
-  const lost = new AbortController();
-  const ended = new AbortController();
-  const end = (): void => {
-    clearInterval(checking);
-    ended.abort();
+  const lossController = new AbortController();
+  const stopController = new AbortController();
+  const stopRenewing = (): void => {
+    clearInterval(checkTimer);
+    stopController.abort();
   };
-  const lose = (because: string): void => {
-    if (ended.signal.aborted) return;
-    end();
-    lost.abort(new Error(because));
+  const reportLoss = (because: string): void => {
+    if (stopController.signal.aborted) return;
+    stopRenewing();
+    lossController.abort(new Error(because));
   };
 
   /** Checks the time now. A process that was frozen notices here what it missed. */
   const check = (): AbortSignal => {
     const { renewedAt, refusedAt } = locks;
-    const renewedMs = performance.now() - renewedAt;
+    const renewedAgoMs = performance.now() - renewedAt;
     const refusedAfterMs = refusedAt - renewedAt;
-    const majority = renewedMs > renewalOverdueMs ? majoritySeen() : 'unknown';
-    const why = whyOverdue({ renewedMs, refusedAfterMs, majority });
+    const majority = renewedAgoMs > renewalOverdueMs ? majoritySeen() : 'unknown';
+    const why = whyOverdue({ renewedAgoMs, refusedAfterMs, majority });
     if (why !== null)
-      lose(`no lock could be renewed for ${(renewedMs / 1000).toFixed(1)} s: ${why}`);
-    return lost.signal;
+      reportLoss(`no lock could be renewed for ${(renewedAgoMs / 1000).toFixed(1)} s: ${why}`);
+    return lossController.signal;
   };
-  const checking = setInterval(check, checkEveryMs);
+  const checkTimer = setInterval(check, checkEveryMs);
 
-  const renew = async (): Promise<void> => {
-    const { signal } = ended;
+  const renewUntilStopped = async (): Promise<void> => {
+    const { signal } = stopController;
     while (!signal.aborted) {
       await pause(renewEveryMs, undefined, { signal });
       await locks.renew(signal);
     }
   };
-  void locks.lost.then(() => lose('a process that holds a lock has exited'));
-  renew().catch((error: unknown) => lose(`a lock could not be renewed: ${String(error)}`));
+  void locks.lost.then(() => reportLoss('a process that holds a lock has exited'));
+  renewUntilStopped().catch((error: unknown) =>
+    reportLoss(`a lock could not be renewed: ${String(error)}`),
+  );
 
   return {
     /** Aborted with the reason as soon as the locks may no longer be held. */
-    lost: lost.signal,
+    lost: lossController.signal,
     check,
     /** Stops renewing and releases the locks. */
     release: async (): Promise<void> => {
-      end();
+      stopRenewing();
       await locks.release();
     },
   };
@@ -70,7 +72,7 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
  * The agent's last record on this machine. Without an agent, the record is old or missing; then
  * only the locks count. It is read only if a renewal is overdue.
  */
-export const majoritySeenIn =
+export const majorityReader =
   (path: string): MajoritySeen =>
   () => {
     try {
@@ -79,16 +81,16 @@ export const majoritySeenIn =
       const now = monotonicMs();
       // The record is from before a reboot, or its clock is wrong.
       if (seenAt > now || since > seenAt) return 'unknown';
-      return { seenMs: now - seenAt, unbrokenMs: now - since };
+      return { seenAgoMs: now - seenAt, unbrokenMs: now - since };
     } catch {
       return 'unknown';
     }
   };
 
 /** All in milliseconds of the monotonic clock. */
-export interface LastSigns {
+export interface LockEvidence {
   /** Since the start of the last successful renewal. */
-  readonly renewedMs: number;
+  readonly renewedAgoMs: number;
   /** From that start to the last attempt that was refused; zero or less if none was. */
   readonly refusedAfterMs: number;
   /** The majority as the agent's heartbeats show it; unknown without them. */
@@ -96,7 +98,7 @@ export interface LastSigns {
 }
 
 interface MajorityAge {
-  readonly seenMs: number;
+  readonly seenAgoMs: number;
   /** How long a majority has been seen without a gap that counts as its loss. */
   readonly unbrokenMs: number;
 }
@@ -107,20 +109,24 @@ interface MajorityAge {
  * without a gap since the last renewal. A refusal is never tolerated: after a node was cut off for
  * long, the bricks forget its locks and refuse its next attempt.
  */
-export function whyOverdue({ renewedMs, refusedAfterMs, majority }: LastSigns): string | null {
-  if (renewedMs <= renewalOverdueMs) return null;
+export function whyOverdue({
+  renewedAgoMs,
+  refusedAfterMs,
+  majority,
+}: LockEvidence): string | null {
+  if (renewedAgoMs <= renewalOverdueMs) return null;
   if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
   // Slow is not dead. The limit only ends a Krill whose volume hangs for good.
   if (majority === 'alone')
-    return renewedMs > aloneHopelessMs ? 'the volume does not answer' : null;
-  if (renewedMs > renewalHopelessMs) return 'the volume does not answer';
+    return renewedAgoMs > maxRenewalAgeAloneMs ? 'the volume does not answer' : null;
+  if (renewedAgoMs > maxRenewalAgeMs) return 'the volume does not answer';
   if (majority === 'unknown') return 'the volume does not answer, and no heartbeats are known';
-  if (majority.seenMs > majorityOverdueMs) {
+  if (majority.seenAgoMs > majorityOverdueMs) {
     return 'the volume does not answer, and neither does a majority of the nodes';
   }
   // After a pause, this node sees a majority at once, but may have lost the locks meanwhile.
-  const broken = majority.unbrokenMs < renewedMs;
-  return broken
+  const hadGapSinceRenewal = majority.unbrokenMs < renewedAgoMs;
+  return hadGapSinceRenewal
     ? 'the volume does not answer, and the majority of the nodes was lost for a time'
     : null;
 }

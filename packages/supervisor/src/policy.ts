@@ -12,19 +12,19 @@ export const renewalOverdueMs = 4000;
 /** If heartbeats have shown no majority for this long, this node may be the one that is cut off. */
 export const majorityOverdueMs = 2000;
 /** The loss of another node stalls the volume for 6 s. A longer silence is a fault of this node. */
-export const renewalHopelessMs = 10_000;
+export const maxRenewalAgeMs = 10_000;
 /** After a shut-out has begun. The agents set their rules up to two seconds apart. */
-export const maxShutOutKillMs = renewalHopelessMs + 2000;
-/** In place of `renewalHopelessMs` on a single server, where no other Krill can start. */
-export const aloneHopelessMs = 120_000;
+export const maxShutOutKillMs = maxRenewalAgeMs + 2000;
+/** In place of `maxRenewalAgeMs` on a single server, where no other Krill can start. */
+export const maxRenewalAgeAloneMs = 120_000;
 export const checkEveryMs = 100;
 /** The volume's client gives up on silent bricks after 5 s, and Krill is killed after 4 s. */
-export const holdersEndMs = 3000;
+export const releaseTimeoutMs = 3000;
 
 /** How long Krill may take to end by itself. The container's own stop timeout allows this. */
 export const krillStopMs = krillStopSeconds * 1000;
 
-export const contendEveryMs = 500;
+export const acquireEveryMs = 500;
 /** Longer than a stopping Krill keeps the locks, and than the locks of a lost host remain. */
 export const longWaitMs = krillStopMs + 10_000;
 /** A dead mount stays dead for this container. The next container gets the new mount. */
@@ -39,29 +39,29 @@ export const refusalEveryMs = 1000;
 /** How often a running Krill is checked. */
 export const lookEveryMs = 20_000;
 /**
- * A fault counts as lasting after this many looks in a row (12 minutes). Krill repeats a failed
+ * A fault counts as lasting after this many checks in a row (12 minutes). Krill repeats a failed
  * exchange after 5 minutes, and never needs this long to write its repository.
  */
-export const lastingLooks = 36;
-/** Accepted changes that are unpublished for this many looks (less than 2 minutes) are reported. */
-export const lateLooks = 5;
+export const lastingChecks = 36;
+/** Accepted changes that are unpublished for this many checks (less than 2 minutes) are reported. */
+export const lateChecks = 5;
 /** After this many answers (2 minutes), Krill counts as recovered from its earlier ends. */
-export const steadyLooks = 6;
-/** After this many looks (5 minutes) without Krill's answers, its state counts as unknown. */
-export const unansweredLooks = 15;
-/** The same for looks that fail. A single one may fail because another node is lost. */
-export const failedLooks = 3;
+export const steadyChecks = 6;
+/** After this many checks (5 minutes) without Krill's answers, its state counts as unknown. */
+export const unansweredChecks = 15;
+/** The same for checks that fail. A single one may fail because another node is lost. */
+export const failedChecks = 3;
 
 /** How often Krill is asked whether it lives. */
-export const hangLookEveryMs = 2000;
+export const hangCheckEveryMs = 2000;
 /** A longer silence is reported. The loss of a node stalls Krill for 6 s, and an export for 10 s. */
-export const silenceToldMs = 12_000;
+export const reportSilenceAfterMs = 12_000;
 /** A silent Krill hangs if none of its threads has run for this long. */
 export const hangMs = 20_000;
 /** A silent Krill that works is a fault after this time. NGINX has given up the call by then. */
 export const busyFaultMs = 300_000;
 /** After this time, it is taken to be in an endless loop. */
-export const busyHopelessMs = 3_600_000;
+export const maxBusyMs = 3_600_000;
 
 /** How often the progress of a Krill that does not answer yet is checked. */
 export const progressEveryMs = 1000;

@@ -16,7 +16,7 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { unpacked } from '@krillmanager/testkit/unpacked';
 import { eventually } from '@krillmanager/testkit/until';
 import { placesBelow } from './paths.ts';
-import { hangLookEveryMs } from './policy.ts';
+import { hangCheckEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
 import { rehearseKrill } from './trial/rehearse-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
@@ -136,7 +136,7 @@ describe('a Krill that does not answer', () => {
         2 * minuteMs,
       );
     // The watch must have had an answer, too.
-    await pause(hangLookEveryMs);
+    await pause(hangCheckEveryMs);
     return { krill, places, hung, tells };
   }
 

@@ -8,7 +8,7 @@ import {
 import { orWhenMissing } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
-import { repeat, unless } from './abortable.ts';
+import { repeat, unlessAborted } from './abortable.ts';
 import { actionsOf } from './actions.ts';
 import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
@@ -167,7 +167,7 @@ async function attend(
     if (as !== 'run') {
       const resumed = as === 'resume';
       const complete = completeInitialisation({ places, settings, api, wanted, resumed });
-      await unless(wanted, complete);
+      await unlessAborted(wanted, complete);
       say('Krill is initialised');
     } else {
       const began = performance.now();
@@ -175,7 +175,7 @@ async function attend(
         say(`Krill answers after ${((performance.now() - began) / 1000).toFixed(1)} s`);
       // If Krill never answers, the health check decides.
       const answered = awaitAnswer(api.health, wanted);
-      await unless(wanted, answered).then(told, () => undefined);
+      await unlessAborted(wanted, answered).then(told, () => undefined);
     }
   } finally {
     attended.abort();

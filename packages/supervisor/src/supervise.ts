@@ -5,17 +5,17 @@ import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
-import { deadline, unless } from './abortable.ts';
+import { abortAfter, unlessAborted } from './abortable.ts';
+import { acquireLocks } from './acquire-locks.ts';
 import { actionsOf } from './actions.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
-import { contend } from './contend.ts';
 import {
-  assertPlace,
-  assertPresentData,
-  hasRoom,
-  isFull,
+  assertDataNotStale,
+  assertOwnVolume,
+  checkStartPermission,
+  hasFreeSpace,
+  isDiskFull,
   isOnFuse,
-  permission,
   readSecrets,
   readSettings,
   readToken,
@@ -23,13 +23,13 @@ import {
 import { beginInitialisation } from './initialise.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 import { failedWriteCode } from './krill-process.ts';
-import { keepLocks, majoritySeenIn } from './lock-keeper.ts';
+import { keepLocks, majorityReader } from './lock-keeper.ts';
 import { placesBelow } from './paths.ts';
 import {
-  holdersEndMs,
   lookEveryMs,
   preparationMs,
   refusalEveryMs,
+  releaseTimeoutMs,
   standstillMs,
 } from './policy.ts';
 import { Refusal } from './refusal.ts';
@@ -53,9 +53,9 @@ export async function supervise(supervision: Supervision): Promise<number> {
     // On a full disk dockerd can neither end a container nor make one, and Swarm does not recover
     // from that. So after a failed write, Krill starts again in this container.
     for (;;) {
-      await awaitRoom(supervision);
+      await awaitFreeSpace(supervision);
       const code = await superviseUnderLocks(supervision).catch((error: unknown) => {
-        if (isFull(error)) return failedWriteCode;
+        if (isDiskFull(error)) return failedWriteCode;
         throw error;
       });
       if (code !== failedWriteCode) return code;
@@ -64,7 +64,7 @@ export async function supervise(supervision: Supervision): Promise<number> {
   } catch (error) {
     if (signal.aborted) return 0;
     if (error instanceof Refusal)
-      return await refuse(supervision, error, () => judged(supervision));
+      return await refuse(supervision, error, () => recheckStartConditions(supervision));
     say(messageOf(error));
     return volumeTroubleCode;
   } finally {
@@ -73,17 +73,17 @@ export async function supervise(supervision: Supervision): Promise<number> {
 }
 
 /** Reports a full volume, and waits as long as it lasts. */
-async function awaitRoom(supervision: Supervision): Promise<void> {
+async function awaitFreeSpace(supervision: Supervision): Promise<void> {
   const { places, signal } = supervision;
-  const assertRoom = async (): Promise<void> => {
-    await unless(answering(signal), assertPlace(supervision));
-    if (!(await unless(answering(signal), hasRoom(places)))) throw volumeIsFull;
+  const assertFreeSpace = async (): Promise<void> => {
+    await unlessAborted(withVolumeTimeout(signal), assertOwnVolume(supervision));
+    if (!(await unlessAborted(withVolumeTimeout(signal), hasFreeSpace(places)))) throw volumeIsFull;
   };
   for (;;) {
-    const found = await assertRoom().catch((error: unknown) => error);
-    if (found === undefined) return;
-    if (found !== volumeIsFull) throw found;
-    await refuse(supervision, volumeIsFull, assertRoom);
+    const failure = await assertFreeSpace().catch((error: unknown) => error);
+    if (failure === undefined) return;
+    if (failure !== volumeIsFull) throw failure;
+    await refuse(supervision, volumeIsFull, assertFreeSpace);
     signal.throwIfAborted();
   }
 }
@@ -94,32 +94,35 @@ const volumeIsFull = new Refusal('volume-full', 'the volume is full', {
 
 async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   const { signal } = supervision;
-  const keeper = keepLocks(await contend(supervision), supervision.majoritySeen);
+  const keeper = keepLocks(await acquireLocks(supervision), supervision.majoritySeen);
   try {
     await awaitShutOutKrill(supervision, AbortSignal.any([signal, keeper.lost]));
-    const wanted = answering(signal, keeper.lost);
-    const task = await unless(wanted, prepare(supervision, wanted));
+    const prepareSignal = withVolumeTimeout(signal, keeper.lost);
+    const task = await unlessAborted(prepareSignal, prepare(supervision, prepareSignal));
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
-    const late = deadline(
+    const timeout = abortAfter(
       standstillMs,
       `Krill's data was not read within ${standstillMs / 1000} s`,
     );
-    const patient = AbortSignal.any([signal, keeper.lost, late]);
-    const repaired = await unless(patient, repair(supervision, task, patient));
-    await adopt(supervision, AbortSignal.any([signal, keeper.lost]));
-    return await runKrill(supervision, keeper, { ...task, ...repaired });
+    const repairSignal = AbortSignal.any([signal, keeper.lost, timeout]);
+    const repairResult = await unlessAborted(
+      repairSignal,
+      repairData(supervision, task, repairSignal),
+    );
+    await adoptMovedRepository(supervision, AbortSignal.any([signal, keeper.lost]));
+    return await runKrill(supervision, keeper, { ...task, ...repairResult });
   } finally {
     // The holders end with this process. One that still waits for the volume gets some time for its
     // answer (see tryLock). The time is limited, because the volume may hang.
-    const late = deadline(holdersEndMs, 'the volume hangs');
-    await unless(late, keeper.release()).catch(() => undefined);
+    const timeout = abortAfter(releaseTimeoutMs, 'the volume hangs');
+    await unlessAborted(timeout, keeper.release()).catch(() => undefined);
   }
 }
 
-function repair(
+function repairData(
   { places, say }: Supervision,
   { settings, as }: Pick<Task, 'settings' | 'as'>,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ) {
   const { mode, settings: keys = {} } = settings.krill;
   const publishes = as === 'run' && mode !== 'third-party';
@@ -129,59 +132,65 @@ function repair(
       'krill-repair',
       `repaired what an interrupted Krill has left: ${what}`,
     );
-  return prepareData(places.data, { publishes, suspends, onRepair }, wanted);
+  return prepareData(places.data, { publishes, suspends, onRepair }, signal);
 }
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */
-async function adopt({ places, say }: Supervision, wanted: AbortSignal): Promise<void> {
-  const before = await unless(wanted, adoptRepository(places.data, wanted, `${places.data}/repo`));
-  if (before !== null) say(`Krill's data was moved: its repository was in ${before}`);
+async function adoptMovedRepository(
+  { places, say }: Supervision,
+  signal: AbortSignal,
+): Promise<void> {
+  const formerPath = await unlessAborted(
+    signal,
+    adoptRepository(places.data, signal, `${places.data}/repo`),
+  );
+  if (formerPath !== null) say(`Krill's data was moved: its repository was in ${formerPath}`);
 }
 
 /** What a new container would find, as far as it needs no locks. */
-async function judged(supervision: Supervision): Promise<void> {
+async function recheckStartConditions(supervision: Supervision): Promise<void> {
   const { places, signal } = supervision;
-  const looked = async () => {
-    await assertPlace(supervision);
-    await permission(places);
+  const runChecks = async () => {
+    await assertOwnVolume(supervision);
+    await checkStartPermission(places);
     await readSecrets(places, await readSettings(places));
     await readToken(places);
   };
-  await unless(answering(signal), looked());
+  await unlessAborted(withVolumeTimeout(signal), runChecks());
 }
 
-const answering = (...signals: readonly AbortSignal[]): AbortSignal =>
+const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
   AbortSignal.any([
     ...signals,
-    deadline(preparationMs, `the volume did not answer within ${preparationMs / 1000} s`),
+    abortAfter(preparationMs, `the volume did not answer within ${preparationMs / 1000} s`),
   ]);
 
 /** Every check that can fail comes before the permit is used. */
-async function prepare(supervision: Supervision, wanted: AbortSignal) {
+async function prepare(supervision: Supervision, signal: AbortSignal) {
   const { places } = supervision;
-  await assertPresentData(places);
-  const as = await permission(places);
+  await assertDataNotStale(places);
+  const as = await checkStartPermission(places);
   const settings = await readSettings(places);
-  const usual = await secondsBetweenSerials(places, settings.krill, as);
-  const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', usual);
+  const defaultSeconds = await secondsBetweenSerials(places, settings.krill, as);
+  const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', defaultSeconds);
   const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
-  await configure(supervision, settings, seconds, wanted);
-  if (as === 'run') await recordColdStart(places, wanted);
-  else await beginInitialisation(places, settings, wanted);
+  await writeKrillConfiguration(supervision, settings, seconds, signal);
+  if (as === 'run') await recordColdStart(places, signal);
+  else await beginInitialisation(places, settings, signal);
   await rm(places.refusal, { force: true });
   return { settings, as, delayMs: seconds * 1000, hasNewSettings };
 }
 
-async function configure(
+async function writeKrillConfiguration(
   { places }: Supervision,
   settings: ClusterSettings,
   secondsBetweenSerials: number,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   const [adminToken, secrets] = [await readToken(places), await readSecrets(places, settings)];
   const keys = krillKeys(settings, { places, adminToken, secrets, secondsBetweenSerials });
   const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
-  await writeDurably(places.configuration, text, { mode: 0o600, wanted });
+  await writeDurably(places.configuration, text, { mode: 0o600, wanted: signal });
 }
 
 /** The main function of Krill's container: `krill-supervisor CLUSTER-ID`. */
@@ -199,7 +208,7 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
     signal: stop.signal,
     isVolume: isOnFuse,
     api: krillApi(overSocket(places.socket)),
-    majoritySeen: majoritySeenIn(places.majority),
+    majoritySeen: majorityReader(places.majority),
     lookEveryMs,
   });
   // A normal exit waits for all threads, and one of them may wait for the volume for ever.

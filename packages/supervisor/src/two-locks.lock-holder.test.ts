@@ -17,13 +17,13 @@ beforeEach(() => {
 
 async function take(): Promise<HeldLock> {
   const attempt = await tryLock(file, wanted);
-  if (!attempt.held) throw new Error(attempt.said);
+  if (!attempt.held) throw new Error(attempt.detail);
   return attempt;
 }
 
 test('a lock can be taken once, and again after its release', async () => {
   const lock = await take();
-  expect(await tryLock(file, wanted)).toEqual({ held: false, why: 'taken', said: '' });
+  expect(await tryLock(file, wanted)).toEqual({ held: false, why: 'taken', detail: '' });
   await lock.release();
   await (await take()).release();
   expect(await holdersOf(file)).toEqual([]);
@@ -40,7 +40,7 @@ test('an unreachable file is distinguished from a taken lock', async () => {
   expect(await tryLock(join(directory, 'none', 'a'), wanted)).toEqual({
     held: false,
     why: 'unreachable',
-    said: expect.stringContaining('No such file or directory'),
+    detail: expect.stringContaining('No such file or directory'),
   });
 });
 

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { counts } from '@krillmanager/testkit/counts';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { contendEveryMs } from './policy.ts';
+import { acquireEveryMs } from './policy.ts';
 import { holdersOf } from './testing/holders-of.ts';
 import { TwoLocks, tryLock } from './two-locks.ts';
 
@@ -20,15 +20,15 @@ beforeEach(() => {
 });
 
 async function hold(): Promise<TwoLocks> {
-  const outcome = await TwoLocks.contend(files, wanted);
-  if (!outcome.held) throw new Error(outcome.said);
+  const outcome = await TwoLocks.tryAcquire(files, wanted);
+  if (!outcome.held) throw new Error(outcome.detail);
   return outcome;
 }
 
 describe('the holder of both locks', () => {
   test('is one process, until the locks are released', async () => {
     const locks = await hold();
-    expect(await TwoLocks.contend(files, wanted)).toMatchObject({ why: 'taken' });
+    expect(await TwoLocks.tryAcquire(files, wanted)).toMatchObject({ why: 'taken' });
     await locks.release();
     await (await hold()).release();
   });
@@ -68,7 +68,7 @@ describe('the holder of both locks', () => {
 describe('a contender for the locks', () => {
   test('releases the first lock if the second is taken', async () => {
     const second = await tryLock(files[1], wanted);
-    expect(await TwoLocks.contend(files, wanted)).toMatchObject({ held: false, why: 'taken' });
+    expect(await TwoLocks.tryAcquire(files, wanted)).toMatchObject({ held: false, why: 'taken' });
     expect(await holdersOf(files[0])).toEqual([]);
     if (second.held) await second.release();
   });
@@ -78,10 +78,10 @@ describe('a contender for the locks', () => {
     const over = new AbortController();
     let [attempts, stolen, refusals, slowestMs] = [0, 0, 0, 0];
     // One contender without a pause, and one as in the product.
-    const contenders = [0, contendEveryMs].map(async (pauseMs) => {
+    const contenders = [0, acquireEveryMs].map(async (pauseMs) => {
       for (; !over.signal.aborted; attempts++) {
         await pause(pauseMs);
-        const outcome = await TwoLocks.contend(files, wanted);
+        const outcome = await TwoLocks.tryAcquire(files, wanted);
         if (!outcome.held) continue;
         stolen += 1;
         await outcome.release();

@@ -16,38 +16,40 @@ export class TwoLocks {
   readonly #files: Pair<string>;
   /** Null while a lock is being renewed, and after both are released. */
   readonly #locks: [HeldLock | null, HeldLock | null];
-  readonly #lose: () => void;
+  readonly #reportLoss: () => void;
   #renewedAt: number;
   #refusedAt = 0;
-  #next: 0 | 1 = 0;
+  #nextIndex: 0 | 1 = 0;
   #released = false;
 
   private constructor(files: Pair<string>, locks: Pair<HeldLock>, renewedAt: number) {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.lost = promise;
-    this.#lose = resolve;
+    this.#reportLoss = resolve;
     this.#files = files;
     this.#locks = [null, null];
     this.#renewedAt = renewedAt;
-    this.#keep(0, locks[0]);
-    this.#keep(1, locks[1]);
+    this.#track(0, locks[0]);
+    this.#track(1, locks[1]);
   }
 
   /**
    * Takes both locks or none, both fresh. If one cannot be taken, the other is released. Never
    * waits in a queue.
-   * @param given if aborted, the attempt is given up
+   * @param signal if aborted, the attempt is given up
    */
-  static async contend(files: Pair<string>, given: AbortSignal): Promise<TwoLocks | NotHeld> {
+  static async tryAcquire(files: Pair<string>, signal: AbortSignal): Promise<TwoLocks | NotHeld> {
     const startedAt = performance.now();
-    const first = await tryLock(files[0], given);
+    const first = await tryLock(files[0], signal);
     if (!first.held) return first;
-    const second = await tryLock(files[1], given);
+    const second = await tryLock(files[1], signal);
     // If the second lock took long, the first may be lost to a holder that renews it.
-    const late = performance.now() - startedAt > renewalOverdueMs;
-    if (second.held && !late) return new TwoLocks(files, [first, second], startedAt);
+    const isLate = performance.now() - startedAt > renewalOverdueMs;
+    if (second.held && !isLate) return new TwoLocks(files, [first, second], startedAt);
     await Promise.all([first.release(), second.held ? second.release() : null]);
-    return second.held ? { held: false, why: 'unreachable', said: 'the answer was late' } : second;
+    return second.held
+      ? { held: false, why: 'unreachable', detail: 'the answer was late' }
+      : second;
   }
 
   /** Monotonic time in milliseconds. The bricks confirmed a lock at this time or later. */
@@ -64,14 +66,14 @@ export class TwoLocks {
    * Releases the lock whose turn it is, and takes it again. A contender may hold it for a moment,
    * until it fails at the other lock. So this repeats until it succeeds or is aborted.
    */
-  async renew(wanted: AbortSignal): Promise<void> {
-    const turn = this.#next;
-    this.#next = turn === 0 ? 1 : 0;
-    await this.#drop(turn);
-    while (!wanted.aborted && !this.#released) {
+  async renew(signal: AbortSignal): Promise<void> {
+    const index = this.#nextIndex;
+    this.#nextIndex = index === 0 ? 1 : 0;
+    await this.#releaseOne(index);
+    while (!signal.aborted && !this.#released) {
       const startedAt = performance.now();
-      const attempt = await tryLock(this.#files[turn], wanted);
-      if (attempt.held) return this.#renewed(turn, attempt, startedAt);
+      const attempt = await tryLock(this.#files[index], signal);
+      if (attempt.held) return this.#recordRenewal(index, attempt, startedAt);
       this.#refusedAt = performance.now();
       await pause(retryEveryMs);
     }
@@ -80,25 +82,25 @@ export class TwoLocks {
   /** Releases both locks. Resolves when they are free, which a stuck volume can delay. */
   async release(): Promise<void> {
     this.#released = true;
-    await Promise.all([this.#drop(0), this.#drop(1)]);
+    await Promise.all([this.#releaseOne(0), this.#releaseOne(1)]);
   }
 
-  #renewed(turn: 0 | 1, lock: HeldLock, startedAt: number): void {
-    this.#keep(turn, lock);
+  #recordRenewal(index: 0 | 1, lock: HeldLock, startedAt: number): void {
+    this.#track(index, lock);
     this.#renewedAt = startedAt;
-    if (this.#released) void this.#drop(turn);
+    if (this.#released) void this.#releaseOne(index);
   }
 
-  #keep(turn: 0 | 1, lock: HeldLock): void {
-    this.#locks[turn] = lock;
+  #track(index: 0 | 1, lock: HeldLock): void {
+    this.#locks[index] = lock;
     void lock.lost.then(() => {
-      if (this.#locks[turn] === lock) this.#lose();
+      if (this.#locks[index] === lock) this.#reportLoss();
     });
   }
 
-  async #drop(turn: 0 | 1): Promise<void> {
-    const lock = this.#locks[turn];
-    this.#locks[turn] = null;
+  async #releaseOne(index: 0 | 1): Promise<void> {
+    const lock = this.#locks[index];
+    this.#locks[index] = null;
     await lock?.release();
   }
 }
@@ -116,22 +118,22 @@ export interface NotHeld {
   readonly held: false;
   readonly why: 'taken' | 'unreachable';
   /** The message of flock(1) about a file that cannot be reached. */
-  readonly said: string;
+  readonly detail: string;
 }
 
 /** A distinct exit code, so that no other failure looks like a taken lock. */
-const takenCode = 75;
+const takenExitCode = 75;
 
 /**
  * Tries once to take the lock. flock(1) opens the file again, so it asks every brick, even one that
  * restarted and lost its locks. It then becomes cat(1), whose output shows that the lock is held.
  * cat(1) ends when its standard input closes, which also happens if this process is killed.
- * @param given if aborted, the attempt is given up, and a lock that it still gets is released
+ * @param signal if aborted, the attempt is given up, and a lock that it still gets is released
  */
-export async function tryLock(file: string, given: AbortSignal): Promise<HeldLock | NotHeld> {
+export async function tryLock(file: string, signal: AbortSignal): Promise<HeldLock | NotHeld> {
   const child = startHolder(file);
-  const ended = endOf(child);
-  const lost = ended.then(() => undefined);
+  const exit = awaitExit(child);
+  const lost = exit.then(() => undefined);
   // The holder is never killed. If it dies during a request, it can block the volume's client for
   // ever (docs/adr/0003). It ends when its input closes, once its request was answered.
   const release = () => {
@@ -141,17 +143,17 @@ export async function tryLock(file: string, given: AbortSignal): Promise<HeldLoc
   const { promise: outcome, resolve } = Promise.withResolvers<HeldLock | NotHeld>();
   const giveUp = () => {
     void release();
-    resolve({ held: false, why: 'unreachable', said: 'no answer in time' });
+    resolve({ held: false, why: 'unreachable', detail: 'no answer in time' });
   };
   child.stdout.once('data', () => resolve({ held: true, lost, release }));
-  void ended.then(resolve);
-  if (given.aborted) giveUp();
-  given.addEventListener('abort', giveUp, { once: true });
-  return outcome.finally(() => given.removeEventListener('abort', giveUp));
+  void exit.then(resolve);
+  if (signal.aborted) giveUp();
+  signal.addEventListener('abort', giveUp, { once: true });
+  return outcome.finally(() => signal.removeEventListener('abort', giveUp));
 }
 
 function startHolder(file: string): ChildProcessWithoutNullStreams {
-  const options = ['--nonblock', '--no-fork', `--conflict-exit-code=${takenCode}`];
+  const options = ['--nonblock', '--no-fork', `--conflict-exit-code=${takenExitCode}`];
   const child = spawn('flock', [...options, file, 'cat'], {
     // Its working directory is never on the volume. It is outside this process group, so that
     // signals to the group do not reach it.
@@ -164,16 +166,16 @@ function startHolder(file: string): ChildProcessWithoutNullStreams {
   return child;
 }
 
-function endOf(child: ChildProcessWithoutNullStreams): Promise<NotHeld> {
-  let said = '';
+function awaitExit(child: ChildProcessWithoutNullStreams): Promise<NotHeld> {
+  let stderr = '';
   child.stderr.on('data', (chunk: Buffer) => {
-    said += chunk.toString('utf8');
+    stderr += chunk.toString('utf8');
   });
   const { promise, resolve } = Promise.withResolvers<NotHeld>();
-  const end = (why: NotHeld['why'], words: string) =>
-    resolve({ held: false, why, said: words.trim() });
+  const end = (why: NotHeld['why'], message: string) =>
+    resolve({ held: false, why, detail: message.trim() });
   child.once('error', (error) => end('unreachable', error.message));
   // At 'exit', its message may not have been read yet.
-  child.once('close', (code) => end(code === takenCode ? 'taken' : 'unreachable', said));
+  child.once('close', (code) => end(code === takenExitCode ? 'taken' : 'unreachable', stderr));
   return promise;
 }

@@ -3,7 +3,7 @@ import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
 import { readText, writeDurably } from '@krillmanager/host';
 import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { unless } from './abortable.ts';
+import { unlessAborted } from './abortable.ts';
 import { replaceRecord } from './records.ts';
 import type { Supervision } from './supervision.ts';
 
@@ -36,7 +36,7 @@ export async function watchCa(
   };
   while (!over.aborted) {
     // Krill continues to run after any failure here, and the next look may succeed.
-    const report = await unless(over, look()).catch(() => null);
+    const report = await unlessAborted(over, look()).catch(() => null);
     // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
     if (report !== null) {
       await replaceRecord(places.ca, { ...report, atMs: Date.now() }).catch(() => undefined);

@@ -2,10 +2,10 @@ import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { hardwareSigners, messageOf } from '@krillmanager/core';
 import { actionsOf } from './actions.ts';
-import { nothingToTell, silenceJudge, type Verdict } from './judge-silence.ts';
+import { hangDetector, nothingToReport, type Verdict } from './detect-hang.ts';
 import { readActivity } from './krill-activity.ts';
 import type { KrillProcess } from './krill-process.ts';
-import { hangLookEveryMs } from './policy.ts';
+import { hangCheckEveryMs } from './policy.ts';
 import { replaceRecord } from './records.ts';
 import type { Supervision, Task } from './supervision.ts';
 
@@ -17,42 +17,42 @@ export async function watchHang(
   { places, api, say }: Pick<Supervision, 'places' | 'api' | 'say'>,
   { settings }: Pick<Task, 'settings'>,
   krill: Pick<KrillProcess, 'pid' | 'kill'>,
-  over: AbortSignal,
+  signal: AbortSignal,
 ): Promise<boolean> {
-  const judge = silenceJudge(hangLookEveryMs, hardwareSigners(settings).length > 0);
-  const hasAnswered = healthCheck(api.health);
-  let last = nothingToTell;
+  const detectHang = hangDetector(hangCheckEveryMs, hardwareSigners(settings).length > 0);
+  const hasAnswered = healthPoller(api.health);
+  let lastVerdict = nothingToReport;
   let isKilled = false;
-  let failure = '';
+  let lastError = '';
 
-  const replace = async (because: string): Promise<void> => {
+  const killKrill = async (because: string): Promise<void> => {
     isKilled = true;
     krill.kill();
     actionsOf({ places, say }).record('krill-kill', `Krill hangs, and is killed: ${because}`);
     const note = `Krill hung here, and was replaced at ${new Date().toISOString()}: ${because}`;
     await replaceRecord(places.replaced, { notes: [note], atMs: Date.now() });
   };
-  const tell = async ({ faults, notes, isBusy }: Verdict): Promise<void> => {
+  const report = async ({ faults, notes, isBusy }: Verdict): Promise<void> => {
     if (isBusy) await writeFile(places.waiting, 'Krill is busy');
-    else if (last.isBusy) await rm(places.waiting, { force: true });
+    else if (lastVerdict.isBusy) await rm(places.waiting, { force: true });
     if (faults.length + notes.length === 0) await rm(places.silence, { force: true });
     else await replaceRecord(places.silence, { faults, notes, atMs: Date.now() });
   };
-  const look = async (): Promise<void> => {
-    const verdict = judge(hasAnswered() ? null : await readActivity(krill.pid));
-    if (verdict.hangs !== undefined && !isKilled) await replace(verdict.hangs);
-    if (verdict !== last) await tell(verdict);
-    last = verdict;
+  const check = async (): Promise<void> => {
+    const verdict = detectHang(hasAnswered() ? null : await readActivity(krill.pid));
+    if (verdict.killReason !== undefined && !isKilled) await killKrill(verdict.killReason);
+    if (verdict !== lastVerdict) await report(verdict);
+    lastVerdict = verdict;
   };
-  const complain = (error: unknown): void => {
-    if (!over.aborted && messageOf(error) !== failure)
+  const logError = (error: unknown): void => {
+    if (!signal.aborted && messageOf(error) !== lastError)
       say(`cannot check whether Krill hangs: ${messageOf(error)}`);
-    failure = messageOf(error);
+    lastError = messageOf(error);
   };
 
-  while (await pause(hangLookEveryMs, true, { signal: over }).catch(() => false))
-    await look().catch(complain);
-  await tell(nothingToTell).catch(complain);
+  while (await pause(hangCheckEveryMs, true, { signal }).catch(() => false))
+    await check().catch(logError);
+  await report(nothingToReport).catch(logError);
   return isKilled;
 }
 
@@ -60,19 +60,19 @@ export async function watchHang(
  * Keeps one question open, so that a late answer counts, too.
  * @returns a function that says whether an answer has come since its last call
  */
-function healthCheck(health: () => Promise<unknown>): () => boolean {
+function healthPoller(health: () => Promise<unknown>): () => boolean {
   let state: 'asked' | 'answered' | 'failed';
-  const ask = (): void => {
+  const sendRequest = (): void => {
     state = 'asked';
     health().then(
       () => (state = 'answered'),
       () => (state = 'failed'),
     );
   };
-  ask();
+  sendRequest();
   return () => {
-    const found = state;
-    if (found !== 'asked') ask();
-    return found === 'answered';
+    const previousState = state;
+    if (previousState !== 'asked') sendRequest();
+    return previousState === 'answered';
   };
 }

@@ -5,7 +5,7 @@ import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-da
 import { checkup } from './checkup.ts';
 import { krillCapabilities } from './krill-capabilities.ts';
 import { serviceUriOf } from './krill-configuration.ts';
-import { failedLooks, steadyLooks, unansweredLooks } from './policy.ts';
+import { failedChecks, steadyChecks, unansweredChecks } from './policy.ts';
 import { repeatedEnds, reportTroubles } from './records.ts';
 import type { Supervision, Task } from './supervision.ts';
 
@@ -29,10 +29,10 @@ export async function watchKrill(
   let searchState: 'due' | 'running' | 'done' = 'due';
   // Checks fail when Krill ends.
   const log = (line: string): void => (over.aborted ? undefined : say(line));
-  const answers = failures('Krill', log, unansweredLooks);
-  const looks = failures('Krill', log, failedLooks);
-  const searches = failures("Krill's files", log, failedLooks);
-  const reports = failures('Krill', log, failedLooks);
+  const answers = failures('Krill', log, unansweredChecks);
+  const looks = failures('Krill', log, failedChecks);
+  const searches = failures("Krill's files", log, failedChecks);
+  const reports = failures('Krill', log, failedChecks);
 
   const search = async (): Promise<void> => {
     searchState = 'running';
@@ -53,7 +53,7 @@ export async function watchKrill(
     // A starting Krill has its own report.
     if (answered > 0) answers.count(found === null ? 'it does not list its issues' : null);
     deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
-    if (answered >= steadyLooks) await rm(places.ends, { force: true });
+    if (answered >= steadyChecks) await rm(places.ends, { force: true });
     others = await ofOthers();
   };
   const report = async (): Promise<void> => {

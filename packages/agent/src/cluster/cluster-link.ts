@@ -29,7 +29,7 @@ import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import type { SeenByHeartbeats } from '@krillmanager/tasks';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
-import { nodesRead } from '../reconcile/nodes-read.ts';
+import { nodeListAge } from '../reconcile/node-list-age.ts';
 import type { View } from '../reconcile/view.ts';
 import { healthProtocol } from './degraded/health-frames.ts';
 import { type HealthPorts, type HealthWatch, watchHealth } from './degraded/health-watch.ts';
@@ -254,7 +254,7 @@ export function clusterLink(
 const membershipIn = (view: View, nowMs: number): Membership => ({
   cluster: view.memory.cluster,
   nodes: view.memory.settings?.nodes ?? [],
-  ...nodesRead(view, nowMs),
+  ...nodeListAge(view, nowMs),
 });
 
 const managesSwarm = ({ swarm }: View): boolean =>

@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
-import { majoritySeenIn } from '@krillmanager/supervisor/lock-keeper';
+import { majorityReader } from '@krillmanager/supervisor/lock-keeper';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { parseMajority } from '@krillmanager/supervisor/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -21,15 +21,15 @@ test.each<[MajorityRecord | null, number, MajorityRecord, string]>([
 );
 
 describe('what the supervisor reads', () => {
-  const seen = majoritySeenIn(path);
+  const seen = majorityReader(path);
 
   test('what the agent wrote, as ages', () => {
     const now = monotonicMs();
     writeMajority(path, { seenAt: now - 700, since: now - 9000 });
     const read = seen();
     if (read === 'unknown' || read === 'alone') throw new Error('it is known');
-    expect(read.seenMs).toBeGreaterThanOrEqual(700);
-    expect(read.unbrokenMs - read.seenMs).toBeCloseTo(8300, 3);
+    expect(read.seenAgoMs).toBeGreaterThanOrEqual(700);
+    expect(read.unbrokenMs - read.seenAgoMs).toBeCloseTo(8300, 3);
     expect(parseMajority(readFileSync(path, 'utf8')).seenAt).toBe(now - 700);
   });
 

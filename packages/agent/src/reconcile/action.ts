@@ -33,10 +33,10 @@ export type Action =
   | { readonly do: 'loadImages'; readonly missing: readonly string[] }
   | { readonly do: 'reloadImages'; readonly keep: readonly string[] }
   | { readonly do: 'writeFiles'; readonly changes: readonly FileChange[] }
-  | { readonly do: 'serve'; readonly container: ContainerSpec }
+  | { readonly do: 'startContainer'; readonly container: ContainerSpec }
   | { readonly do: 'restart'; readonly name: string; readonly because: string }
-  | { readonly do: 'renew'; readonly what: 'krillsync' | 'mount' }
-  | { readonly do: 'dismiss'; readonly name: string }
+  | { readonly do: 'catchUp'; readonly what: 'krillsync' | 'mount' }
+  | { readonly do: 'removeContainer'; readonly name: string }
   | { readonly do: 'reload'; readonly hash: string }
   | { readonly do: 'assignNames'; readonly nodes: readonly Ip[] }
   | { readonly do: 'setAddressFamily'; readonly family: IpFamily }
@@ -44,7 +44,11 @@ export type Action =
   | { readonly do: 'trust'; readonly trust: StorageTrust }
   | { readonly do: 'offerKey'; readonly as: Ip; readonly renewal: string }
   | { readonly do: 'mount' }
-  | { readonly do: 'remember'; readonly cluster: ClusterRecord; readonly settings: ClusterSettings }
+  | {
+      readonly do: 'cacheSettings';
+      readonly cluster: ClusterRecord;
+      readonly settings: ClusterSettings;
+    }
   | { readonly do: 'leaveSwarm'; readonly epoch: number }
   | { readonly do: 'join'; readonly as: Ip; readonly material: JoinMaterial }
   | { readonly do: 'askToJoin'; readonly as: Ip }
@@ -54,31 +58,31 @@ export type Action =
   | { readonly do: 'suspend'; readonly former: FormerCluster }
   | { readonly do: 'resume' }
   | { readonly do: 'blockKrill'; readonly by: Ip | null }
-  | { readonly do: 'forget' };
+  | { readonly do: 'deleteClusterData' };
 
 /** Whether the node can do nothing by itself now. */
-export const isIdle = ({ do: what }: Action): boolean =>
-  what === 'rest' || what === 'wait' || what === 'refuse';
+export const isIdle = ({ do: kind }: Action): boolean =>
+  kind === 'rest' || kind === 'wait' || kind === 'refuse';
 
-interface Handler<Of> {
-  says(action: Of): string;
+interface Handler<Variant> {
+  describe(action: Variant): string;
   /** It can be repeated, and the next look detects a crash during it. */
-  does?(action: Of, ports: NodePorts, store: LocalStore): Promise<void>;
+  run?(action: Variant, ports: NodePorts, store: LocalStore): Promise<void>;
 }
 
 const handlers: {
   readonly [Kind in Action['do']]: Handler<Extract<Action, { readonly do: Kind }>>;
 } = {
-  rest: { says: () => 'nothing to do' },
-  wait: { says: (action) => `waiting for ${action.for}` },
-  refuse: { says: ({ because }) => `refusing: ${because}` },
+  rest: { describe: () => 'nothing to do' },
+  wait: { describe: (action) => `waiting for ${action.for}` },
+  refuse: { describe: ({ because }) => `refusing: ${because}` },
   loadImages: {
-    says: ({ missing }) => `loading ${missing.length} images`,
-    does: async ({ missing }, ports) => loadImages(await ports.imageArchive(), missing, ports),
+    describe: ({ missing }) => `loading ${missing.length} images`,
+    run: async ({ missing }, ports) => loadImages(await ports.imageArchive(), missing, ports),
   },
   reloadImages: {
-    says: () => 'loading the images again, because one is damaged',
-    does: async ({ keep }, ports) => {
+    describe: () => 'loading the images again, because one is damaged',
+    run: async ({ keep }, ports) => {
       try {
         // Nothing is removed unless the archive is intact.
         const archive = await ports.imageArchive();
@@ -90,8 +94,8 @@ const handlers: {
     },
   },
   writeFiles: {
-    says: ({ changes }) => `writing ${changes.map(({ path }) => path).join(', ')}`,
-    does: async ({ changes }, { local }) => {
+    describe: ({ changes }) => `writing ${changes.map(({ path }) => path).join(', ')}`,
+    run: async ({ changes }, { local }) => {
       await local.directory(paths.webroot, openDirectory);
       for (const { path, mode, encoding, content } of changes) {
         const access = { uid: 0, gid: 0, mode };
@@ -99,9 +103,9 @@ const handlers: {
       }
     },
   },
-  serve: {
-    says: ({ container }) => `starting ${container.name}`,
-    does: async ({ container }, { local, containers }) => {
+  startContainer: {
+    describe: ({ container }) => `starting ${container.name}`,
+    run: async ({ container }, { local, containers }) => {
       // krillsync writes here; the other services read.
       const access = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid };
       await local.directory(paths.publish, access);
@@ -110,125 +114,126 @@ const handlers: {
     },
   },
   restart: {
-    says: ({ name, because }) => `restarting ${name}: ${because}`,
-    does: ({ name }, { containers }) => containers.restart(name),
+    describe: ({ name, because }) => `restarting ${name}: ${because}`,
+    run: ({ name }, { containers }) => containers.restart(name),
   },
-  renew: {
-    says: ({ what }) =>
+  catchUp: {
+    describe: ({ what }) =>
       `${what === 'mount' ? 'mounting the volume again' : 'restarting krillsync'}, because this node stays behind the others`,
-    does: async ({ what }, { containers, mount }) => {
+    run: async ({ what }, { containers, mount }) => {
       if (what === 'krillsync') return containers.restart(what);
       await mount.unmount();
       await mount.mount(volumeName);
     },
   },
-  dismiss: {
-    says: ({ name }) => `removing ${name}`,
-    does: ({ name }, { containers }) => containers.remove(name),
+  removeContainer: {
+    describe: ({ name }) => `removing ${name}`,
+    run: ({ name }, { containers }) => containers.remove(name),
   },
   reload: {
-    says: () => 'reloading NGINX',
-    does: async ({ hash }, ports, store) => {
+    describe: () => 'reloading NGINX',
+    run: async ({ hash }, ports, store) => {
       await reloadNginx(hash, ports);
       await store.loaded(hash);
     },
   },
   assignNames: {
-    says: ({ nodes }) => `adding ${nodes.length} addresses to /etc/hosts`,
-    does: ({ nodes }, { names }) => names.assign(nodes),
+    describe: ({ nodes }) => `adding ${nodes.length} addresses to /etc/hosts`,
+    run: ({ nodes }, { names }) => names.assign(nodes),
   },
   setAddressFamily: {
-    says: ({ family }) => `setting GlusterFS to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
-    does: ({ family }, { glusterd }) => glusterd.setAddressFamily(family),
+    describe: ({ family }) => `setting GlusterFS to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
+    run: ({ family }, { glusterd }) => glusterd.setAddressFamily(family),
   },
   changeToTls: {
-    says: () => 'changing GlusterFS to TLS',
+    describe: () => 'changing GlusterFS to TLS',
     // The volume's client learns of TLS only at its start.
-    does: async (_, { mount, storageTls }) => {
+    run: async (_, { mount, storageTls }) => {
       await mount.unmount();
       await storageTls.turn(true);
     },
   },
   trust: {
-    says: () => "taking over the nodes' certificates for GlusterFS",
-    does: ({ trust }, { storageTls }) => storageTls.adopt(trust),
+    describe: () => "taking over the nodes' certificates for GlusterFS",
+    run: ({ trust }, { storageTls }) => storageTls.adopt(trust),
   },
   offerKey: {
-    says: () => 'making another key for GlusterFS',
-    does: async ({ as: self, renewal }, { storageTls, volume }) => {
+    describe: () => 'making another key for GlusterFS',
+    run: async ({ as: self, renewal }, { storageTls, volume }) => {
       const offer: KeyOffer = { renewal, certificate: await storageTls.makeNext() };
       await volume.write(onVolume.keyOffer(self), JSON.stringify(offer), rootOnly);
     },
   },
   mount: {
-    says: () => 'mounting the volume',
-    does: (_, { mount }) => mount.mount(volumeName),
+    describe: () => 'mounting the volume',
+    run: (_, { mount }) => mount.mount(volumeName),
   },
-  remember: {
-    says: () => 'copying the settings to the local disk',
-    does: ({ cluster, settings }, _, store) => store.remember(cluster, settings),
+  cacheSettings: {
+    describe: () => 'copying the settings to the local disk',
+    run: ({ cluster, settings }, _, store) => store.remember(cluster, settings),
   },
   leaveSwarm: {
-    says: ({ epoch }) => `leaving the Swarm, because the cluster was recovered as epoch ${epoch}`,
-    does: (_, { swarm }) => swarm.leave(),
+    describe: ({ epoch }) =>
+      `leaving the Swarm, because the cluster was recovered as epoch ${epoch}`,
+    run: (_, { swarm }) => swarm.leave(),
   },
   join: {
-    says: (action) => `joining the Swarm as ${action.as}`,
-    does: ({ as: self, material: { managers, token } }, { swarm }) =>
+    describe: (action) => `joining the Swarm as ${action.as}`,
+    run: ({ as: self, material: { managers, token } }, { swarm }) =>
       swarm.join(managers, new Secret(token), self),
   },
   askToJoin: {
-    says: () => 'asking a manager to add this node to the Swarm again',
-    does: ({ as: ip }, { volume, clock }) => {
-      const asked: JoinRequest = { atMs: clock.now() };
+    describe: () => 'asking a manager to add this node to the Swarm again',
+    run: ({ as: ip }, { volume, clock }) => {
+      const request: JoinRequest = { atMs: clock.now() };
       const path = requestPath({ ip, wants: 'join' });
-      return volume.write(path, JSON.stringify(asked), readableToAll);
+      return volume.write(path, JSON.stringify(request), readableToAll);
     },
   },
   record: {
-    says: () => 'recording the Swarm membership on the volume',
-    does: ({ member }, { volume }) =>
+    describe: () => 'recording the Swarm membership on the volume',
+    run: ({ member }, { volume }) =>
       volume.write(onVolume.member(member.ip), JSON.stringify(member), readableToAll),
   },
   adopt: {
-    says: ({ wanted }) => `adopting serving stack ${wanted.hash}`,
-    does: ({ wanted }, _, store) => store.adopt(wanted),
+    describe: ({ wanted }) => `adopting serving stack ${wanted.hash}`,
+    run: ({ wanted }, _, store) => store.adopt(wanted),
   },
   leave: {
-    says: ({ cluster }) => `leaving cluster ${cluster}`,
-    does: async ({ cluster }, ports, store) => {
-      await disconnect(ports);
+    describe: ({ cluster }) => `leaving cluster ${cluster}`,
+    run: async ({ cluster }, ports, store) => {
+      await disconnectFromCluster(ports);
       await store.leave(cluster);
-      await removeServed(ports.local);
+      await removeServedFiles(ports.local);
     },
   },
   suspend: {
-    says: () => 'stopping all services, because the cluster went on without this node',
-    does: async ({ former }, ports, store) => {
-      await disconnect(ports);
+    describe: () => 'stopping all services, because the cluster went on without this node',
+    run: async ({ former }, ports, store) => {
+      await disconnectFromCluster(ports);
       await store.suspend(former);
     },
   },
   resume: {
-    says: () => 'returning to the cluster, which lists this node',
-    does: (_action, _ports, store) => store.resume(),
+    describe: () => 'returning to the cluster, which lists this node',
+    run: (_action, _ports, store) => store.resume(),
   },
   blockKrill: {
-    says: ({ by }) =>
+    describe: ({ by }) =>
       by === null
         ? 'letting Krill start here again'
         : `keeping Krill from starting here, because of ${by}`,
-    does: ({ by }, { local }) =>
+    run: ({ by }, { local }) =>
       by === null
         ? local.remove(paths.krillBlocked)
         : local.write(paths.krillBlocked, by, readableToAll),
   },
-  forget: {
-    says: () => 'deleting the data of the cluster that removed it',
+  deleteClusterData: {
+    describe: () => 'deleting the data of the cluster that removed it',
     // The pool no longer lists this node, so no brick process uses the directory.
-    does: async (_, { local, names, storageTls }, store) => {
+    run: async (_, { local, names, storageTls }, store) => {
       // The agent may have died before it removed them.
-      await removeServed(local);
+      await removeServedFiles(local);
       await local.remove(paths.brick);
       await names.assign([]);
       await storageTls.close();
@@ -237,19 +242,19 @@ const handlers: {
   },
 };
 
-async function disconnect({ containers, swarm, mount }: NodePorts): Promise<void> {
+async function disconnectFromCluster({ containers, swarm, mount }: NodePorts): Promise<void> {
   for (const { name } of await containers.list()) await containers.remove(name);
   await swarm.leave();
   await mount.unmount();
 }
 
-async function removeServed(local: NodePorts['local']): Promise<void> {
+async function removeServedFiles(local: NodePorts['local']): Promise<void> {
   for (const path of [paths.serving, paths.publish, paths.probeCache]) await local.remove(path);
 }
 
 const handlerOf = (action: Action): Handler<Action> => handlers[action.do];
 
-export const describeAction = (action: Action): string => handlerOf(action).says(action);
+export const describeAction = (action: Action): string => handlerOf(action).describe(action);
 
 export const perform = async (action: Action, ports: NodePorts, store: LocalStore): Promise<void> =>
-  handlerOf(action).does?.(action, ports, store);
+  handlerOf(action).run?.(action, ports, store);

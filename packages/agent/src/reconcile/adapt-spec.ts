@@ -16,22 +16,25 @@ export const drainedSpec = (spec: ServingSpec): ServingSpec =>
  * NGINX looks for Krill on these nodes only if all others refuse. So a wrong or outdated report does no
  * harm. It needs one server that is no backup.
  */
-export function avoidingNodes(spec: ServingSpec, nodes: readonly Ip[]): ServingSpec {
-  const avoid = (upstream: string): string => {
-    const changed = upstream.replaceAll(
+export function withBackupUpstreams(spec: ServingSpec, nodes: readonly Ip[]): ServingSpec {
+  const markAsBackup = (upstream: string): string => {
+    const newUpstream = upstream.replaceAll(
       /server \[?([\da-f.:]+?)\]?:\d+ max_fails=0/g,
       (server, ip) => (nodes.includes(ip) ? `${server} backup` : server),
     );
-    return changed.includes('max_fails=0;') ? changed : upstream;
+    return newUpstream.includes('max_fails=0;') ? newUpstream : upstream;
   };
   const files = spec.files.map((file) => ({
     ...file,
-    content: file.content.replace(/upstream krill \{[^}]*/, avoid),
+    content: file.content.replace(/upstream krill \{[^}]*/, markAsBackup),
   }));
   return { ...spec, files };
 }
 
-const replaceInFiles = (spec: ServingSpec, found: RegExp, by: string): ServingSpec => ({
+const replaceInFiles = (spec: ServingSpec, pattern: RegExp, replacement: string): ServingSpec => ({
   ...spec,
-  files: spec.files.map((file) => ({ ...file, content: file.content.replaceAll(found, by) })),
+  files: spec.files.map((file) => ({
+    ...file,
+    content: file.content.replaceAll(pattern, replacement),
+  })),
 });

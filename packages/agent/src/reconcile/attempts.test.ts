@@ -54,20 +54,23 @@ test.each<[string, Tries, readonly Action[]]>([
   ],
 ])('left out: %s', (_what, tries, left) => {
   const attempts = newAttempts(() => 0);
-  for (const [action, error] of tries) attempts.note(action, error);
+  for (const [action, error] of tries) attempts.recordAction(action, error);
   const expected = left.map((action) => ({ what: describeAction(action), error: 'no' }));
-  expect(attempts.tried().failed).toEqual(expected);
+  expect(attempts.history().failed).toEqual(expected);
 });
 
 test('when a part was started or restarted, or that failed', () => {
   let now = 1000;
   const attempts = newAttempts(() => now);
-  expect(attempts.tried().restartedAgoMs).toEqual({});
-  attempts.note({ do: 'restart', name: 'nginx', because: 'it is unhealthy' }, null);
+  expect(attempts.history().restartedAgoMs).toEqual({});
+  attempts.recordAction({ do: 'restart', name: 'nginx', because: 'it is unhealthy' }, null);
   now += 500;
-  attempts.note({ do: 'restart', name: 'krillsync', because: 'it is unhealthy' }, 'no');
-  attempts.note({ do: 'serve', container: { name: 'rsyncd' } as ContainerSpec }, null);
+  attempts.recordAction({ do: 'restart', name: 'krillsync', because: 'it is unhealthy' }, 'no');
+  attempts.recordAction(
+    { do: 'startContainer', container: { name: 'rsyncd' } as ContainerSpec },
+    null,
+  );
   now += 1;
-  expect(attempts.tried().restartedAgoMs).toEqual({ nginx: 501, krillsync: 1 });
-  expect(attempts.tried().startedAgoMs).toEqual({ nginx: 501, krillsync: 1, rsyncd: 1 });
+  expect(attempts.history().restartedAgoMs).toEqual({ nginx: 501, krillsync: 1 });
+  expect(attempts.history().startedAgoMs).toEqual({ nginx: 501, krillsync: 1, rsyncd: 1 });
 });

@@ -10,16 +10,18 @@ import type { View } from './view.ts';
 const followAfterMs = 8000;
 
 /** One damaged record hides the volume from all agents. If all followed, none would publish. */
-export const isUnreadable = (volume: VolumeFiles): Promise<boolean> =>
+export const isRepositoryUnreadable = (volume: VolumeFiles): Promise<boolean> =>
   volume.read(`${onVolume.krill}/data/repo/rrdp/notification.xml`).then(
     () => false,
     () => true,
   );
 
 /** The follower's container, also if it does not run. */
-export function followerOf({ memory, containers }: Pick<View, 'memory' | 'containers'>) {
+export function findFollowerContainer({ memory, containers }: Pick<View, 'memory' | 'containers'>) {
   const spec = memory.serving?.spec.follower;
-  return containers?.find((each) => each.name === spec?.name && each.specHash === specHash(spec));
+  return containers?.find(
+    (container) => container.name === spec?.name && container.specHash === specHash(spec),
+  );
 }
 
 /** The containers that should run now. */
@@ -27,6 +29,9 @@ export function wantedContainers(view: View): readonly ContainerSpec[] {
   const { containers = [], follower } = view.memory.serving?.spec ?? {};
   if (follower === undefined || !view.lacksRepository) return containers;
   // A restarted agent does not know for how long, but finds the container.
-  const isDue = (view.tried.repositoryLostMs ?? 0) >= followAfterMs || followerOf(view);
-  return containers.map((each) => (isDue && each.name === follower.name ? follower : each));
+  const isDue =
+    (view.attempts.repositoryLostMs ?? 0) >= followAfterMs || findFollowerContainer(view);
+  return containers.map((container) =>
+    isDue && container.name === follower.name ? follower : container,
+  );
 }

@@ -13,22 +13,22 @@ export interface Lag {
 
 /** Distinguishes a stuck node from one that is always a moment behind; null if it is neither. */
 export function lagTracker() {
-  let missed: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
+  let target: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
   /** @param others the versions of the other nodes that answer; `count` is that of all nodes */
   return (
     own: RepositoryVersion | null,
     others: readonly RepositoryVersion[],
     { count, nowMs }: { readonly count: number; readonly nowMs: number },
   ): Lag | null => {
-    const ahead = own === null ? null : newest(own, others, count);
-    if (own === null || ahead === null) {
-      missed = null;
+    const newerVersion = own === null ? null : findNewerVersion(own, others, count);
+    if (own === null || newerVersion === null) {
+      target = null;
       return null;
     }
-    if (missed === null || !isBehind(own, missed.version)) {
-      missed = { version: ahead, sinceMs: nowMs };
+    if (target === null || !isBehind(own, target.version)) {
+      target = { version: newerVersion, sinceMs: nowMs };
     }
-    return { own, other: missed.version, forMs: nowMs - missed.sinceMs };
+    return { own, other: target.version, forMs: nowMs - target.sinceMs };
   };
 }
 
@@ -36,16 +36,17 @@ export const isBehind = (own: RepositoryVersion, other: RepositoryVersion): bool
   own.session !== other.session || own.serial < other.serial;
 
 /** Sessions have no order, so another one counts only if most nodes serve it; null if none. */
-function newest(
+function findNewerVersion(
   own: RepositoryVersion,
   others: readonly RepositoryVersion[],
-  count: number,
+  nodeCount: number,
 ): RepositoryVersion | null {
   const same = others.filter(({ session }) => session === own.session);
   const ahead = others.filter(
     ({ session, serial }) =>
       (session === own.session && serial > own.serial) ||
-      (same.length === 0 && others.filter((each) => each.session === session).length > count / 2),
+      (same.length === 0 &&
+        others.filter((each) => each.session === session).length > nodeCount / 2),
   );
   return ahead.toSorted((a, b) => b.serial - a.serial)[0] ?? null;
 }

@@ -3,23 +3,23 @@ import type { Clock } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import {
   describeTick,
-  loopWatch,
+  isFailure,
+  loopWatchdog,
   pauseAfter,
   runLoop,
   type Tick,
   WakeUp,
-  wentWrong,
 } from './loop.ts';
 import type { NodePorts } from './node-ports.ts';
 import type { View } from './view.ts';
 
 const failed = [{ what: 'starting nginx', error: 'port 80 is taken' }];
-const view = (tried: View['tried']): View => ({ tried }) as View;
-const tried = (failures: View['tried']['failed']): View['tried'] => ({
+const view = (tried: View['attempts']): View => ({ attempts: tried }) as View;
+const tried = (failures: View['attempts']['failed']): View['attempts'] => ({
   failed: failures,
   startedAgoMs: {},
   restartedAgoMs: {},
-  renewedAgoMs: {},
+  catchUpAgoMs: {},
 });
 const tick = (change: Partial<Tick>): Tick => ({
   view: view(tried([])),
@@ -52,7 +52,7 @@ test.each<[string, Tick, string, number]>([
   ],
 ])('a tick: %s', (_what, done, doing, pauseMs) => {
   expect(describeTick(done)).toBe(doing);
-  expect(pauseAfter(done, wentWrong(done) ? 3 : 0)).toBe(pauseMs);
+  expect(pauseAfter(done, isFailure(done) ? 3 : 0)).toBe(pauseMs);
 });
 
 test('a failed look is logged, and the next one comes later', async () => {
@@ -65,11 +65,11 @@ test('a failed look is logged, and the next one comes later', async () => {
     store: { recall } as unknown as LocalStore,
     clock: { now: () => 0, sleep: async (ms) => void slept.push(ms) },
     wakeUp: new WakeUp(),
-    moved: () => {
+    onProgress: () => {
       moves += 1;
     },
-    seen: ({ view }, doing) => void doings.push(`${view} ${doing}`),
-    stopped: () => doings.length === 3,
+    onTick: ({ view }, doing) => void doings.push(`${view} ${doing}`),
+    isStopped: () => doings.length === 3,
   });
   expect(moves).toBe(2 * doings.length);
   const said =
@@ -80,13 +80,13 @@ test('a failed look is logged, and the next one comes later', async () => {
 
 test('a loop that has not moved for eleven minutes hangs', () => {
   let now = 5_000_000;
-  const watch = loopWatch(() => now);
+  const watch = loopWatchdog(() => now);
   now += 660_000;
-  expect(watch.hangs()).toBe(false);
+  expect(watch.isHung()).toBe(false);
   now += 1;
-  expect(watch.hangs()).toBe(true);
-  watch.moved();
-  expect(watch.hangs()).toBe(false);
+  expect(watch.isHung()).toBe(true);
+  watch.onProgress();
+  expect(watch.isHung()).toBe(false);
 });
 
 /** Wakes each sleeper on request, and records how long each wanted to sleep. */

@@ -43,7 +43,7 @@ function watchOfB(answers: Answers, { isOutdated = false, connected = [] as Ip[]
   const after = async (ms: number, look = {}) => {
     state.nowMs += ms;
     return (
-      await watch.look({
+      await watch.check({
         memory,
         addresses: [b],
         seesVolume: false,

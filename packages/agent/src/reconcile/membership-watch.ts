@@ -26,7 +26,7 @@ export type Standing =
 
 const unchanged: Standing = { is: 'unchanged' };
 
-const askEveryMs = 10_000;
+const pollEveryMs = 10_000;
 /** A reboot of the server that has raised the doubt must not start a second Krill. */
 const doubtLastsMs = 10 * minuteMs;
 
@@ -42,10 +42,10 @@ interface OwnMembership {
 const epochOf = ({ cluster }: Membership): number => cluster?.epoch ?? 0;
 
 /** After a recovery, nodes of an older epoch are out of date themselves. */
-function ofNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): readonly Answer[] {
-  const ofCluster = answers.filter((answer) => answer.cluster?.id === cluster.id);
-  const newest = Math.max(cluster.epoch, ...ofCluster.map(epochOf));
-  return ofCluster.filter((answer) => epochOf(answer) === newest);
+function filterNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): readonly Answer[] {
+  const clusterAnswers = answers.filter((answer) => answer.cluster?.id === cluster.id);
+  const newestEpoch = Math.max(cluster.epoch, ...clusterAnswers.map(epochOf));
+  return clusterAnswers.filter((answer) => epochOf(answer) === newestEpoch);
 }
 
 /**
@@ -53,9 +53,9 @@ function ofNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): read
  * that is older than this node's last read of the volume shows nothing: it may have been added since.
  */
 function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | undefined {
-  const current = ofNewestEpoch(own.cluster, answers);
-  if (current.some(({ nodes }) => nodes.includes(own.self))) return undefined;
-  return current.find(
+  const currentAnswers = filterNewestEpoch(own.cluster, answers);
+  if (currentAnswers.some(({ nodes }) => nodes.includes(own.self))) return undefined;
+  return currentAnswers.find(
     (answer) =>
       answer.nodes.includes(answer.from) &&
       (epochOf(answer) > own.cluster.epoch ||
@@ -65,10 +65,10 @@ function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | u
 
 /** Whether all members that can read the volume list this node, and there is one. */
 function isListed({ cluster, self }: OwnMembership, answers: readonly Answer[]): boolean {
-  const informed = ofNewestEpoch(cluster, answers).filter(
+  const upToDateAnswers = filterNewestEpoch(cluster, answers).filter(
     ({ nodesReadAgoMs }) => nodesReadAgoMs !== undefined,
   );
-  return informed.length > 0 && informed.every(({ nodes }) => nodes.includes(self));
+  return upToDateAnswers.length > 0 && upToDateAnswers.every(({ nodes }) => nodes.includes(self));
 }
 
 interface WatchPorts extends Pick<PeerQueries, 'membership'> {
@@ -78,7 +78,7 @@ interface WatchPorts extends Pick<PeerQueries, 'membership'> {
   readonly isOutdated: () => boolean;
 }
 
-interface Look {
+interface Observation {
   readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];
   readonly seesVolume: boolean;
@@ -94,36 +94,36 @@ export type MembershipWatch = ReturnType<typeof membershipWatch>;
  */
 export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
   let unreadableSinceMs: number | null = null;
-  let asked = { atMs: Number.NEGATIVE_INFINITY, hasLeft: false };
+  let lastPoll = { atMs: Number.NEGATIVE_INFINITY, hasLeft: false };
   let doubtedAtMs = monotonicMs();
   let standing = unchanged;
 
-  const askPeers = async (peers: readonly Ip[], seesVolume: boolean) => {
+  const pollPeers = async (peers: readonly Ip[], seesVolume: boolean) => {
     // Without glusterd, a readable volume is the better witness.
     const isInPool = (ip: Ip) =>
       pool.peers().then(
-        (all) => isMember(all, ip),
+        (poolPeers) => isMember(poolPeers, ip),
         () => seesVolume,
       );
     const answers: Answer[] = [];
     const claims: Answer[] = [];
-    const askPeer = async (from: Ip): Promise<void> => {
+    const pollPeer = async (from: Ip): Promise<void> => {
       const answer = await membership(from);
       if (answer === null) return;
       if (!isUnverified(answer)) answers.push({ ...answer, from });
       // A server that is still connected to this storage pool has not gone on without it.
       else if (!(await isInPool(from))) claims.push({ ...answer.unverified, from });
     };
-    await Promise.all(peers.map(askPeer));
+    await Promise.all(peers.map(pollPeer));
     return { answers, claims };
   };
 
-  const judge = async (
+  const determineStanding = async (
     own: OwnMembership,
     peers: readonly Ip[],
-    { memory, seesVolume, krillBlockedBy }: Look,
+    { memory, seesVolume, krillBlockedBy }: Observation,
   ): Promise<Standing> => {
-    const { answers, claims } = await askPeers(peers, seesVolume);
+    const { answers, claims } = await pollPeers(peers, seesVolume);
     if (memory.former) return isListed(own, answers) ? { is: 'listed' } : unchanged;
     const removal = findRemoval(own, answers);
     if (removal !== undefined) return { is: 'removed', epoch: epochOf(removal) };
@@ -139,7 +139,7 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
   };
 
   /** Call it at every look at the node. */
-  const look = async (node: Look): Promise<Standing> => {
+  const check = async (node: Observation): Promise<Standing> => {
     const { memory, addresses, seesVolume, krillBlockedBy } = node;
     const { cluster, nodes = [] } = memory.former ?? {
       cluster: memory.cluster,
@@ -155,15 +155,15 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
     }
     const nowMs = monotonicMs();
     unreadableSinceMs ??= nowMs;
-    if (nowMs - asked.atMs < askEveryMs && hasLeft === asked.hasLeft) return standing;
-    asked = { atMs: nowMs, hasLeft };
+    if (nowMs - lastPoll.atMs < pollEveryMs && hasLeft === lastPoll.hasLeft) return standing;
+    lastPoll = { atMs: nowMs, hasLeft };
     const own = { cluster, self, volumeUnreadableMs: nowMs - unreadableSinceMs };
-    standing = await judge(
+    standing = await determineStanding(
       own,
       nodes.filter((ip) => ip !== self),
       node,
     );
     return standing;
   };
-  return { look };
+  return { check };
 }

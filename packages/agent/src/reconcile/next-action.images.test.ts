@@ -15,7 +15,7 @@ import type { View } from './view.ts';
 
 const unloadable: Partial<View> = {
   missingImages: ['krillsync'],
-  tried: failed('loading 1 images'),
+  attempts: failed('loading 1 images'),
 };
 
 const rows: readonly Row[] = [
@@ -28,12 +28,12 @@ const rows: readonly Row[] = [
   [
     'an image that cannot be loaded, and another part missing',
     { ...unloadable, containers: [] },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'an image that cannot be loaded, and its container is made',
     { ...unloadable, containers: [{ ...running(krillsync), running: false }, running(nginx)] },
-    { do: 'serve', container: krillsync },
+    { do: 'startContainer', container: krillsync },
   ],
   [
     'images that cannot be loaded: no Swarm that would want Krill here',

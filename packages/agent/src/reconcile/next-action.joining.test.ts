@@ -26,7 +26,7 @@ const rows: readonly Row[] = [
   ],
   [
     'taken in by another than the master awaited',
-    { ...slave, mount: unmounted, volume: null, pool, recruit: { master: h2, seal: null } },
+    { ...slave, mount: unmounted, volume: null, pool, joinTerms: { master: h2, seal: null } },
     {
       do: 'refuse',
       because:
@@ -35,7 +35,7 @@ const rows: readonly Row[] = [
   ],
   [
     'a join secret, and nobody has proved to know it',
-    { ...slave, pool, swarm: inNoSwarm, recruit: { master: null, seal: 'missing' } },
+    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'missing' } },
     {
       do: 'wait',
       for: 'the master to prove that it has the join secret: give it --join-secret-file',
@@ -43,13 +43,13 @@ const rows: readonly Row[] = [
   ],
   [
     'a join secret that the master does not know',
-    { ...slave, pool, swarm: inNoSwarm, recruit: { master: null, seal: 'wrong' } },
+    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'wrong' } },
     { do: 'refuse', because: 'the master has another join secret than this server' },
   ],
   [
     'a join secret that the master knows',
-    { ...slave, pool, swarm: inNoSwarm, recruit: { master: null, seal: 'right' } },
-    { do: 'remember', cluster, settings },
+    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'right' } },
+    { do: 'cacheSettings', cluster, settings },
   ],
   [
     'a door with managers that are not the master awaited',
@@ -58,7 +58,7 @@ const rows: readonly Row[] = [
       pool: null,
       swarm: inNoSwarm,
       volume: volume({ join: { managers: [h1], nodes: [h1, h2], token: 't' } }),
-      recruit: { master: h2, seal: 'right' },
+      joinTerms: { master: h2, seal: 'right' },
     },
     {
       do: 'refuse',
@@ -94,7 +94,7 @@ const rows: readonly Row[] = [
   ],
   [
     'a peer without a name',
-    { ...slave, mount: unmounted, volume: null, named: [], pool },
+    { ...slave, mount: unmounted, volume: null, hostsFileIps: [], pool },
     { do: 'assignNames', nodes: [h1, h2] },
   ],
   [
@@ -123,7 +123,7 @@ const rows: readonly Row[] = [
     { volume: volume({ cluster: { id: 'c2', epoch: 1 } }) },
     { do: 'refuse', because: 'the volume belongs to cluster c2, but this node to c1' },
   ],
-  ['settings not remembered', slave, { do: 'remember', cluster, settings }],
+  ['settings not remembered', slave, { do: 'cacheSettings', cluster, settings }],
   [
     'not in the list',
     { addresses: [parseIp('10.55.0.9')] },
@@ -148,7 +148,7 @@ const rows: readonly Row[] = [
   ['a member before: asks', { swarm: outOfSwarm }, { do: 'askToJoin', as: h2 }],
   [
     'it has asked',
-    { swarm: outOfSwarm, volume: volume({ askedAtMs: 199_000 }) },
+    { swarm: outOfSwarm, volume: volume({ joinRequestedAtMs: 199_000 }) },
     { do: 'wait', for: 'a join token' },
   ],
   [
@@ -158,12 +158,12 @@ const rows: readonly Row[] = [
   ],
   [
     'a member whose dockerd has lost the Swarm for a moment does not leave it',
-    { swarm: lostSwarm, volume: volume({ join: material, askedAtMs: 161_000 }) },
+    { swarm: lostSwarm, volume: volume({ join: material, joinRequestedAtMs: 161_000 }) },
     { do: 'wait', for: 'Docker to get back into the Swarm' },
   ],
   [
     'a member whose dockerd does not get back joins anew',
-    { swarm: lostSwarm, volume: volume({ join: material, askedAtMs: 160_000 }) },
+    { swarm: lostSwarm, volume: volume({ join: material, joinRequestedAtMs: 160_000 }) },
     { do: 'join', as: h2, material },
   ],
   [
@@ -174,7 +174,7 @@ const rows: readonly Row[] = [
   [
     'a recovered cluster, and the old Swarm left',
     { volume: volume({ cluster: { ...cluster, epoch: 2 } }), swarm: outOfSwarm },
-    { do: 'remember', cluster: { ...cluster, epoch: 2 }, settings },
+    { do: 'cacheSettings', cluster: { ...cluster, epoch: 2 }, settings },
   ],
   [
     'not recorded',
@@ -201,7 +201,7 @@ const rows: readonly Row[] = [
     {
       memory: { ...settled.memory, settings: { ...settings, nodes: [h1] } },
       pool: { ...pool, peers: [peer('10.55.0.1'), peer('km-10-55-0-9')] },
-      named: [h1],
+      hostsFileIps: [h1],
     },
     { do: 'assignNames', nodes: [h1, h2, parseIp('10.55.0.9')] },
   ],

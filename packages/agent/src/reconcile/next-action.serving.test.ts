@@ -15,31 +15,35 @@ const healed = (name: string) => ({
   because: 'it is unhealthy: no answer',
 });
 const restarted = (name: string, agoMs: number) => ({
-  ...settled.tried,
+  ...settled.attempts,
   restartedAgoMs: { [name]: agoMs },
 });
 
 const rows: readonly Row[] = [
-  ['a container missing', { containers: [running(krillsync)] }, { do: 'serve', container: nginx }],
+  [
+    'a container missing',
+    { containers: [running(krillsync)] },
+    { do: 'startContainer', container: nginx },
+  ],
   [
     'a container that could not be started, and another missing',
-    { containers: [], tried: failed('starting krillsync') },
-    { do: 'serve', container: nginx },
+    { containers: [], attempts: failed('starting krillsync') },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'no container could be started: nothing else to do',
-    { containers: [], tried: failed('starting krillsync', 'starting nginx') },
+    { containers: [], attempts: failed('starting krillsync', 'starting nginx') },
     { do: 'rest' },
   ],
   [
     'a container stopped',
     { containers: [running(krillsync), { ...running(nginx), running: false }] },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'a container drifted',
     { containers: [running(krillsync), { ...running(nginx), specHash: 'x' }] },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'mounted after krillsync',
@@ -50,7 +54,7 @@ const rows: readonly Row[] = [
     'mounted after krillsync, which we started a minute ago',
     {
       mount: { mounted: true, answering: true, sinceMs: 3000 },
-      tried: { ...settled.tried, startedAgoMs: { krillsync: 60_000 } },
+      attempts: { ...settled.attempts, startedAgoMs: { krillsync: 60_000 } },
     },
     { do: 'restart', name: 'krillsync', because: 'the volume was mounted after its start' },
   ],
@@ -58,7 +62,7 @@ const rows: readonly Row[] = [
     'mounted after krillsync, which we started just now: whose clock is right?',
     {
       mount: { mounted: true, answering: true, sinceMs: 3000 },
-      tried: { ...settled.tried, startedAgoMs: { krillsync: 59_999 } },
+      attempts: { ...settled.attempts, startedAgoMs: { krillsync: 59_999 } },
     },
     { do: 'rest' },
   ],
@@ -75,18 +79,18 @@ const rows: readonly Row[] = [
   ],
   [
     'one that a restart has not healed',
-    { containers: [running(krillsync), ill(nginx)], tried: restarted('nginx', 599_999) },
+    { containers: [running(krillsync), ill(nginx)], attempts: restarted('nginx', 599_999) },
     { do: 'rest' },
   ],
   [
     'one that a restart has not healed, ten minutes ago',
-    { containers: [running(krillsync), ill(nginx)], tried: restarted('nginx', 600_000) },
+    { containers: [running(krillsync), ill(nginx)], attempts: restarted('nginx', 600_000) },
     healed('nginx'),
   ],
   [
     'one that could not be stopped, and another missing',
-    { containers: [ill(krillsync)], tried: restarted('krillsync', 1000) },
-    { do: 'serve', container: nginx },
+    { containers: [ill(krillsync)], attempts: restarted('krillsync', 1000) },
+    { do: 'startContainer', container: nginx },
   ],
   ['krillsync ill', { containers: [ill(krillsync), running(nginx)] }, healed('krillsync')],
   [
@@ -107,7 +111,7 @@ const rows: readonly Row[] = [
   [
     'a container too many',
     { containers: [running(krillsync), running(nginx), running(container('rsyncd'))] },
-    { do: 'dismiss', name: 'rsyncd' },
+    { do: 'removeContainer', name: 'rsyncd' },
   ],
   [
     'one that was replaced and still answers what it had begun',
@@ -123,17 +127,17 @@ const rows: readonly Row[] = [
         { ...running(container('nginx.old')), running: false },
       ],
     },
-    { do: 'dismiss', name: 'nginx.old' },
+    { do: 'removeContainer', name: 'nginx.old' },
   ],
   [
     'a successor whose agent died, and the one before it wanted again',
     { containers: [running(krillsync), running(nginx), running(container('nginx.next'))] },
-    { do: 'dismiss', name: 'nginx.next' },
+    { do: 'removeContainer', name: 'nginx.next' },
   ],
   [
     'a successor whose agent died, and no such part wanted any more',
     { containers: [running(krillsync), running(nginx), running(container('rsyncd.next'))] },
-    { do: 'dismiss', name: 'rsyncd.next' },
+    { do: 'removeContainer', name: 'rsyncd.next' },
   ],
   [
     'a successor whose agent died, and it is wanted',
@@ -143,7 +147,7 @@ const rows: readonly Row[] = [
         { ...running(nginx), specHash: 'x' },
         running(container('nginx.next')),
       ],
-      tried: failed('starting nginx'),
+      attempts: failed('starting nginx'),
     },
     { do: 'rest' },
   ],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { krillsync, nginx, running, serving } from '@krillmanager/tasks/testing/settled-view';
 import { newAttempts } from './attempts.ts';
-import { nextAction, outlived } from './next-action.ts';
+import { nextAction, nodeRemovedFault } from './next-action.ts';
 import {
   failed,
   fresh,
@@ -43,13 +43,13 @@ const rows: readonly Row[] = [
         wanted: { ...serving, hash: 's2' },
       }),
     },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'a container that could not be started, and the volume not mounted',
     {
       containers: [running(krillsync)],
-      tried: failed('starting nginx'),
+      attempts: failed('starting nginx'),
       mount: unmounted,
       volume: null,
       pool,
@@ -61,14 +61,14 @@ const rows: readonly Row[] = [
     {
       containers: [running(krillsync)],
       volume: volume({ wanted: { ...serving, hash: 's2' } }),
-      tried: failed('adopting serving stack s2'),
+      attempts: failed('adopting serving stack s2'),
     },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'cut off: nginx serves',
     { mount: unmounted, volume: null, pool: null, swarm: null, containers: [] },
-    { do: 'serve', container: nginx },
+    { do: 'startContainer', container: nginx },
   ],
   [
     'removed while it was without power: the volume is closed to it, and the others say so',
@@ -92,7 +92,7 @@ const rows: readonly Row[] = [
   [
     'left because the cluster went on without it',
     { ...slave, memory: { ...fresh, left: 'c1', outlived: true }, pool, mount: unmounted },
-    { do: 'refuse', because: expect.stringContaining(outlived.what) },
+    { do: 'refuse', because: expect.stringContaining(nodeRemovedFault.what) },
   ],
   [
     'left, and alone again',
@@ -103,7 +103,7 @@ const rows: readonly Row[] = [
       mount: unmounted,
       volume: null,
     },
-    { do: 'forget' },
+    { do: 'deleteClusterData' },
   ],
 ];
 
@@ -117,18 +117,18 @@ const behind: LagView = {
   own: { session: 's', serial: 5 },
   other: { session: 's', serial: 6 },
   forMs: 20_000,
-  working: false,
+  isSyncing: false,
   runsKrill: false,
 };
 
 test.each<[string, Partial<View>, string]>([
-  ['for 20 s', { lag: behind }, 'renew'],
+  ['for 20 s', { lag: behind }, 'catchUp'],
   ['for less', { lag: { ...behind, forMs: 19_000 } }, 'rest'],
-  ['while krillsync works', { lag: { ...behind, working: true } }, 'rest'],
+  ['while krillsync works', { lag: { ...behind, isSyncing: true } }, 'rest'],
   [
     'while krillsync works without an end',
-    { lag: { ...behind, working: true, forMs: 120_000 } },
-    'renew',
+    { lag: { ...behind, isSyncing: true, forMs: 120_000 } },
+    'catchUp',
   ],
   ['while the volume is not mounted', { lag: behind, mount: unmounted, volume: null }, 'wait'],
 ])('a node that is behind %s', (_what, change, expected) => {
@@ -142,9 +142,9 @@ function renewals(hours: number, runsKrill: boolean): readonly string[] {
   const done: string[] = [];
   for (; second < hours * 3600; second += 10) {
     const lag = { ...behind, forMs: second * 1000, runsKrill };
-    const action = nextAction({ ...settled, lag, tried: attempts.tried() });
-    attempts.note(action, null);
-    if (action.do === 'renew') done.push(`${action.what} ${second}`);
+    const action = nextAction({ ...settled, lag, attempts: attempts.history() });
+    attempts.recordAction(action, null);
+    if (action.do === 'catchUp') done.push(`${action.what} ${second}`);
   }
   return done;
 }

@@ -11,41 +11,42 @@ import type { View } from './view.ts';
  * dockerd. Then follows the table of joining, from the volume's creation to the member's record.
  */
 export function nextAction(view: View): Action {
-  return nextDeparture(view) ?? nextBlock(view) ?? nextStay(view);
+  return nextRemovalAction(view) ?? nextKrillBlock(view) ?? nextMemberAction(view);
 }
 
 /** It comes before the mount, without which Krill cannot start. */
-function nextBlock({ standing, krillBlockedBy, tried }: View): Action | null {
+function nextKrillBlock({ standing, krillBlockedBy, attempts }: View): Action | null {
   const action = { do: 'blockKrill', by: standing.is === 'doubted' ? standing.by : null } as const;
-  return action.by === krillBlockedBy || hasFailed(action, tried) ? null : action;
+  return action.by === krillBlockedBy || hasFailed(action, attempts) ? null : action;
 }
 
-function nextStay(view: View): Action {
-  const member = nextMembership(view);
+function nextMemberAction(view: View): Action {
+  const membershipAction = nextMembership(view);
   // A new specification may correct one that cannot be served.
   // And all nodes change to TLS together.
-  const isUrgent = member.do === 'adopt' || member.do === 'changeToTls';
-  if (isUrgent && !hasFailed(member, view.tried)) return member;
-  const serving = nextServing(view);
-  if (serving !== null || member.do !== 'rest') return serving ?? member;
-  return nextRenewal(view) ?? member;
+  const isUrgent = membershipAction.do === 'adopt' || membershipAction.do === 'changeToTls';
+  if (isUrgent && !hasFailed(membershipAction, view.attempts)) return membershipAction;
+  const servingAction = nextServing(view);
+  if (servingAction !== null || membershipAction.do !== 'rest')
+    return servingAction ?? membershipAction;
+  return nextCatchUp(view) ?? membershipAction;
 }
 
 /**
  * A node that the volume tells to leave deletes its cluster data. It does not rejoin while the old pool
  * lists it. One that only hears of its removal keeps all files.
  */
-function nextDeparture({ memory, volume, pool, standing }: View): Action | null {
+function nextRemovalAction({ memory, volume, pool, standing }: View): Action | null {
   if (memory.outlived) {
     return standing.is === 'listed'
       ? { do: 'resume' }
-      : { do: 'refuse', because: describeFault(outlived) };
+      : { do: 'refuse', because: describeFault(nodeRemovedFault) };
   }
   if (memory.left !== null) {
     if (pool === null || pool.peers.length > 0) {
       return { do: 'wait', for: 'the storage pool to remove this node' };
     }
-    return { do: 'forget' };
+    return { do: 'deleteClusterData' };
   }
   const { cluster, settings } = memory;
   if (cluster === null) return null;
@@ -57,35 +58,36 @@ function nextDeparture({ memory, volume, pool, standing }: View): Action | null 
 }
 
 /** Its glusterd still lists the old peers, and none of them removes it. */
-export const outlived = fault(
+export const nodeRemovedFault = fault(
   'node-removed',
   'the cluster went on without this server while it was away, so it does not serve any more',
   'run "krillmanager leave" here, then it can be added again',
 );
 
 /** A krillsync that reads a large or slow repository catches up by itself. */
-const workingMs = 120_000;
+const maxLagWhileSyncingMs = 120_000;
 /** The time for a new krillsync to catch up, before the mount is renewed. */
 const catchUpMs = 60_000;
-const againMs = 600_000;
+const cooldownMs = 600_000;
 /** The pause before an action that did not help is tried again. */
-const inVainMs = hourMs;
+const cooldownAfterFailureMs = hourMs;
 
 /**
  * For a node that stays behind the others although all its services run. Its volume client may
  * still return replaced files, or an error. First krillsync is restarted, then the volume is
  * mounted again.
  */
-function nextRenewal({ lag, tried, memory, paused }: View): Action | null {
+function nextCatchUp({ lag, attempts, memory, paused }: View): Action | null {
   if (lag === null || memory.settings?.stopped === true || paused?.includes('catch-up'))
     return null;
-  const { forMs, working, runsKrill } = lag;
-  if (forMs < (working ? workingMs : lagAfterMs)) return null;
-  const ago = (what: string): number => tried.renewedAgoMs[what] ?? Number.POSITIVE_INFINITY;
-  const started = tried.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
+  const { forMs, isSyncing, runsKrill } = lag;
+  if (forMs < (isSyncing ? maxLagWhileSyncingMs : lagAfterMs)) return null;
+  const ago = (what: string): number => attempts.catchUpAgoMs[what] ?? Number.POSITIVE_INFINITY;
+  const started = attempts.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
   if (started < catchUpMs) return null;
-  const mayRenew = (what: string): boolean => ago(what) >= (ago(what) < forMs ? inVainMs : againMs);
-  if (mayRenew('krillsync')) return { do: 'renew', what: 'krillsync' };
+  const mayRenew = (what: string): boolean =>
+    ago(what) >= (ago(what) < forMs ? cooldownAfterFailureMs : cooldownMs);
+  if (mayRenew('krillsync')) return { do: 'catchUp', what: 'krillsync' };
   // Krill works on the volume that is mounted here, and would end with the mount.
-  return !runsKrill && mayRenew('mount') ? { do: 'renew', what: 'mount' } : null;
+  return !runsKrill && mayRenew('mount') ? { do: 'catchUp', what: 'mount' } : null;
 }

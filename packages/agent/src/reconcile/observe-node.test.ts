@@ -13,7 +13,7 @@ import type { LocalStore } from '@krillmanager/host';
 import { readServedVersion, templateRenderer } from '@krillmanager/host';
 import { cluster, h2, krillsync } from '@krillmanager/tasks/testing/settled-view';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { avoidingNodes, drainedSpec, withoutIpv6 } from './adapt-spec.ts';
+import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeLag, observeNode } from './observe-node.ts';
 import { settled } from './testing/settled-node.ts';
@@ -34,7 +34,7 @@ const ports = {
   withKrillPortTaken: () => [],
   mount: { state: async () => settled.mount },
   swarm: { membership: async () => settled.swarm },
-  names: { named: async () => settled.named },
+  names: { named: async () => settled.hostsFileIps },
   glusterd: { family: async () => 'ipv4' },
   storageTls: { facts: async () => null },
   role: 'member',
@@ -142,12 +142,12 @@ const observed = (files: Readonly<Record<string, object>>, running: readonly obj
 };
 
 test.each<[string, Readonly<Record<string, object>>, object | null]>([
-  ['krillsync rests', { 'health.json': well }, { working: false }],
-  ['nothing is known of krillsync', {}, { working: false }],
+  ['krillsync rests', { 'health.json': well }, { isSyncing: false }],
+  ['nothing is known of krillsync', {}, { isSyncing: false }],
   [
     'krillsync works',
     { 'health.json': { ...well, sourceSeenAt: '2026-01-01T00:00:05Z' } },
-    { working: true },
+    { isSyncing: true },
   ],
   ['an update is held', { 'health.json': well, 'held.json': held }, null],
   ['the disk is full', { 'health.json': { ...well, error: 'full', fault: 'local' } }, null],
@@ -181,6 +181,6 @@ test.each([
     (ip) => `server ${ip}:3000 max_fails=0;`,
   );
   const files = [{ path: 'nginx.conf', content: `upstream krill {\n${servers.join('\n')}\n}` }];
-  const [file] = avoidingNodes({ ...ownSpec(), files }, taken.map(parseIp)).files;
+  const [file] = withBackupUpstreams({ ...ownSpec(), files }, taken.map(parseIp)).files;
   expect(file?.content.match(/\S+(?= max_fails=0 backup;)/g) ?? []).toEqual(backups);
 });

@@ -25,10 +25,10 @@ export async function reloadNginx(hash: string, ports: ReloadPorts): Promise<voi
   const waitOptions = { clock, timeoutMs: loadTimeoutMs, everyMs: 100, failing: () => undefined };
   await until(isLoaded, { ...waitOptions, what: 'NGINX to load its files' }).catch(
     (cause: unknown) => {
-      throw new UserError(refused, { cause });
+      throw new UserError(reloadFailure, { cause });
     },
   );
 }
 
-const refused =
+const reloadFailure =
   'it refuses its new configuration or certificate, and goes on with the former one until it is restarted; run "krillmanager logs nginx" to see why, and correct what it names';

@@ -8,7 +8,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { servingFiles } from './serving-files.ts';
+import { compareServingFiles } from './serving-files.ts';
 
 let [old, renewed, cutOff]: readonly (KeyPair | undefined)[] = [];
 beforeAll(async () => {
@@ -49,6 +49,6 @@ test.each([
     [onVolume.certificate]: certificate?.certificate,
     [onVolume.certificateKey]: key?.key.reveal(),
   });
-  const files = await servingFiles(spec, local as HostFiles, volume as VolumeFiles);
+  const files = await compareServingFiles(spec, local as HostFiles, volume as VolumeFiles);
   expect(files.changes).toHaveLength(changes);
 });

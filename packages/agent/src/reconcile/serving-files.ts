@@ -20,35 +20,41 @@ interface WantedFile {
 
 interface ComparedFile extends Omit<WantedFile, 'content'> {
   /** Null if there is no local copy. */
-  readonly found: string | null;
-  readonly wanted: string | null;
+  readonly localContent: string | null;
+  readonly wantedContent: string | null;
 }
 
 /**
  * Compares the local copies with the rendered files and with the volume. If the volume cannot
  * return a file, the local copy stays, because serving never depends on the volume.
  */
-export async function servingFiles(
+export async function compareServingFiles(
   spec: ServingSpec | null,
   local: HostFiles,
   volume: VolumeFiles | null,
 ): Promise<ServingFiles> {
-  const compared = await Promise.all(
-    (await wantedFiles(spec, volume)).map(async ({ content, ...file }) => {
-      const found = await local.read(`${paths.serving}/${file.path}`, file.encoding);
-      return { ...file, found, wanted: content ?? found };
+  const comparisons = await Promise.all(
+    (await readWantedFiles(spec, volume)).map(async ({ content, ...file }) => {
+      const localContent = await local.read(`${paths.serving}/${file.path}`, file.encoding);
+      return { ...file, localContent, wantedContent: content ?? localContent };
     }),
   );
-  const files = wholePairs(compared);
-  const present = files.flatMap((file) =>
-    file.wanted === null ? [] : [{ ...file, wanted: file.wanted }],
+  const files = keepValidKeyPairs(comparisons);
+  const availableFiles = files.flatMap((file) =>
+    file.wantedContent === null ? [] : [{ ...file, wantedContent: file.wantedContent }],
   );
-  const hash = contentHash(Object.fromEntries(present.map(({ path, wanted }) => [path, wanted])));
-  const changes = present.flatMap(({ path, mode, encoding, found, wanted }): FileChange[] => {
-    const content = path === 'nginx.conf' ? withHash(wanted, hash) : wanted;
-    return content === found ? [] : [{ path, mode, encoding, content: () => content }];
-  });
-  const missing = files.filter(({ wanted }) => wanted === null).map(({ path }) => path);
+  const hash = contentHash(
+    Object.fromEntries(availableFiles.map(({ path, wantedContent }) => [path, wantedContent])),
+  );
+  const changes = availableFiles.flatMap(
+    ({ path, mode, encoding, localContent, wantedContent }): FileChange[] => {
+      const content = path === 'nginx.conf' ? withHash(wantedContent, hash) : wantedContent;
+      return content === localContent ? [] : [{ path, mode, encoding, content: () => content }];
+    },
+  );
+  const missing = files
+    .filter(({ wantedContent }) => wantedContent === null)
+    .map(({ path }) => path);
   return { changes, missing, hash };
 }
 
@@ -57,40 +63,42 @@ export async function servingFiles(
  * not start with them, so the local pair stays until both files match. The same protects NGINX from
  * an invalid pair that Krill's container may have written.
  */
-function wholePairs(files: readonly ComparedFile[]): readonly ComparedFile[] {
-  const halves = files.flatMap((key) => {
+function keepValidKeyPairs(files: readonly ComparedFile[]): readonly ComparedFile[] {
+  const mismatchedFiles = files.flatMap((key) => {
     const certificate = files.find(({ path }) => path === key.path.replace(/\.key$/, '.pem'));
     if (certificate === undefined || certificate === key) return [];
     const pair = [certificate, key];
-    if (pair.every(({ wanted, found }) => wanted === found)) return [];
-    const was = isPair(certificate.found ?? '', key.found ?? '');
-    return was && !isPair(certificate.wanted ?? '', key.wanted ?? '') ? pair : [];
+    if (pair.every(({ wantedContent, localContent }) => wantedContent === localContent)) return [];
+    const was = isPair(certificate.localContent ?? '', key.localContent ?? '');
+    return was && !isPair(certificate.wantedContent ?? '', key.wantedContent ?? '') ? pair : [];
   });
-  return files.map((file) => (halves.includes(file) ? { ...file, wanted: file.found } : file));
+  return files.map((file) =>
+    mismatchedFiles.includes(file) ? { ...file, wantedContent: file.localContent } : file,
+  );
 }
 
-async function wantedFiles(
+async function readWantedFiles(
   spec: ServingSpec | null,
   volume: VolumeFiles | null,
 ): Promise<readonly WantedFile[]> {
   if (spec === null) return [];
-  const rendered = spec.files.map(({ path, content }) => ({
+  const renderedFiles = spec.files.map(({ path, content }) => ({
     path,
     mode: 0o644,
     encoding: 'utf8' as const,
     content,
   }));
-  const followed = await Promise.all(
+  const volumeFiles = await Promise.all(
     spec.follows.map(async ({ from, to, mode, encoding = 'utf8' }) => ({
       path: to,
       mode,
       encoding,
-      content: volume === null ? null : trimmed(await volume.read(from), encoding),
+      content: volume === null ? null : normalise(await volume.read(from), encoding),
     })),
   );
-  return [...rendered, ...followed];
+  return [...renderedFiles, ...volumeFiles];
 }
 
 /** Base64 in Node's form, so that equal bytes give equal text. */
-const trimmed = (text: string | null, encoding: FileEncoding): string | null =>
+const normalise = (text: string | null, encoding: FileEncoding): string | null =>
   text === null || encoding === 'utf8' ? text : text.trim();

@@ -37,17 +37,17 @@ export interface VolumeView extends VolumeRecords {
   readonly cluster: ClusterRecord | null;
   readonly join: JoinMaterial | null;
   /** When this node requested to join the Swarm again. Not read while it is a member. */
-  readonly askedAtMs: number | null;
+  readonly joinRequestedAtMs: number | null;
   readonly wanted: WantedServing | null;
   readonly trust: StorageTrust | null;
   /** The renewal for which this node has offered a key. Read only while one is asked for. */
-  readonly offered: string | null;
+  readonly offeredRenewal: string | null;
   /** The master removes this node from the cluster. */
   readonly evicted: boolean;
 }
 
 /** The join terms of a server that is not a member yet. */
-export interface RecruitView {
+export interface JoinTermsView {
   readonly master: Ip | null;
   /** Whether the open offer is sealed with this server's secret; null if none is required. */
   readonly seal: Seal | null;
@@ -56,7 +56,7 @@ export interface RecruitView {
 /** Decides whether a node that is behind gets a new krillsync or a new mount. */
 export interface LagView extends Lag {
   /** krillsync has been reading for a while without an error. */
-  readonly working: boolean;
+  readonly isSyncing: boolean;
   readonly runsKrill: boolean;
 }
 
@@ -83,7 +83,7 @@ export interface FailedAction {
 }
 
 /** The agent's earlier attempts, as the decision table sees them. */
-export interface Tried {
+export interface AttemptHistory {
   /** The failures of this round. The other actions come first, then these again. */
   readonly failed: readonly FailedAction[];
   /** Milliseconds since the last attempt to start or restart each service. */
@@ -91,7 +91,7 @@ export interface Tried {
   /** Milliseconds since the last attempt to restart each service. */
   readonly restartedAgoMs: Readonly<Record<string, number>>;
   /** Milliseconds since krillsync or the mount was renewed because this node was behind. */
-  readonly renewedAgoMs: Readonly<Record<string, number>>;
+  readonly catchUpAgoMs: Readonly<Record<string, number>>;
   /** For how long each look has found `lacksRepository`; absent if the last one has not. */
   readonly repositoryLostMs?: number;
 }
@@ -100,7 +100,7 @@ export interface Tried {
 export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
-  readonly named: readonly Ip[];
+  readonly hostsFileIps: readonly Ip[];
   /** What the other nodes say of this node's membership. */
   readonly standing: Standing;
   readonly krillBlockedBy: string | null;
@@ -111,7 +111,7 @@ export interface View extends NodeView {
   /** The family over which a master called to add this server; null if none did. */
   readonly recruitedOver: IpFamily | null;
   /** Null for a member, and if any master may add this server. */
-  readonly recruit: RecruitView | null;
+  readonly joinTerms: JoinTermsView | null;
   /** Null if the local glusterd does not answer, or was not asked because it does not matter. */
   readonly pool: PoolView | null;
   readonly volume: VolumeView | null;
@@ -127,5 +127,5 @@ export interface View extends NodeView {
   /** The actions that have to wait. */
   readonly paused?: readonly ActionName[];
   /** The results of the agent's earlier attempts. */
-  readonly tried: Tried;
+  readonly attempts: AttemptHistory;
 }

@@ -8,7 +8,7 @@ import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-prob
 const timeoutMs = 3000;
 
 /** A domain name that NGINX serves on this machine. */
-export interface Door {
+export interface HttpsEndpoint {
   readonly name: string;
   readonly trust: SecureContext;
   readonly port: number;
@@ -19,17 +19,17 @@ export interface NginxAnswer {
   readonly text: string;
   /** The fault in the certificate's validity period; null if there is none. */
   readonly certificateProblem: string | null;
-  readonly certificate: ShownCertificate | null;
+  readonly certificate: PresentedCertificate | null;
 }
 
-export type ShownCertificate = ReturnType<typeof describeCertificate>;
+export type PresentedCertificate = ReturnType<typeof describeCertificate>;
 
 /** Requests as a client does. A certificate fault is an error, unless it is the validity period. */
 export async function askNginx(
-  { name, trust, port }: Door,
+  { name, trust, port }: HttpsEndpoint,
   { method, path }: { readonly method: 'GET' | 'HEAD'; readonly path: string },
 ): Promise<NginxAnswer> {
-  let presented: Omit<NginxAnswer, 'status' | 'text'> = {
+  let certificateInfo: Omit<NginxAnswer, 'status' | 'text'> = {
     certificate: null,
     certificateProblem: null,
   };
@@ -45,18 +45,18 @@ export async function askNginx(
     inspect: (answer) => {
       const socket = answer.socket as TLSSocket;
       // Node gives it only once.
-      const shown = socket.getPeerX509Certificate();
-      presented = {
-        certificateProblem: certificateProblem(socket, shown, Date.now()),
-        certificate: shown === undefined ? null : describeCertificate(shown),
+      const peerCertificate = socket.getPeerX509Certificate();
+      certificateInfo = {
+        certificateProblem: certificateProblem(socket, peerCertificate, Date.now()),
+        certificate: peerCertificate === undefined ? null : describeCertificate(peerCertificate),
       };
     },
   });
-  return { status, text: body.toString('latin1'), ...presented };
+  return { status, text: body.toString('latin1'), ...certificateInfo };
 }
 
 /** TLS errors for a certificate, or one in its chain, that is outside its validity period. */
-const ofTime: readonly string[] = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID'];
+const validityErrors: readonly string[] = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VALID'];
 
 /**
  * The fault in the validity period of a server's certificate; null if there is none. This does not
@@ -69,7 +69,8 @@ function certificateProblem(
   nowMs: number,
 ): string | null {
   const fault = socket.authorized ? null : String(socket.authorizationError);
-  if (fault !== null && !ofTime.includes(fault)) throw new Error(`another certificate: ${fault}`);
+  if (fault !== null && !validityErrors.includes(fault))
+    throw new Error(`another certificate: ${fault}`);
   if (certificate === undefined) return null;
   const [begin, end] = [certificate.validFromDate, certificate.validToDate];
   return (

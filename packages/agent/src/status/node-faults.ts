@@ -10,15 +10,15 @@ import {
 import { selfOf, volumeFault } from '@krillmanager/tasks';
 import { describeAction } from '../reconcile/action.ts';
 import { describeFailure } from '../reconcile/attempts.ts';
-import { swarmFault } from '../reconcile/explain-error.ts';
-import { outlived } from '../reconcile/next-action.ts';
+import { nodeRemovedFault } from '../reconcile/next-action.ts';
+import { swarmFault } from '../reconcile/swarm-fault.ts';
 import type { StatusSources } from './status-sources.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
 export function nodeFaults(sources: StatusSources): readonly Fault[] {
   const { view, storage, krillRefusal, doing, stuck = false } = sources;
   const { memory, containers, swarm } = view;
-  if (memory.outlived) return [outlived];
+  if (memory.outlived) return [nodeRemovedFault];
   const refused = krillRefusal === null ? [] : [refusalFault(krillRefusal)];
   if (memory.serving === null) return refused;
   const found = [
@@ -83,11 +83,11 @@ function contentFaults({ view, content, held, ageing }: StatusSources): readonly
   ];
 }
 
-function imagesFault({ view: { missingImages, tried }, doing }: StatusSources): Fault | null {
+function imagesFault({ view: { missingImages, attempts }, doing }: StatusSources): Fault | null {
   if (missingImages.length === 0) return null;
   const loading = describeAction({ do: 'loadImages', missing: missingImages });
   // While other actions have their turn, the failure is known from before.
-  const failure = tried.failed.find(({ what }) => what === loading);
+  const failure = attempts.failed.find(({ what }) => what === loading);
   const why = failure === undefined ? doing : describeFailure(failure);
   const what = `services that need ${missingImages.join(', ')} cannot run here: ${why}`;
   return fault('images-missing', what, `if it stays so, ${seeLogs('agent')}`);

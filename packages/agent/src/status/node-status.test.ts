@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
 import { h1, settings } from '@krillmanager/tasks/testing/settled-view';
-import { nodesRead } from '../reconcile/nodes-read.ts';
+import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { settled, volume } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeStatus } from './node-status.ts';
@@ -22,7 +22,7 @@ function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStat
     addresses: [],
     containers: [],
     missingImages: [],
-    tried: { failed: [] },
+    attempts: { failed: [] },
     mount: { mounted: true, answering: true },
     volumeProblem: null,
     swarm: inNoSwarm,
@@ -82,8 +82,10 @@ test.each([
   ['at the moment', [], 'loading 1 images failed: no space left on device'],
   ['before, and others have their turn', [failure], 'mounting the volume'],
 ] as const)('images that could not be loaded are a problem: %s', (_what, failed, doing) => {
-  const tried = { failed } as unknown as View['tried'];
-  expect(problems({ missingImages: ['krillmanager/nginx:1'], tried }, doing)).toEqual([said]);
+  const tried = { failed } as unknown as View['attempts'];
+  expect(problems({ missingImages: ['krillmanager/nginx:1'], attempts: tried }, doing)).toEqual([
+    said,
+  ]);
 });
 
 test('a volume of which something cannot be read is a problem', () => {
@@ -196,5 +198,7 @@ test.each([
   ['while the volume is out of sight', null, 205_000, {}],
   ['after the clock was set back', settled.volume, 100_000, {}],
 ])('the age of the list of nodes %s', (_what, seen, nowMs, told) => {
-  expect(nodesRead({ memory: { ...settled.memory, settings }, volume: seen }, nowMs)).toEqual(told);
+  expect(nodeListAge({ memory: { ...settled.memory, settings }, volume: seen }, nowMs)).toEqual(
+    told,
+  );
 });

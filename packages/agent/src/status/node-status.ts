@@ -13,8 +13,8 @@ import {
   specHash,
 } from '@krillmanager/core';
 import { isDrained, selfOf } from '@krillmanager/tasks';
-import { followerOf } from '../reconcile/follow-peers.ts';
-import { isStack } from '../reconcile/next-serving.ts';
+import { findFollowerContainer } from '../reconcile/follow-peers.ts';
+import { isServingContainer } from '../reconcile/next-serving.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { Serving, StatusSources } from './status-sources.ts';
@@ -31,7 +31,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   const wanted = memory.serving?.spec.containers ?? [];
   const { stopped = false, drained = [] } = memory.settings ?? {};
   const healthy = stopped
-    ? view.containers !== null && parts.every(({ name }) => !isStack(name))
+    ? view.containers !== null && parts.every(({ name }) => !isServingContainer(name))
     : wanted.length > 0 &&
       wanted.every((spec) => runsAs(spec, view) || (spec.name === 'krillsync' && follows(view))) &&
       hasLoaded(view) &&
@@ -119,7 +119,7 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
   return all.length === 0 ? {} : { notes: all };
 }
 
-const follows = (view: View): boolean => followerOf(view)?.running === true;
+const follows = (view: View): boolean => findFollowerContainer(view)?.running === true;
 
 /** An old container that still runs does not count. */
 const runsAs = (spec: ContainerSpec, { containers }: View): boolean =>

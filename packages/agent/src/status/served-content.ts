@@ -11,7 +11,12 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { countConnections } from '@krillmanager/host';
-import { askNginx, type Door, type NginxAnswer, type ShownCertificate } from './ask-nginx.ts';
+import {
+  askNginx,
+  type HttpsEndpoint,
+  type NginxAnswer,
+  type PresentedCertificate,
+} from './ask-nginx.ts';
 
 const timeoutMs = 3000;
 
@@ -22,7 +27,7 @@ export interface ServedContent {
   readonly httpProblem: string | null;
   /** Null if the certificate stays valid long enough. */
   readonly certificateProblem: string | null;
-  readonly certificate?: ShownCertificate | null;
+  readonly certificate?: PresentedCertificate | null;
   /** Null if rsyncd sent its greeting, or has reached its connection limit. */
   readonly rsyncProblem: string | null;
 }
@@ -51,10 +56,10 @@ export async function servedFrontDoor(
   trust: SecureContext,
   { https }: ServicePorts,
 ): Promise<ServedContent> {
-  const door = { name: krillName, trust, port: https };
+  const endpoint = { name: krillName, trust, port: https };
   // Any status is accepted. NGINX itself answers this path, because Krill may be away.
   const content = await contentOf(async () => ({
-    ...(await askNginx(door, { method: 'HEAD', path: '/metrics' })),
+    ...(await askNginx(endpoint, { method: 'HEAD', path: '/metrics' })),
     ...nothing,
   }));
   return { ...content, rsyncProblem: null };
@@ -90,8 +95,11 @@ async function twice<T>(fetch: () => Promise<T>): Promise<T> {
   }
 }
 
-async function fetchNotification(door: Door, path: string): Promise<Content & NginxAnswer> {
-  const answer = await askNginx(door, { method: 'GET', path });
+async function fetchNotification(
+  endpoint: HttpsEndpoint,
+  path: string,
+): Promise<Content & NginxAnswer> {
+  const answer = await askNginx(endpoint, { method: 'GET', path });
   if (answer.status !== 200) throw new Error(`HTTP status ${answer.status} for the notification`);
   return { ...answer, ...sessionAndSerial(answer.text) };
 }

@@ -10,7 +10,7 @@ import {
 import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillmanager/host';
 import type { Machine } from '../machine/machine.ts';
 import { isStuck, type Tick } from '../reconcile/loop.ts';
-import { nodesRead } from '../reconcile/nodes-read.ts';
+import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { nodeStatus } from './node-status.ts';
 import { hasServices, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
@@ -87,7 +87,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     ...(isUnlisted && { runsUnlistedKrill: true }),
     ...(ca && { ca }),
     ...(troubles.damage !== undefined && { krillDamage: troubles.damage }),
-    ...nodesRead(view, machine.clock.now()),
+    ...nodeListAge(view, machine.clock.now()),
   };
 }
 

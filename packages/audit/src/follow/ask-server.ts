@@ -9,4 +9,4 @@ export const rsyncOptions = [
 ];
 
 /** Text from a server, for a terminal. */
-export const shown = (text: string): string => printable(text).slice(0, 300);
+export const sanitiseText = (text: string): string => printable(text).slice(0, 300);

@@ -5,7 +5,7 @@ import { makeDirectory, type Shell } from '../shell.ts';
 import { anchorPath, openRelay, type WebServer } from './open-relay.ts';
 import { absentManifest, makeAnchor } from './throw-away-certificates.ts';
 
-export interface Followed {
+export interface RrdpTarget {
   readonly notification: string;
   /** The beginning of the objects' URIs. */
   readonly rsync: string;
@@ -16,7 +16,7 @@ export interface Followed {
   readonly shell: Shell;
 }
 
-export interface Following {
+export interface RrdpResult {
   /** Why rpki-client does not have what is served, or null. */
   readonly problem: string | null;
   /** Why it needed the snapshot after it had tried deltas. Null: they fitted. Absent: it tried none. */
@@ -48,63 +48,72 @@ find . -mindepth 3 -type f -size +0 2>/dev/null | head -20 | sed 's|^\\./|object
  * Lets rpki-client update its cache over RRDP, as a validator in the world would (ADR 32).
  * @throws Error if it comes to no verdict, such as on a full disk
  */
-export async function followRrdp(followed: Followed): Promise<Following> {
-  const { notification, rsync, server, served, shell } = followed;
+export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
+  const { notification, rsync, server, served, shell } = target;
   const anchor = await makeAnchor(notification, rsync);
   using relay = await openRelay(new URL(notification), server, anchor.der);
   const tal = `${new URL(anchorPath, notification)}\n\n${anchor.key.toString('base64')}\n`;
   makeDirectory(shell);
-  const before = await served();
+  const servedVersion = await served();
   const output = await shell.run(script(relay.uri, relay.certificate), tal);
-  const isSteady = isDeepStrictEqual(before, await served());
+  const isVersionUnchanged = isDeepStrictEqual(servedVersion, await served());
 
-  const log = linesOf('rpki-client:', output);
-  const end = log.findIndex((line) => line.startsWith(`${notification}: load`));
-  const local = log.find((line) => localFailure.test(line));
-  const [, path, why] =
+  const log = linesWithPrefix('rpki-client:', output);
+  const resultIndex = log.findIndex((line) => line.startsWith(`${notification}: load`));
+  const localError = log.find((line) => localErrorPattern.test(line));
+  const [, unstorablePath, why] =
     /^rpki-client: (?:open|write|mkpath) \.rrdp\/\w+\/(\S+): (.*)/m.exec(output) ?? [];
-  if (local === undefined && path !== undefined)
-    return { problem: shown(`rpki-client refuses it: ${why}: rsync://${path}`), objects: [] };
-  if (end < 0 || local !== undefined) {
+  if (localError === undefined && unstorablePath !== undefined)
+    return {
+      problem: sanitiseText(`rpki-client refuses it: ${why}: rsync://${unstorablePath}`),
+      objects: [],
+    };
+  if (resultIndex < 0 || localError !== undefined) {
     // It takes the snapshot next time. Until then, the space is free.
     await shell.run('rm -rf cache || true', '');
-    throw new Error(`rpki-client fails: ${shown(local ?? (causesIn(log) || output))}`);
+    throw new Error(
+      `rpki-client fails: ${sanitiseText(localError ?? (extractErrors(log) || output))}`,
+    );
   }
-  const fallback = log.findIndex((line) => line.includes('delta sync failed'));
+  const fallbackIndex = log.findIndex((line) => line.includes('delta sync failed'));
   const explain = (lines: readonly string[], failure?: string): string =>
-    shown(failure ? `NGINX: ${failure}` : `rpki-client refuses it: ${causesIn(lines)}`);
-  if (log[end]?.includes(' failed')) {
-    const failure = fallback < 0 ? relay.failures[0] : relay.failures.at(-1);
-    return { problem: explain(log.slice(fallback + 1, end), failure), objects: [] };
+    sanitiseText(failure ? `NGINX: ${failure}` : `rpki-client refuses it: ${extractErrors(lines)}`);
+  if (log[resultIndex]?.includes(' failed')) {
+    const failure = fallbackIndex < 0 ? relay.failures[0] : relay.failures.at(-1);
+    return { problem: explain(log.slice(fallbackIndex + 1, resultIndex), failure), objects: [] };
   }
   const triedDeltas = log.some((line) => /: downloading \d+ deltas/.test(line));
   return {
-    problem: isSteady && before !== null ? describeLag(output, before) : null,
+    problem:
+      isVersionUnchanged && servedVersion !== null ? describeLag(output, servedVersion) : null,
     ...(triedDeltas && {
-      deltaProblem: fallback < 0 ? null : explain(log.slice(0, fallback), relay.failures[0]),
+      deltaProblem:
+        fallbackIndex < 0 ? null : explain(log.slice(0, fallbackIndex), relay.failures[0]),
     }),
-    objects: linesOf('object', output).filter((uri) => uri.startsWith(rsync) && isPlainUri(uri)),
+    objects: linesWithPrefix('object', output).filter(
+      (uri) => uri.startsWith(rsync) && isPlainUri(uri),
+    ),
   };
 }
 
-const localFailure =
+const localErrorPattern =
   /: (No space left on device|Disk quota exceeded|Read-only file system|Input\/output error|Permission denied|Cannot allocate memory)$|terminated signal/;
 
-const progress =
+const progressPattern =
   /: (pulling from|loaded from network|downloading |load from network failed)|^all files parsed/;
 
-const shown = (text: string): string => printable(text).slice(0, 300);
+const sanitiseText = (text: string): string => printable(text).slice(0, 300);
 
-const linesOf = (word: string, output: string): readonly string[] =>
+const linesWithPrefix = (prefix: string, output: string): readonly string[] =>
   output
     .split('\n')
-    .filter((line) => line.startsWith(`${word} `))
-    .map((line) => line.slice(word.length + 1));
+    .filter((line) => line.startsWith(`${prefix} `))
+    .map((line) => line.slice(prefix.length + 1));
 
 /** Its own words, without the name of its cache. */
-const causesIn = (log: readonly string[]): string =>
+const extractErrors = (log: readonly string[]): string =>
   log
-    .filter((line) => !progress.test(line) && !line.includes(absentManifest))
+    .filter((line) => !progressPattern.test(line) && !line.includes(absentManifest))
     .map((line) => line.replaceAll(/\.rrdp\/\w+(: |\/)/g, ''))
     .join('; ');
 

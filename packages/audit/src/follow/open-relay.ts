@@ -22,9 +22,12 @@ export async function openRelay(notification: URL, { address, port }: WebServer,
   /** What the server did not deliver. */
   const failures: string[] = [];
 
-  const forward = ({ url: path = '', headers }: IncomingMessage, answer: ServerResponse): void => {
-    if (path === anchorPath) return void answer.end(anchor);
-    const asked = request({
+  const forward = (
+    { url: path = '', headers }: IncomingMessage,
+    clientResponse: ServerResponse,
+  ): void => {
+    if (path === anchorPath) return void clientResponse.end(anchor);
+    const upstreamRequest = request({
       host: address,
       port,
       path,
@@ -34,26 +37,26 @@ export async function openRelay(notification: URL, { address, port }: WebServer,
       rejectUnauthorized: false,
       agent: false,
     });
-    asked.on('response', (response) => {
+    upstreamRequest.on('response', (response) => {
       const { statusCode: status = 0 } = response;
       if (status >= 400) failures.push(`HTTP status ${status} ${describeFile(path, notification)}`);
-      pipeline(response, answer.writeHead(status, response.headers), () => undefined);
+      pipeline(response, clientResponse.writeHead(status, response.headers), () => undefined);
     });
-    asked.on('error', ({ message }) => {
-      if (!answer.destroyed) failures.push(message);
-      answer.destroy();
+    upstreamRequest.on('error', ({ message }) => {
+      if (!clientResponse.destroyed) failures.push(message);
+      clientResponse.destroy();
     });
-    answer.on('close', () => asked.destroy());
-    asked.end();
+    clientResponse.on('close', () => upstreamRequest.destroy());
+    upstreamRequest.end();
   };
 
-  const tls = createServer(pair, forward);
+  const tlsServer = createServer(pair, forward);
   const tunnels = new Set<Duplex>();
-  const proxy = createProxy((_, answer) => answer.writeHead(405).end());
+  const proxy = createProxy((_, clientResponse) => clientResponse.writeHead(405).end());
   proxy.on('connect', (_, tunnel: Duplex) => {
     tunnels.add(tunnel.on('error', () => undefined));
     tunnel.write('HTTP/1.1 200 OK\r\n\r\n');
-    tls.emit('connection', tunnel);
+    tlsServer.emit('connection', tunnel);
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   return {

@@ -1,9 +1,9 @@
 import { type ClusterSettings, notificationUri, repositoryUris } from '@krillmanager/core';
 import type { Shell } from '../shell.ts';
-import { rsyncOptions, shown } from './ask-server.ts';
-import { type Followed, type Following, followRrdp } from './follow-rrdp.ts';
+import { rsyncOptions, sanitiseText } from './ask-server.ts';
+import { followRrdp, type RrdpResult, type RrdpTarget } from './follow-rrdp.ts';
 
-interface Node extends Pick<Followed, 'served'> {
+interface ProbedNode extends Pick<RrdpTarget, 'served'> {
   readonly address: string;
   /** It has rpki-client, and keeps its cache. */
   readonly validator: Shell;
@@ -17,9 +17,9 @@ interface Node extends Pick<Followed, 'served'> {
  */
 export async function probeSelf(
   settings: ClusterSettings,
-  { address, served, validator, rsync }: Node,
-): Promise<Omit<Following, 'objects'>> {
-  const { objects, ...found } = await followRrdp({
+  { address, served, validator, rsync }: ProbedNode,
+): Promise<Omit<RrdpResult, 'objects'>> {
+  const { objects, ...rrdpResult } = await followRrdp({
     notification: notificationUri(settings),
     rsync: repositoryUris(settings).rsync,
     server: { address, port: settings.uris.rrdpPort ?? settings.ports.https },
@@ -28,14 +28,14 @@ export async function probeSelf(
   });
   // One of them is enough, because rsync may not have the newest objects yet.
   const uris = objects.slice(0, 3);
-  if (found.problem !== null || uris.length === 0) return found;
-  const here = uris.map(
+  if (rrdpResult.problem !== null || uris.length === 0) return rrdpResult;
+  const localUris = uris.map(
     (uri) => `rsync://${address}:${settings.ports.rsync}${new URL(uri).pathname}\n`,
   );
-  const said = await rsync(script, here.join(''));
-  if (/^fetched$/m.test(said)) return found;
-  const why = shown(said.split('\n')[0] || 'no content');
-  return { ...found, problem: `rsyncd, for ${uris[0]}: ${why}` };
+  const output = await rsync(script, localUris.join(''));
+  if (/^fetched$/m.test(output)) return rrdpResult;
+  const why = sanitiseText(output.split('\n')[0] || 'no content');
+  return { ...rrdpResult, problem: `rsyncd, for ${uris[0]}: ${why}` };
 }
 
 /** rsyncd does not log connections from 127.0.0.2. */

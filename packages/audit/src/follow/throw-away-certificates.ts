@@ -3,16 +3,19 @@ import { X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 
 /** @returns the key and the certificate, in PEM. The key is never stored. */
-async function selfSigned(key: string, extensions: readonly string[]) {
-  const request = `req -x509 -config /dev/null -subj /CN=throw-away -days 2 -nodes -keyout - -newkey ${key}`;
-  const argv = [...request.split(' '), ...extensions.flatMap((each) => ['-addext', each])];
+async function makeSelfSigned(keyType: string, extensions: readonly string[]) {
+  const request = `req -x509 -config /dev/null -subj /CN=throw-away -days 2 -nodes -keyout - -newkey ${keyType}`;
+  const argv = [
+    ...request.split(' '),
+    ...extensions.flatMap((extension) => ['-addext', extension]),
+  ];
   const { stdout } = await promisify(execFile)('openssl', argv);
-  const at = stdout.indexOf('-----BEGIN CERTIFICATE');
-  return { key: stdout.slice(0, at), cert: stdout.slice(at) };
+  const certificateStart = stdout.indexOf('-----BEGIN CERTIFICATE');
+  return { key: stdout.slice(0, certificateStart), cert: stdout.slice(certificateStart) };
 }
 
 export const makeTlsPair = (name: string) =>
-  selfSigned('ec -pkeyopt ec_paramgen_curve:P-256', [`subjectAltName=DNS:${name}`]);
+  makeSelfSigned('ec -pkeyopt ec_paramgen_curve:P-256', [`subjectAltName=DNS:${name}`]);
 
 /** No such file exists, so a validator fetches the repository and then has nothing to validate. */
 export const absentManifest = 'throw-away-anchor.mft';
@@ -25,7 +28,7 @@ export async function makeAnchor(notification: string, rsync: string) {
     `rpkiNotify;URI:${notification}`,
   ];
   // Three primes are found much faster than two.
-  const { cert } = await selfSigned('rsa:2048 -pkeyopt rsa_keygen_primes:3', [
+  const { cert } = await makeSelfSigned('rsa:2048 -pkeyopt rsa_keygen_primes:3', [
     'basicConstraints=critical,CA:true',
     'keyUsage=critical,keyCertSign,cRLSign',
     'subjectKeyIdentifier=hash',

@@ -11,7 +11,7 @@ import { probeSelf } from '../follow/probe-self.ts';
 import { reviewHold } from '../review-hold.ts';
 import { makeDirectory } from '../shell.ts';
 import { auditHere } from './audit-here.ts';
-import { followerContainer, rsyncContainer } from './containers.ts';
+import { rrdpProbeContainer, rsyncContainer } from './containers.ts';
 
 /** What the audit's jobs read on a real server. */
 export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
@@ -19,7 +19,7 @@ export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
 
   /** Compares what this server serves with what Krill has published last. */
   reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
-    withWorkDirectory(paths.state, async (work) => {
+    withWorkDirectory(paths.state, async (workDirectory) => {
       const data = join(await viewWithoutLinks(paths.volume), onVolume.krillData);
       return reviewHold({
         served: await readSnapshotPath(join(await viewWithoutLinks(paths.publish), 'rrdp')),
@@ -27,19 +27,19 @@ export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
         data,
         uri: repositoryUris(settings).rsync,
         limits: settings.hold,
-        shell: asksParents ? rsyncContainer(containers, join(work, 'fetched')) : null,
+        shell: asksParents ? rsyncContainer(containers, join(workDirectory, 'fetched')) : null,
         nowMs: Date.now(),
       });
     }),
 
   probeSelf: (settings: ClusterSettings) =>
-    withWorkDirectory(paths.run, (work) => {
-      const shell = rsyncContainer(containers, join(work, 'fetched'));
+    withWorkDirectory(paths.run, (workDirectory) => {
+      const shell = rsyncContainer(containers, join(workDirectory, 'fetched'));
       makeDirectory(shell);
       return probeSelf(settings, {
         address: '127.0.0.1',
         served: () => servedBelow(paths.publish).rrdp(notificationName(settings)),
-        validator: followerContainer(containers, paths.probeCache),
+        validator: rrdpProbeContainer(containers, paths.probeCache),
         rsync: shell.run,
       });
     }),

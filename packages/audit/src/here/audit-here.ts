@@ -20,11 +20,11 @@ import {
   withWorkDirectory,
 } from '@krillmanager/host';
 import { krillsRsyncTree } from '@krillmanager/krill-data';
-import { type Audited, auditCas } from '../audit-cas.ts';
+import { type AuditInput, auditCas } from '../audit-cas.ts';
 import { awaitTree } from './await-tree.ts';
 import { rsyncContainer, validatorContainer } from './containers.ts';
 
-interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
+interface AuditOptions extends Pick<AuditInput, 'progress' | 'restoredAtMs'> {
   /** This server's brick is good. It is much faster than the volume. */
   readonly fromOwnBrick: boolean;
   /** What other repositories have answered since this time is not fetched again. */
@@ -36,8 +36,8 @@ interface Asked extends Pick<Audited, 'progress' | 'restoredAtMs'> {
 /** Audits Krill's data against what this server serves, and what other repositories publish. */
 export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
-  (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...asked }: Asked) =>
-    withWorkDirectory(paths.state, async (work) => {
+  (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...options }: AuditOptions) =>
+    withWorkDirectory(paths.state, async (workDirectory) => {
       const data =
         copy ??
         join(await viewWithoutLinks(fromOwnBrick ? paths.brick : paths.volume), onVolume.krillData);
@@ -46,13 +46,13 @@ export const auditHere =
           hint: 'see "krillmanager status"',
         });
       }
-      const own = await ownRepository(settings);
+      const own = await locateOwnRepository(settings);
       return auditCas({
-        ...asked,
+        ...options,
         data,
         own: own && copy ? { ...own, tree: krillsRsyncTree(copy), outdated: null } : own,
-        shell: rsyncContainer(containers, join(work, 'fetched')),
-        validator: validatorContainer(containers, join(work, 'judged')),
+        shell: rsyncContainer(containers, join(workDirectory, 'fetched')),
+        validator: validatorContainer(containers, join(workDirectory, 'judged')),
         cache: { file: join(paths.local, 'audit-cache'), sinceMs: cachedSinceMs },
         hasHsm: hardwareSigners(settings).length > 0,
         lateMs: manifestWarningMs(settings),
@@ -60,7 +60,7 @@ export const auditHere =
       });
     });
 
-async function ownRepository(settings: ClusterSettings): Promise<Audited['own']> {
+async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInput['own']> {
   const { krill, domains, uris } = settings;
   if (krill.mode === 'third-party') return null;
   const served = servedBelow(paths.publish);
@@ -70,9 +70,10 @@ async function ownRepository(settings: ClusterSettings): Promise<Audited['own']>
     systemClock,
   );
   // The tree of one serial stays for some minutes, whatever is published meanwhile.
-  const target = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
+  const linkTarget = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
   // Only its name counts, because krillsync can point the link anywhere.
-  const current = target && join(await viewWithoutLinks(paths.publish), 'rsync', basename(target));
+  const treePath =
+    linkTarget && join(await viewWithoutLinks(paths.publish), 'rsync', basename(linkTarget));
   const anchor = {
     uri: `rsync://${domains.rsync}/ta/ta.cer`,
     file: join(paths.serving, 'ta/ta.cer'),
@@ -80,7 +81,7 @@ async function ownRepository(settings: ClusterSettings): Promise<Audited['own']>
   return {
     uri: repositoryUris(settings).rsync,
     // The tree begins at rsyncd's module, and the repository may lie below that.
-    tree: current && join(current, ...uris.rsyncModule.split('/').slice(1)),
+    tree: treePath && join(treePath, ...uris.rsyncModule.split('/').slice(1)),
     outdated,
     serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
     ...(krill.mode === 'testbed' && { anchor }),

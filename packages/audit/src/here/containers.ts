@@ -2,17 +2,17 @@ import { type Containers, limits, mebibyte, writable } from '@krillmanager/core'
 import { installedRelease, runContainer } from '@krillmanager/host';
 import type { Shell } from '../shell.ts';
 
-const nobody = 65_534;
+const nobodyUid = 65_534;
 
 /**
  * A server need not have rsync or rpki-client, so these are the images' own. They read what others
  * have made. So they run without privileges, in one directory.
  */
-const shellIn =
+const containerShell =
   (image: 'rsyncd' | 'krillsync', network: 'online' | 'offline') =>
   (containers: Pick<Containers, 'runOnce'>, directory: string): Shell => ({
     directory,
-    uid: nobody,
+    uid: nobodyUid,
     run: async (script, input) => {
       const spec = {
         name: `audit-${process.pid}`,
@@ -21,7 +21,7 @@ const shellIn =
         argv: ['sh', '-c', `exec 2>&1; ${script}`],
         directory: '/mnt',
         env: { LC_ALL: 'C' },
-        user: `${nobody}:${nobody}`,
+        user: `${nobodyUid}:${nobodyUid}`,
         capabilities: [],
         mounts: [writable(directory, '/mnt')],
         memoryBytes: 256 * mebibyte,
@@ -35,6 +35,6 @@ const shellIn =
     },
   });
 
-export const rsyncContainer = shellIn('rsyncd', 'online');
-export const followerContainer = shellIn('krillsync', 'online');
-export const validatorContainer = shellIn('krillsync', 'offline');
+export const rsyncContainer = containerShell('rsyncd', 'online');
+export const rrdpProbeContainer = containerShell('krillsync', 'online');
+export const validatorContainer = containerShell('krillsync', 'offline');

@@ -14,7 +14,7 @@ import {
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { isRunning } from '@krillmanager/tasks';
-import { auditState } from '../audit-state.ts';
+import { auditFingerprint } from '../audit-fingerprint.ts';
 import { auditJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
@@ -27,9 +27,9 @@ type AuditPorts = Pick<
 export function auditTasks(ports: AuditPorts): readonly Task[] {
   const { files, clock, jobs, served, release, shared } = ports;
   let record = noAudit;
-  let hasNews = false;
+  let hasInputChanged = false;
 
-  const report: Task = {
+  const reportTask: Task = {
     name: 'audit-result',
     roles: membersOnly,
     everyMs: 1000,
@@ -38,7 +38,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       // While the volume is away, the last result stays, and shows its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
-      hasNews = record.state !== (await auditState(release(), served));
+      hasInputChanged = record.state !== (await auditFingerprint(release(), served));
       shared.keysSinceMs = record.keysSinceMs;
       const { faults, note } = judgeAudit(record, clock.now());
       return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };
@@ -46,14 +46,14 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   };
 
   const everyMs = (): number => {
-    const isOpen = record.failure !== null || record.summary?.pending !== 0;
-    const usualMs = isOpen || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
-    return Math.max(auditRestMs(record), hasNews ? 0 : usualMs);
+    const isInconclusive = record.failure !== null || record.summary?.pending !== 0;
+    const usualMs = isInconclusive || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
+    return Math.max(auditRestMs(record), hasInputChanged ? 0 : usualMs);
   };
 
   const canAudit = (view: NodeView) => view.volume !== null && isRunning(view);
 
-  const start: Task = {
+  const auditTask: Task = {
     name: 'audit',
     roles: membersOnly,
     runsOn: 'lowest-address',
@@ -69,25 +69,25 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   };
 
   /** An older result may be of other data, with other keys. */
-  const unaware = (): readonly string[] =>
+  const casWithChangedResources = (): readonly string[] =>
     record.failure === null && isFresh(clock.now() - record.triedAtMs, auditEveryMs)
       ? (record.summary?.resourcesChanged ?? [])
       : [];
-  const askedAtMs = new Map<string, number>();
+  const refreshedAtMs = new Map<string, number>();
 
-  const refresh: Task = {
+  const refreshParentsTask: Task = {
     name: 'refresh-parents',
     roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs: 0,
     retryMs: minuteMs,
     timeoutMs: hourMs,
-    isNeeded: (view) => unaware().length > 0 && canAudit(view),
+    isNeeded: (view) => casWithChangedResources().length > 0 && canAudit(view),
     run: async () => {
-      for (const ca of unaware()) {
-        if (isFresh(clock.now() - (askedAtMs.get(ca) ?? 0), auditEveryMs)) continue;
+      for (const ca of casWithChangedResources()) {
+        if (isFresh(clock.now() - (refreshedAtMs.get(ca) ?? 0), auditEveryMs)) continue;
         await ports.refreshParents(ca);
-        askedAtMs.set(ca, clock.now());
+        refreshedAtMs.set(ca, clock.now());
         ports.say(`CA ${ca} asks its parents, because one of them publishes other resources`);
       }
       return {};
@@ -97,5 +97,5 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       notes: [`Krill cannot be told that a parent has changed its resources: ${messageOf(error)}`],
     }),
   };
-  return [report, start, refresh];
+  return [reportTask, auditTask, refreshParentsTask];
 }

@@ -25,7 +25,7 @@ import type { Task } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import { reviewHoldJob } from '../jobs.ts';
 import { readLeaseEndMs } from '../restore-lease.ts';
-import { holdEvents } from './hold-events.ts';
+import { holdEventRecorder } from './hold-events.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
 type HoldPorts = Pick<
@@ -55,60 +55,75 @@ const askParentsEveryMs = 2 * minuteMs;
 /** The agent's next look and krillsync's update have to fit before the announced end. */
 const leadMs = 30_000;
 
-const serves = (node: Pick<NodeStatus, 'session' | 'serial'> | null, version: RepositoryVersion) =>
-  node?.session === version.session && (node.serial ?? 0) >= version.serial;
+const servesAtLeast = (
+  node: Pick<NodeStatus, 'session' | 'serial'> | null,
+  version: RepositoryVersion,
+) => node?.session === version.session && (node.serial ?? 0) >= version.serial;
 
 /** Ends a hold that does more harm than the update would (ADR 34), and explains any other. */
 export function watchHold(ports: HoldPorts): Task {
   const { files, clock, served, shared, actions } = ports;
   let notes: readonly string[] = [];
   let record: HoldRecord | null = null;
-  let limitMs = 0;
+  let maxDelayMs = 0;
   let leaseEndMs = 0;
-  const recordEvents = holdEvents(ports);
-  let tried = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
-  let accepted = { serial: 0, atMs: -Infinity };
+  const recordEvents = holdEventRecorder(ports);
+  let lastReview = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
+  let lastAcceptance = { serial: 0, atMs: -Infinity };
 
   const deadlineAtMs = (): number =>
-    Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (limitMs || Infinity));
+    Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (maxDelayMs || Infinity));
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync leaves its note. Other acceptances must get their turn in the file.
-    if (accepted.serial === held.serial && isFresh(clock.now() - accepted.atMs, minuteMs)) return;
+    if (
+      lastAcceptance.serial === held.serial &&
+      isFresh(clock.now() - lastAcceptance.atMs, minuteMs)
+    )
+      return;
     await acceptUpdate(files, held);
-    accepted = { serial: held.serial, atMs: clock.now() };
+    lastAcceptance = { serial: held.serial, atMs: clock.now() };
     actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
   };
 
   const reviewIfDue = async (held: HeldUpdate): Promise<void> => {
     const { session, serial } = held;
     const atMs = clock.now();
-    const isKnown =
+    const isReviewCurrent =
       record?.session === session &&
       record.serial === serial &&
       isFresh(atMs - record.atMs, reviewEveryMs);
-    if (isKnown || isFresh(atMs - tried.atMs, tried.restMs)) return;
-    const asks = !isFresh(atMs - tried.askedAtMs, askParentsEveryMs);
-    const review = await ports.jobs.run(reviewHoldJob, { asksParents: asks }).finally(() => {
+    if (isReviewCurrent || isFresh(atMs - lastReview.atMs, lastReview.restMs)) return;
+    const asksParents = !isFresh(atMs - lastReview.askedAtMs, askParentsEveryMs);
+    const review = await ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
       const restMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
-      tried = { atMs, restMs, askedAtMs: asks ? atMs : tried.askedAtMs };
+      lastReview = { atMs, restMs, askedAtMs: asksParents ? atMs : lastReview.askedAtMs };
     });
     notes = [];
     if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
     // The payload came after the last review. But time without reviews gave the operator no warning.
-    const lastMs = record?.atMs ?? (held.since ? Date.parse(held.since) : atMs);
-    const cameMs = review.waiting > 0 ? Math.max(lastMs, atMs - 2 * reviewEveryMs) : null;
-    record = { session, serial, review, atMs, waitingSinceMs: record?.waitingSinceMs ?? cameMs };
+    const previousReviewAtMs = record?.atMs ?? (held.since ? Date.parse(held.since) : atMs);
+    const payloadArrivedAtMs =
+      review.waiting > 0 ? Math.max(previousReviewAtMs, atMs - 2 * reviewEveryMs) : null;
+    record = {
+      session,
+      serial,
+      review,
+      atMs,
+      waitingSinceMs: record?.waitingSinceMs ?? payloadArrivedAtMs,
+    };
     await files.write(onVolume.hold, JSON.stringify(record), readableToAll);
   };
 
   const decide = async (held: HeldUpdate, settings: ClusterSettings, self: Ip): Promise<void> => {
-    const stored = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
-    record = stored && isOfHold(stored, held, await served.rrdp()) ? stored : null;
+    const storedRecord = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
+    record =
+      storedRecord && belongsToHold(storedRecord, held, await served.rrdp()) ? storedRecord : null;
     leaseEndMs = await readLeaseEndMs(ports);
-    const answers = await statusOfAll(settings.nodes, ports.agents);
-    if (isLeftBehind(held, self, answers)) return accept(held, 'the other nodes serve it');
-    if (decider(settings.nodes, self, answers) !== self) return;
+    const statusByNode = await statusOfAll(settings.nodes, ports.agents);
+    if (isServedByMajority(held, self, statusByNode))
+      return accept(held, 'the other nodes serve it');
+    if (electDecider(settings.nodes, self, statusByNode) !== self) return;
     if (clock.now() < deadlineAtMs() - leadMs) return reviewIfDue(held);
     await accept(held, 'new or repaired payloads have waited for hold.maxDelayMinutes');
   };
@@ -127,37 +142,37 @@ export function watchHold(ports: HoldPorts): Task {
         [record, notes, shared.hold] = [null, [], {}];
         return {};
       }
-      limitMs = holdDelayMinutes(settings) * minuteMs;
+      maxDelayMs = holdDelayMinutes(settings) * minuteMs;
       const backup = await backupBefore(held, settings, ports).catch(() => null);
-      const share = (): void => {
-        const isSooner = deadlineAtMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
+      const updateStatus = (): void => {
+        const isDeadlineFirst = deadlineAtMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
         shared.hold = {
           ...(record && { review: record.review }),
-          ...(isSooner && { endsAt: new Date(deadlineAtMs()).toISOString() }),
+          ...(isDeadlineFirst && { endsAt: new Date(deadlineAtMs()).toISOString() }),
           ...(backup && { backup: join(settings.backup.directory, backup) }),
         };
       };
       // Also before the review, which may take minutes.
-      share();
+      updateStatus();
       await decide(held, settings, self).catch((error: unknown) => {
         notes = [
           `the held update cannot be reviewed, so it may delay valid ROAs: ${messageOf(error)}`,
         ];
       });
-      share();
+      updateStatus();
       return { notes };
     },
   };
 }
 
 /** A hold outlasts a new session, but serials of two sessions cannot be compared. */
-const isOfHold = (
-  stored: HoldRecord,
+const belongsToHold = (
+  storedRecord: HoldRecord,
   held: HeldUpdate,
   served: RepositoryVersion | null,
 ): boolean =>
-  !serves(served, stored) &&
-  (stored.session === held.session || stored.atMs >= Date.parse(held.since ?? ''));
+  !servesAtLeast(served, storedRecord) &&
+  (storedRecord.session === held.session || storedRecord.atMs >= Date.parse(held.since ?? ''));
 
 /** The clocks differ by a little, and so do the moments at which the nodes see a serial. */
 const toleranceMs = 5000;
@@ -166,22 +181,24 @@ const toleranceMs = 5000;
  * A node that was down sees many small removals as one. A node that has joined during the hold had
  * nothing to compare with, so it has no vote.
  */
-function isLeftBehind(held: HeldUpdate, self: Ip, answers: Answers): boolean {
-  const isNew = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
+function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Answers): boolean {
+  const joinedDuringHold = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
     servingSinceMs > Date.parse(held.since ?? '') - toleranceMs;
-  const others = [...answers].filter(([ip, node]) => ip !== self && !isNew(node));
-  return 2 * others.filter(([, node]) => serves(node, held)).length > others.length;
+  const voters = [...statusByNode].filter(([ip, node]) => ip !== self && !joinedDuringHold(node));
+  return 2 * voters.filter(([, node]) => servesAtLeast(node, held)).length > voters.length;
 }
 
 /**
  * The first holding node that serves the newest serial, has the volume, and runs this code. `runsOn`
  * cannot choose it, because heartbeats carry no serials.
  */
-function decider(nodes: readonly Ip[], self: Ip, answers: Answers): Ip | undefined {
+function electDecider(nodes: readonly Ip[], self: Ip, statusByNode: Answers): Ip | undefined {
   const canDecide = (ip: Ip): boolean => {
-    const { held, copies, release } = answers.get(ip) ?? {};
-    return held !== undefined && copies !== undefined && release === answers.get(self)?.release;
+    const { held, copies, release } = statusByNode.get(ip) ?? {};
+    return (
+      held !== undefined && copies !== undefined && release === statusByNode.get(self)?.release
+    );
   };
-  const serialOf = (ip: Ip): number => answers.get(ip)?.serial ?? 0;
+  const serialOf = (ip: Ip): number => statusByNode.get(ip)?.serial ?? 0;
   return nodes.filter(canDecide).toSorted((a, b) => serialOf(b) - serialOf(a))[0];
 }

@@ -4,7 +4,7 @@ import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
 /** The probe would only repeat these, and its fault would outlast them. */
-const causes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
+const rootCauseCodes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
 
 /** Longer than a restart of a service, or than rsync needs to follow RRDP. */
 const graceMs = 2 * minuteMs;
@@ -30,9 +30,9 @@ export function checkServing({
       isRunning({ memory }) &&
       // With a third party's repository, there is no rsyncd.
       ['nginx', 'rsyncd'].every((name) =>
-        containers?.some((each) => each.name === name && each.running),
+        containers?.some((container) => container.name === name && container.running),
       ) &&
-      !shared.faults.some(({ code }) => causes.includes(code)) &&
+      !shared.faults.some(({ code }) => rootCauseCodes.includes(code)) &&
       (await served.rrdp(notificationName(memory.settings))) !== null,
     run: async () => {
       const { problem, deltaProblem } = await jobs.run(probeSelfJob, undefined);
@@ -53,10 +53,10 @@ export function checkServing({
 }
 
 function remedyFor(problem: string): string {
-  const lines = 'check your lines in nginx.http, nginx.server and rsync.extra';
+  const configurationHint = 'check your lines in nginx.http, nginx.server and rsync.extra';
   if (problem.startsWith('rpki-client stays'))
-    return `${lines}. If the serial has gone back, run "krillmanager reissue"`;
+    return `${configurationHint}. If the serial has gone back, run "krillmanager reissue"`;
   return problem.startsWith('rpki-client refuses')
-    ? `if it refuses an object, have its publisher withdraw that. Otherwise ${lines}`
-    : `${lines}, and see "krillmanager logs"`;
+    ? `if it refuses an object, have its publisher withdraw that. Otherwise ${configurationHint}`
+    : `${configurationHint}, and see "krillmanager logs"`;
 }

@@ -3,7 +3,7 @@ import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { childAt, children, type Element } from '@krillmanager/krillsync/objects';
 import { readCertificate } from '../read-objects.ts';
-import { whole } from '../resources.ts';
+import { rootElement } from '../resources.ts';
 
 /**
  * Changes a time of a certificate or CRL in place, and signs it again with a key of a test's Krill.
@@ -16,7 +16,7 @@ export function redate(
   data: string,
   keyId: string,
 ): void {
-  const all = whole(der) as Element;
+  const all = rootElement(der) as Element;
   const [signed] = children(der, all);
   const time = path.reduce((element, at) => childAt(der, element, at), signed) as Element;
   const text = `${new Date(atMs).toISOString().replaceAll(/\D/g, '').slice(0, 14)}Z`;

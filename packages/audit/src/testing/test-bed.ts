@@ -6,7 +6,7 @@ import {
   startLocalKrill,
   useRealKrill,
 } from '@krillmanager/supervisor/testing/local-krill';
-import { type Audited, auditCas } from '../audit-cas.ts';
+import { type AuditInput, auditCas } from '../audit-cas.ts';
 import { fullRun, localShell, rsyncShell } from './programs.ts';
 
 export const repository = 'rsync://rsync.lab/repo/';
@@ -42,7 +42,7 @@ export async function startTestBed(cas: number, roas: number) {
     copyOf,
     shellFor,
     krillc: (line: string, ...more: string[]) => krill.krillc(...line.split(' '), ...more),
-    audit: async (given: Partial<Audited> = {}) => {
+    audit: async (given: Partial<AuditInput> = {}) => {
       const own = { uri: repository, tree: published, anchor };
       const usual = { data, own, shell: shellFor(null), hasHsm: false, lateMs: 4 * hourMs };
       return (

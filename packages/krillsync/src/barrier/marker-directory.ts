@@ -1,6 +1,6 @@
 import { readdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HeldVersion, parseNote } from '../checks/hold.ts';
+import { type HeldVersion, parseHoldRecord } from '../checks/hold.ts';
 import { unlessCode } from '../krillsync-error.ts';
 import { markerStaleMs } from '../limits.ts';
 import { isSession, type Version } from '../rrdp/rrdp-root.ts';
@@ -151,7 +151,7 @@ export class MarkerDirectory {
       const buffer = Buffer.alloc(acceptedMaxBytes);
       const path = join(this.#dir, acceptedFile);
       const size = withFile(path, noLinkNoWait, (fd) => readSync(fd, buffer));
-      return parseNote(buffer.toString('utf8', 0, size));
+      return parseHoldRecord(buffer.toString('utf8', 0, size));
     } catch {
       return undefined;
     }

@@ -24,44 +24,46 @@ import { countFiles, walkTree } from '../tree/walk-tree.ts';
 import { readState } from '../update/state.ts';
 
 /** Faulty files, by their paths below the RRDP directory, each with its fault. */
-export async function fileFaults(
+export async function findRrdpFaults(
   setup: Setup,
   served: Notification,
 ): Promise<ReadonlyMap<string, string>> {
   const faults = new Map<string, string>();
   for (const { path, hash } of filesOf(served)) {
     // The compressed copy is optional. NGINX sends it to most clients.
-    const copy = path + compressedSuffix;
-    for (const at of existsSync(join(setup.rrdpDir, copy)) ? [path, copy] : [path]) {
-      const fault = await hashFault(setup, at, hash);
-      if (fault !== undefined) faults.set(at, fault);
+    const gzipPath = path + compressedSuffix;
+    for (const variant of existsSync(join(setup.rrdpDir, gzipPath)) ? [path, gzipPath] : [path]) {
+      const fault = await checkHash(setup, variant, hash);
+      if (fault !== undefined) faults.set(variant, fault);
     }
   }
   return faults;
 }
 
 /** The fault of a file or compressed copy, for people. Undefined if there is none. */
-async function hashFault({ rrdpDir, stop: signal, progress }: Setup, path: string, hash: string) {
-  const at = join(rrdpDir, path);
-  const isCopy = path.endsWith(compressedSuffix);
-  const file = createReadStream(at, { signal });
-  const found = createHash('sha256');
+async function checkHash({ rrdpDir, stop: signal, progress }: Setup, path: string, hash: string) {
+  const fullPath = join(rrdpDir, path);
+  const isGzip = path.endsWith(compressedSuffix);
+  const file = createReadStream(fullPath, { signal });
+  const actualHash = createHash('sha256');
   let size = 0;
   try {
-    for await (const chunk of isCopy ? pipeline(file, createGunzip(), () => {}) : file) {
-      found.update(chunk);
+    for await (const chunk of isGzip ? pipeline(file, createGunzip(), () => {}) : file) {
+      actualHash.update(chunk);
       size += chunk.length;
       progress?.show(`${path}: ${Math.round(size / 1e6)} MB compared`);
     }
   } catch (error) {
     signal.throwIfAborted();
-    if (!isCopy) return messageOf(error);
-    return errorCode(error) === 'ENOENT' ? undefined : `${at} is damaged: ${messageOf(error)}`;
+    if (!isGzip) return messageOf(error);
+    return errorCode(error) === 'ENOENT'
+      ? undefined
+      : `${fullPath} is damaged: ${messageOf(error)}`;
   }
-  if (found.digest('hex') === hash) return undefined;
-  return isCopy
-    ? `${at} is not a copy of the file beside it`
-    : `${at} has another hash than its notification says`;
+  if (actualHash.digest('hex') === hash) return undefined;
+  return isGzip
+    ? `${fullPath} is not a copy of the file beside it`
+    : `${fullPath} has another hash than its notification says`;
 }
 
 /**
@@ -69,7 +71,7 @@ async function hashFault({ rrdpDir, stop: signal, progress }: Setup, path: strin
  * (`--rsync-interval`). Then it is compared with the snapshot of its own serial. If that snapshot
  * does not exist, only the number of files can be compared.
  */
-export async function treeFaults(
+export async function findTreeFaults(
   setup: Setup,
   { dir, includesHost }: RsyncSetup,
   served: Notification,
@@ -81,37 +83,37 @@ export async function treeFaults(
   try {
     const version = versionOf(name);
     if (version?.session !== served.session || version.serial >= served.serial) {
-      return await contentFaults(setup, tree, served, served.snapshot.path);
+      return await compareWithSnapshot(setup, tree, served, served.snapshot.path);
     }
-    const path = await ownSnapshot(setup, name);
-    if (path !== undefined) return await contentFaults(setup, tree, version, path);
-    const known = readState(setup.stateDir).trees.get(name);
-    if (!known) return [`${tree.root} is not known, so its files cannot be checked`];
-    const found = await countFiles(tree.root, singleThread(setup.stop));
-    const isWhole = found === known.objects;
-    return isWhole ? [] : [`${tree.root} has ${found} files, but had ${known.objects}`];
+    const path = await findSourceSnapshot(setup, name);
+    if (path !== undefined) return await compareWithSnapshot(setup, tree, version, path);
+    const treeRecord = readState(setup.stateDir).trees.get(name);
+    if (!treeRecord) return [`${tree.root} is not known, so its files cannot be checked`];
+    const fileCount = await countFiles(tree.root, singleThread(setup.stop));
+    const isComplete = fileCount === treeRecord.objects;
+    return isComplete ? [] : [`${tree.root} has ${fileCount} files, but had ${treeRecord.objects}`];
   } catch (error) {
     return [messageOf(error)];
   }
 }
 
 /** The snapshot that a tree was made from, as a path below the RRDP directory, if it exists. */
-async function ownSnapshot(setup: Setup, name: string): Promise<string | undefined> {
+async function findSourceSnapshot(setup: Setup, name: string): Promise<string | undefined> {
   const { trees, files } = readState(setup.stateDir);
   const hash = trees.get(name)?.snapshot;
-  for (const [path, known] of files) {
-    if (hash === undefined || known.hash !== hash) continue;
-    if ((await hashFault(setup, path, hash)) === undefined) return path;
+  for (const [path, fileRecord] of files) {
+    if (hash === undefined || fileRecord.hash !== hash) continue;
+    if ((await checkHash(setup, path, hash)) === undefined) return path;
   }
   return undefined;
 }
 
 /** @param path of a snapshot that has passed its check, below the RRDP directory. */
-async function contentFaults(setup: Setup, tree: NewTree, version: Version, path: string) {
+async function compareWithSnapshot(setup: Setup, tree: NewTree, version: Version, path: string) {
   const faults = await compareEntries(setup, tree, version, path, noneRepeated);
   if (faults.length === 0) return faults;
-  const repeated = await findRepeated(join(setup.rrdpDir, path), path, setup.stop);
-  return repeated.size > 0 ? compareEntries(setup, tree, version, path, repeated) : faults;
+  const repeatedUris = await findRepeated(join(setup.rrdpDir, path), path, setup.stop);
+  return repeatedUris.size > 0 ? compareEntries(setup, tree, version, path, repeatedUris) : faults;
 }
 
 async function compareEntries(
@@ -119,50 +121,57 @@ async function compareEntries(
   { root, includesHost }: NewTree,
   version: Version,
   path: string,
-  repeated: RepeatedUris,
+  repeatedUris: RepeatedUris,
 ): Promise<readonly string[]> {
   const faults: string[] = [];
-  let objects = 0;
+  let objectCount = 0;
   const sink: ObjectSink = {
     publish(uri, content) {
-      objects += 1;
-      progress?.show(`${objects} objects of the tree compared`);
+      objectCount += 1;
+      progress?.show(`${objectCount} objects of the tree compared`);
       const file = join(root, treePath(uri, includesHost));
-      if (!isFileWith(file, content)) {
+      if (!hasContent(file, content)) {
         faults.push(`${file} is not what is published as ${uri.text}`);
       }
     },
     withdraw() {},
   };
-  const skipped = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
-  const skip = ({ message }: Error): void => {
-    objects += 1;
+  const skippedCount = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
+  const onInvalidObject = ({ message }: Error): void => {
+    objectCount += 1;
     faults.push(message);
   };
-  const handler = objectHandler('snapshot', path, version, lastEntries(sink, repeated), skip);
+  const handler = objectHandler(
+    'snapshot',
+    path,
+    version,
+    lastEntries(sink, repeatedUris),
+    onInvalidObject,
+  );
   await scanFile(join(rrdpDir, path), path, handler, stop);
-  let files = 0;
-  const strangers: string[] = [];
+  let fileCount = 0;
+  const specialFileFaults: string[] = [];
   for await (const { directory, entries } of walkTree(root, stop)) {
     for (const entry of entries) {
-      if (entry.isFile()) files += 1;
+      if (entry.isFile()) fileCount += 1;
       // Links and special files are never published, and a link could expose other files.
       else if (!entry.isDirectory()) {
-        strangers.push(`${join(directory, entry.name)} is neither a file nor a directory`);
+        specialFileFaults.push(`${join(directory, entry.name)} is neither a file nor a directory`);
       }
     }
   }
   // The tree was made without these, and a repair would give the same one.
-  if (faults.length <= skipped && files === objects - skipped) return strangers;
-  if (files !== objects) {
-    faults.push(`${root} has ${files} files, but ${objects} objects are published`);
+  if (faults.length <= skippedCount && fileCount === objectCount - skippedCount)
+    return specialFileFaults;
+  if (fileCount !== objectCount) {
+    faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
   }
-  return [...faults, ...strangers];
+  return [...faults, ...specialFileFaults];
 }
 
-function isFileWith(path: string, content: Buffer): boolean {
-  const found = unlessCode(['ENOENT', 'ENOTDIR'], () => lstatSync(path));
+function hasContent(path: string, content: Buffer): boolean {
+  const stats = unlessCode(['ENOENT', 'ENOTDIR'], () => lstatSync(path));
   return (
-    found?.isFile() === true && found.size === content.length && readFileSync(path).equals(content)
+    stats?.isFile() === true && stats.size === content.length && readFileSync(path).equals(content)
   );
 }

@@ -35,14 +35,15 @@ export interface Loss {
 }
 
 /** The size of the removal: by losses if they are known, else by names. */
-function extentOf({ of, removed, losses }: Removal): Omit<Loss, 'what'> {
+function measureRemoval({ of, removed, losses }: Removal): Omit<Loss, 'what'> {
   if (!losses) return { lost: removed, of };
-  const sum = (pick: (loss: Loss) => number) => losses.reduce((all, loss) => all + pick(loss), 0);
+  const sum = (pick: (loss: Loss) => number) =>
+    losses.reduce((total, loss) => total + pick(loss), 0);
   return { lost: sum(({ lost }) => lost), of: sum((loss) => loss.of) };
 }
 
-export function isShare(removal: Removal, { percent, least }: RemovalRule): boolean {
-  const { lost, of } = extentOf(removal);
+export function exceedsShare(removal: Removal, { percent, least }: RemovalRule): boolean {
+  const { lost, of } = measureRemoval(removal);
   return lost >= least && lost * 100 > of * percent;
 }
 
@@ -63,43 +64,43 @@ interface Interim {
   readonly base: Version;
 }
 
-const heldIn = (stateDir: string): string => join(stateDir, 'held.json');
-const acceptedIn = (stateDir: string): string => join(stateDir, 'accepted.json');
+const heldPath = (stateDir: string): string => join(stateDir, 'held.json');
+const acceptedPath = (stateDir: string): string => join(stateDir, 'accepted.json');
 /** Limits the length of messages, because a repository may have thousands of points. */
 const pointsMaxCount = 100;
 
-function readNote(path: string): HeldVersion | undefined {
+function readHoldRecord(path: string): HeldVersion | undefined {
   try {
-    return parseNote(readFileSync(path, 'utf8'));
+    return parseHoldRecord(readFileSync(path, 'utf8'));
   } catch {
     return undefined;
   }
 }
 
 /** @returns undefined if the text is not a note. @throws SyntaxError if it is not JSON. */
-export function parseNote(text: string): HeldVersion | undefined {
-  const note: Partial<HeldVersion> = JSON.parse(text) ?? {};
-  const { session, serial, of, removed, points, losses } = note;
+export function parseHoldRecord(text: string): HeldVersion | undefined {
+  const record: Partial<HeldVersion> = JSON.parse(text) ?? {};
+  const { session, serial, of, removed, points, losses } = record;
   if (typeof session !== 'string' || !isCount(serial) || !isCount(of) || !isCount(removed)) {
     return undefined;
   }
   if (!Array.isArray(points) || !points.every((point) => typeof point === 'string')) {
     return undefined;
   }
-  const isKnown = Array.isArray(losses) && losses.every(isLoss);
-  const since = isTime(note.since) ? note.since : undefined;
-  const known = {
+  const hasValidLosses = Array.isArray(losses) && losses.every(isLoss);
+  const since = isTime(record.since) ? record.since : undefined;
+  const validFields = {
     session,
     serial,
     of,
     removed,
     points,
-    losses: isKnown ? losses : undefined,
+    losses: hasValidLosses ? losses : undefined,
     since,
-    interim: isInterim(note.interim) ? note.interim : undefined,
+    interim: isInterim(record.interim) ? record.interim : undefined,
   };
-  const { expiresAt, endsAt } = note;
-  return isTime(expiresAt) && isTime(endsAt) ? { ...known, expiresAt, endsAt } : known;
+  const { expiresAt, endsAt } = record;
+  return isTime(expiresAt) && isTime(endsAt) ? { ...validFields, expiresAt, endsAt } : validFields;
 }
 
 const isTime = (value: unknown): value is string =>
@@ -117,63 +118,78 @@ const isLoss = (value: Partial<Loss> | null): value is Loss =>
 const isCount = (value: unknown): value is number =>
   Number.isSafeInteger(value) && Number(value) >= 0;
 
-const writeNote = (path: string, note: HeldVersion): void =>
-  replaceFile(path, `${JSON.stringify(note)}\n`);
+const writeHoldRecord = (path: string, record: HeldVersion): void =>
+  replaceFile(path, `${JSON.stringify(record)}\n`);
 
 type Versions = readonly [Version, Version];
 
 /** The note for a held version. It continues the hold that an earlier serial began. */
-export function noteOf(
+export function buildHoldRecord(
   { session, serial }: Version,
   { of, removed, points, losses }: Removal,
-  before: HeldVersion | undefined,
+  previous: HeldVersion | undefined,
   nowMs: number,
 ): HeldVersion {
-  const since = before?.since ?? new Date(nowMs).toISOString();
-  const listed = points.slice(0, pointsMaxCount);
-  return { session, serial, of, removed, points: listed, losses, since, interim: before?.interim };
+  const since = previous?.since ?? new Date(nowMs).toISOString();
+  const listedPoints = points.slice(0, pointsMaxCount);
+  return {
+    session,
+    serial,
+    of,
+    removed,
+    points: listedPoints,
+    losses,
+    since,
+    interim: previous?.interim,
+  };
 }
 
-export const readHeld = (stateDir: string) => readNote(heldIn(stateDir));
-export const writeHeld = (stateDir: string, note: HeldVersion) => writeNote(heldIn(stateDir), note);
+export const readHeld = (stateDir: string) => readHoldRecord(heldPath(stateDir));
+export const writeHeld = (stateDir: string, record: HeldVersion) =>
+  writeHoldRecord(heldPath(stateDir), record);
 
 /**
  * A node that follows its peers holds nothing, so it has no note for `accept`. It parks that of its
  * peer, and resumes the hold from it. Without the base of an interim session, an old acceptance
  * would count again.
  */
-const parkedIn = (stateDir: string): string => join(stateDir, 'parked-hold.json');
+const parkedPath = (stateDir: string): string => join(stateDir, 'parked-hold.json');
 
-function moveNote(from: string, to: string): void {
+function moveIfPresent(from: string, to: string): void {
   if (existsSync(from)) renameSync(from, to);
 }
 
-export const parkHold = (stateDir: string) => moveNote(heldIn(stateDir), parkedIn(stateDir));
-export const resumeHold = (stateDir: string) => moveNote(parkedIn(stateDir), heldIn(stateDir));
-export const readParkedHold = (stateDir: string) => readNote(parkedIn(stateDir));
+export const parkHold = (stateDir: string) =>
+  moveIfPresent(heldPath(stateDir), parkedPath(stateDir));
+export const resumeHold = (stateDir: string) =>
+  moveIfPresent(parkedPath(stateDir), heldPath(stateDir));
+export const readParkedHold = (stateDir: string) => readHoldRecord(parkedPath(stateDir));
 
-export function writeParkedHold(stateDir: string, note: HeldVersion | undefined): void {
-  if (note) writeNote(parkedIn(stateDir), note);
-  else rmSync(parkedIn(stateDir), { force: true });
+export function writeParkedHold(stateDir: string, record: HeldVersion | undefined): void {
+  if (record) writeHoldRecord(parkedPath(stateDir), record);
+  else rmSync(parkedPath(stateDir), { force: true });
 }
 
-export const isOver = ({ endsAt }: Pick<HeldVersion, 'endsAt'>, { now }: Setup): boolean =>
+export const isHoldExpired = ({ endsAt }: Pick<HeldVersion, 'endsAt'>, { now }: Setup): boolean =>
   endsAt !== undefined && Date.parse(endsAt) <= now();
 
-export const isLarge = (removal: Removal, rule: RemovalRule): boolean =>
-  (removal.points.length > 0 && removal.removed > 0) || isShare(removal, rule);
+export const requiresHold = (removal: Removal, rule: RemovalRule): boolean =>
+  (removal.points.length > 0 && removal.removed > 0) || exceedsShare(removal, rule);
 
-export function mayPass(
+export function mayPublish(
   { stateDir, barrier }: Setup,
   rule: RemovalRule,
   [served, offered]: Versions,
   removal: Removal,
 ): boolean {
-  if (!isLarge(removal, rule)) return true;
+  if (!requiresHold(removal, rule)) return true;
   // An interim version must not make an acceptance count again that was used up before it.
   const versions = [readHeld(stateDir)?.interim?.base ?? served, offered] as const;
-  const given = [readNote(acceptedIn(stateDir)), barrier.accepted?.()];
-  return given.some((note) => note !== undefined && covers(note, rule, versions, removal));
+  const acceptances = [readHoldRecord(acceptedPath(stateDir)), barrier.accepted?.()];
+  return acceptances.some(
+    (acceptance) =>
+      acceptance !== undefined && acceptanceCovers(acceptance, rule, versions, removal),
+  );
 }
 
 /**
@@ -184,56 +200,57 @@ export function mayPass(
 export function whyHeld(setup: Setup, versions: Versions): string | undefined {
   const { maxRemoval: rule, stateDir } = setup;
   const [, { session, serial }] = versions;
-  const note = readNote(heldIn(stateDir));
-  if (!rule || note?.session !== session || note.serial !== serial) return undefined;
-  const passes = mayPass(setup, rule, versions, note) || isOver(note, setup);
-  return passes ? undefined : describeHeld(note, rule);
+  const record = readHoldRecord(heldPath(stateDir));
+  if (!rule || record?.session !== session || record.serial !== serial) return undefined;
+  const isReleased = mayPublish(setup, rule, versions, record) || isHoldExpired(record, setup);
+  return isReleased ? undefined : describeHeld(record, rule);
 }
 
-function covers(
-  note: HeldVersion,
+function acceptanceCovers(
+  acceptance: HeldVersion,
   { least }: RemovalRule,
   [served, offered]: Versions,
   removal: Removal,
 ): boolean {
-  if (note.session !== offered.session || note.serial > offered.serial) return false;
+  if (acceptance.session !== offered.session || acceptance.serial > offered.serial) return false;
   // An acceptance counts once: after clients get the version, the next one may be held again.
-  if (served.session === note.session && served.serial >= note.serial) return false;
+  if (served.session === acceptance.session && served.serial >= acceptance.serial) return false;
   // A note without losses counts names.
-  const { lost } = extentOf(note.losses ? removal : { ...removal, losses: undefined });
-  const isMore = lost >= extentOf(note).lost + least;
-  const listed = removal.points.slice(0, pointsMaxCount);
-  return !isMore && listed.every((point) => note.points.includes(point));
+  const { lost } = measureRemoval(acceptance.losses ? removal : { ...removal, losses: undefined });
+  const removesMuchMore = lost >= measureRemoval(acceptance).lost + least;
+  const listedPoints = removal.points.slice(0, pointsMaxCount);
+  return !removesMuchMore && listedPoints.every((point) => acceptance.points.includes(point));
 }
 
-export function describeHeld(note: HeldVersion, rule: RemovalRule): string {
-  const { session, serial, of, removed, points } = note;
-  const share = isShare(note, rule) ? ` (more than ${rule.percent} %)` : '';
+export function describeHeld(record: HeldVersion, rule: RemovalRule): string {
+  const { session, serial, of, removed, points } = record;
+  const shareText = exceedsShare(record, rule) ? ` (more than ${rule.percent} %)` : '';
   const [point] = points;
-  const others = points.length > 1 ? ` and ${points.length - 1} more` : '';
-  const whole = point === undefined ? '' : `, all of ${point}${others}`;
-  const losses = note.losses?.filter(({ lost }) => lost > 0) ?? [];
+  const moreText = points.length > 1 ? ` and ${points.length - 1} more` : '';
+  const pointsText = point === undefined ? '' : `, all of ${point}${moreText}`;
+  const losses = record.losses?.filter(({ lost }) => lost > 0) ?? [];
   const kinds = losses.map((loss) => `${loss.lost} of ${loss.of} ${loss.what}`).join(', ');
-  const lost = kinds === '' ? '' : `; relying parties would lose ${kinds}`;
-  return `session ${session} serial ${serial} would remove ${removed} of ${of} objects${share}${whole}${lost}`;
+  const lossText = kinds === '' ? '' : `; relying parties would lose ${kinds}`;
+  return `session ${session} serial ${serial} would remove ${removed} of ${of} objects${shareText}${pointsText}${lossText}`;
 }
 
 /** @returns the accepted version, or undefined if none is held. */
 export function accept(stateDir: string): Version | undefined {
-  const held = readNote(heldIn(stateDir));
+  const held = readHoldRecord(heldPath(stateDir));
   if (!held) return undefined;
-  writeNote(acceptedIn(stateDir), held);
-  rmSync(heldIn(stateDir), { force: true });
+  writeHoldRecord(acceptedPath(stateDir), held);
+  rmSync(heldPath(stateDir), { force: true });
   return { session: held.session, serial: held.serial };
 }
 
 /** Removes the notes once clients get the offered version. */
 export function clearHeld(stateDir: string): void {
-  for (const path of [heldIn(stateDir), acceptedIn(stateDir)]) rmSync(path, { force: true });
+  for (const path of [heldPath(stateDir), acceptedPath(stateDir)]) rmSync(path, { force: true });
 }
 
-export const isHeld = (stateDir: string): boolean => readNote(heldIn(stateDir)) !== undefined;
+export const isHeld = (stateDir: string): boolean =>
+  readHoldRecord(heldPath(stateDir)) !== undefined;
 
 /** A value that changes when a version is accepted for this node. */
 export const acceptedStamp = (stateDir: string): number =>
-  statSync(acceptedIn(stateDir), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  statSync(acceptedPath(stateDir), { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -29,61 +29,61 @@ const namespace = 'xmlns="http://www.ripe.net/rpki/rrdp" version="1"';
 export async function writeInterim(
   { stateDir, notification, stop }: Setup,
   snapshots: readonly [string, string],
-  passing: ReadonlySet<string>,
+  releasedPoints: ReadonlySet<string>,
 ): Promise<Notification> {
   const directory = interimDirectory(stateDir);
   removeInterim(stateDir);
   mkdirSync(directory);
   // Krill's order of objects differs between serials, so they are sorted, by way of a file.
-  await using unsorted = await open(join(directory, 'unsorted'), 'w+');
-  const elements: { uri: string; at: number; size: number }[] = [];
-  let end = 0;
+  await using spoolFile = await open(join(directory, 'unsorted'), 'w+');
+  const elements: { uri: string; offset: number; size: number }[] = [];
+  let spoolSize = 0;
   for (const [isOffered, path] of snapshots.entries()) {
     await eachObject(path, path, stop, (uri, body) => {
-      if (passing.has(directoryOf(uri)) !== Boolean(isOffered)) return;
-      const text = `<publish uri="${escaped(uri)}">${body.toString('latin1')}</publish>\n`;
-      writeFileSync(unsorted.fd, text, 'latin1');
-      elements.push({ uri, at: end, size: text.length });
-      end += text.length;
+      if (releasedPoints.has(directoryOf(uri)) !== Boolean(isOffered)) return;
+      const text = `<publish uri="${escapeXml(uri)}">${body.toString('latin1')}</publish>\n`;
+      writeFileSync(spoolFile.fd, text, 'latin1');
+      elements.push({ uri, offset: spoolSize, size: text.length });
+      spoolSize += text.length;
     });
   }
   elements.sort((a, b) => Number(a.uri > b.uri) - Number(a.uri < b.uri));
-  const eachElement = async (take: (element: Buffer) => void): Promise<void> => {
-    for (const [index, { at, size }] of elements.entries()) {
+  const forEachElement = async (visit: (element: Buffer) => void): Promise<void> => {
+    for (const [index, { offset, size }] of elements.entries()) {
       const element = Buffer.alloc(size);
-      readSync(unsorted.fd, element, 0, size, at);
-      take(element);
+      readSync(spoolFile.fd, element, 0, size, offset);
+      visit(element);
       if (index % 1000 === 0) await yieldToEvents(stop);
     }
   };
 
-  const content = createHash('sha256');
-  await eachElement((element) => content.update(element));
-  const digest = content.digest('hex');
+  const contentHash = createHash('sha256');
+  await forEachElement((element) => contentHash.update(element));
+  const digest = contentHash.digest('hex');
   const session = digest.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
-  const root = `${namespace} session_id="${session}" serial="1"`;
+  const rootAttributes = `${namespace} session_id="${session}" serial="1"`;
   const path = `${session}/1/${digest.slice(-16)}/snapshot.xml`;
 
-  const whole = createHash('sha256');
+  const snapshotHash = createHash('sha256');
   await using snapshot = await open(join(directory, 'snapshot'), 'w');
   const write = (part: Buffer | string): void => {
-    whole.update(part);
+    snapshotHash.update(part);
     writeFileSync(snapshot.fd, part);
   };
-  write(`<snapshot ${root}>\n`);
-  await eachElement(write);
+  write(`<snapshot ${rootAttributes}>\n`);
+  await forEachElement(write);
   write('</snapshot>\n');
   mkdirSync(dirname(join(directory, path)), { recursive: true });
   renameSync(join(directory, 'snapshot'), join(directory, path));
 
-  const uri = escaped(directoryOf(notification.text) + path);
-  const reference = `<snapshot uri="${uri}" hash="${whole.digest('hex')}"/>`;
-  const bytes = Buffer.from(`<notification ${root}>\n  ${reference}\n</notification>\n`);
+  const uri = escapeXml(directoryOf(notification.text) + path);
+  const reference = `<snapshot uri="${uri}" hash="${snapshotHash.digest('hex')}"/>`;
+  const bytes = Buffer.from(`<notification ${rootAttributes}>\n  ${reference}\n</notification>\n`);
   writeFileSync(join(directory, notification.fileName), bytes);
   return parseNotification('the interim version', bytes, notification);
 }
 
-const escaped = (uri: string): string =>
+const escapeXml = (uri: string): string =>
   uri
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 
 const minSlots = 1024;
 /** Of half a million keys, a new key shares the 48 bits of one with a chance of about 10^-9. */
-const keyBytes = 6;
+const fingerprintBytes = 6;
 
 /** Stores keys, each with a number. Half a million names take 13 MB, and 70 MB as text. */
 export class KeyTable {
@@ -14,7 +14,7 @@ export class KeyTable {
   /** @returns false if the key was already there. It then has the new number. */
   set(key: string, value = 0): boolean {
     if (2 * this.size >= this.#keys.length) this.#grow();
-    return this.#put(shortOf(key), value);
+    return this.#put(fingerprintOf(key), value);
   }
 
   has(key: string): boolean {
@@ -22,26 +22,26 @@ export class KeyTable {
   }
 
   get(key: string): number | undefined {
-    const short = shortOf(key);
-    const at = this.#slotOf(short);
-    return this.#keys[at] === short ? this.#values[at] : undefined;
+    const fingerprint = fingerprintOf(key);
+    const slot = this.#slotOf(fingerprint);
+    return this.#keys[slot] === fingerprint ? this.#values[slot] : undefined;
   }
 
-  #put(short: number, value: number): boolean {
-    const at = this.#slotOf(short);
-    const isNew = this.#keys[at] === 0;
-    this.#keys[at] = short;
-    this.#values[at] = value;
+  #put(fingerprint: number, value: number): boolean {
+    const slot = this.#slotOf(fingerprint);
+    const isNew = this.#keys[slot] === 0;
+    this.#keys[slot] = fingerprint;
+    this.#values[slot] = value;
     this.size += Number(isNew);
     return isNew;
   }
 
   /** The place of the key, or the free place for it. */
-  #slotOf(short: number): number {
+  #slotOf(fingerprint: number): number {
     const slots = this.#keys.length;
-    let at = short % slots;
-    while (this.#keys[at] !== 0 && this.#keys[at] !== short) at = (at + 1) % slots;
-    return at;
+    let slot = fingerprint % slots;
+    while (this.#keys[slot] !== 0 && this.#keys[slot] !== fingerprint) slot = (slot + 1) % slots;
+    return slot;
   }
 
   #grow(): void {
@@ -49,8 +49,10 @@ export class KeyTable {
     this.#keys = new Float64Array(2 * keys.length);
     this.#values = new Uint32Array(2 * keys.length);
     this.size = 0;
-    for (const [at, short] of keys.entries()) if (short !== 0) this.#put(short, values[at] ?? 0);
+    for (const [slot, fingerprint] of keys.entries())
+      if (fingerprint !== 0) this.#put(fingerprint, values[slot] ?? 0);
   }
 }
 
-const shortOf = (key: string): number => hash('sha1', key, 'buffer').readUIntBE(0, keyBytes) + 1;
+const fingerprintOf = (key: string): number =>
+  hash('sha1', key, 'buffer').readUIntBE(0, fingerprintBytes) + 1;

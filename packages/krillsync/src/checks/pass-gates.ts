@@ -6,9 +6,9 @@ import type { ReadyTree } from '../tree/build-tree.ts';
 import { removeTree } from '../tree/rsync-directory.ts';
 import { type VersionFiles, versionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
-import { describeHeld, isShare, type RemovalRule } from './hold.ts';
-import { requireAccepted } from './judge-hold.ts';
-import { type Change, removalOf, tolerantly } from './removal.ts';
+import { enforceHold } from './enforce-hold.ts';
+import { describeHeld, exceedsShare, type RemovalRule } from './hold.ts';
+import { type Change, findRemoval, tryReadServed } from './removal.ts';
 
 const moreThanHalf: RemovalRule = { percent: 50, least: 1 };
 
@@ -24,19 +24,19 @@ export async function passGates(
   files: VersionFiles,
   bytes: Buffer,
   state: State,
-  ready: ReadyTree | undefined,
+  newTree: ReadyTree | undefined,
 ): Promise<void> {
   const { rsync, gates = [] } = setup;
-  const treePath = rsync && ready && join(rsync.dir, ready.name);
+  const treePath = rsync && newTree && join(rsync.dir, newTree.name);
   try {
     const before = served && versionFiles(setup, served.notification);
-    const warning = before && (await judgeRemoval(setup, { before, after: files, state }));
+    const warning = before && (await checkRemoval(setup, { before, after: files, state }));
     if (files.staged.length > 0) {
       for (const gate of gates) await gate(setup, { files, bytes, treePath });
     }
     if (warning !== undefined) setup.log.warn(warning);
   } catch (error) {
-    if (rsync && ready && ready.from !== 'found') await removeTree(rsync.dir, ready.name);
+    if (rsync && newTree && newTree.from !== 'found') await removeTree(rsync.dir, newTree.name);
     throw error;
   }
 }
@@ -45,7 +45,7 @@ export async function passGates(
  * @returns a warning if the update removes much, but passes without the operator's consent.
  * @throws KrillsyncError (source) if the operator's rule holds it.
  */
-async function judgeRemoval(setup: Setup, change: Change): Promise<string | undefined> {
+async function checkRemoval(setup: Setup, change: Change): Promise<string | undefined> {
   const { maxRemoval } = setup;
   const [served, offered] = [change.before.notification, change.after.notification];
   if (setup.isInterim || served.snapshot.hash === offered.snapshot.hash) return undefined;
@@ -54,11 +54,11 @@ async function judgeRemoval(setup: Setup, change: Change): Promise<string | unde
     setup.log.warn(`cannot find what the update removes: ${path} is missing`);
     return undefined;
   }
-  if (maxRemoval) return requireAccepted(setup, maxRemoval, change);
-  return tolerantly(setup, async () => {
-    const removal = await removalOf(setup, change, moreThanHalf);
-    if (!isShare(removal, moreThanHalf)) return undefined;
-    const what = describeHeld({ ...offered, ...removal }, moreThanHalf);
-    return `published, although --max-removal ${moreThanHalf.percent} would hold it: ${what}`;
+  if (maxRemoval) return enforceHold(setup, maxRemoval, change);
+  return tryReadServed(setup, async () => {
+    const removal = await findRemoval(setup, change, moreThanHalf);
+    if (!exceedsShare(removal, moreThanHalf)) return undefined;
+    const description = describeHeld({ ...offered, ...removal }, moreThanHalf);
+    return `published, although --max-removal ${moreThanHalf.percent} would hold it: ${description}`;
   });
 }

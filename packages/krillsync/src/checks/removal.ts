@@ -8,7 +8,7 @@ import type { ObjectSink } from '../rrdp/scan-objects.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
-import { isShare, type Loss, type Removal, type RemovalRule } from './hold.ts';
+import { exceedsShare, type Loss, type Removal, type RemovalRule } from './hold.ts';
 import { KeyTable } from './key-table.ts';
 
 export interface Change {
@@ -23,49 +23,56 @@ export interface Change {
  * change in the number of objects. If many names disappear, the objects are read, because they may
  * only have new names.
  */
-export async function removalOf(setup: Setup, change: Change, rule: RemovalRule): Promise<Removal> {
+export async function findRemoval(
+  setup: Setup,
+  change: Change,
+  rule: RemovalRule,
+): Promise<Removal> {
   const { before } = change;
   const { namesFreeBytes } = { ...sourceLimits, ...setup.limits };
-  const isSmall = statSync(before.pathOf(before.notification.snapshot)).size < namesFreeBytes;
-  const little = isSmall ? undefined : await littleByDeltas(setup, change, rule);
-  return little ?? compareSnapshots(setup, change, rule, isSmall);
+  const isSmallSnapshot =
+    statSync(before.pathOf(before.notification.snapshot)).size < namesFreeBytes;
+  const smallRemoval = isSmallSnapshot
+    ? undefined
+    : await findSmallRemovalByDeltas(setup, change, rule);
+  return smallRemoval ?? compareSnapshots(setup, change, rule, isSmallSnapshot);
 }
 
 /** Undefined if the deltas do not show that the update removes little. */
-async function littleByDeltas(setup: Setup, change: Change, rule: RemovalRule) {
+async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: RemovalRule) {
   const { before, after } = change;
   const [served, offered] = [before.notification, after.notification];
   const plan = planUpdate(served, offered);
   const chain = chainFrom(served, offered);
   if (plan.do !== 'update' || !plan.trustsDeltas || !chain?.length) return undefined;
-  const gone = new Set<string>();
-  let grown = 0;
+  const withdrawnUris = new Set<string>();
+  let netGrowth = 0;
   for (const delta of chain) {
     await after.scanDelta(delta, {
       publish: ({ text }, _content, replaces) => {
-        gone.delete(text);
-        if (replaces === undefined) grown += 1;
+        withdrawnUris.delete(text);
+        if (replaces === undefined) netGrowth += 1;
       },
       withdraw: ({ text }) => {
-        gone.add(text);
-        grown -= 1;
+        withdrawnUris.add(text);
+        netGrowth -= 1;
       },
     });
   }
-  if ([...gone].some(isManifest)) return undefined;
-  const of = await countIn(setup, change, before);
-  if (of + grown !== (await countIn(setup, change, after))) return undefined;
-  const removal = { of, removed: gone.size, points: [] };
-  return isShare(removal, rule) ? undefined : removal;
+  if ([...withdrawnUris].some(isManifest)) return undefined;
+  const totalObjects = await countObjects(setup, change, before);
+  if (totalObjects + netGrowth !== (await countObjects(setup, change, after))) return undefined;
+  const removal = { of: totalObjects, removed: withdrawnUris.size, points: [] };
+  return exceedsShare(removal, rule) ? undefined : removal;
 }
 
 /** The number was usually counted when the file arrived. */
-async function countIn({ stop }: Setup, { after, state }: Change, files: VersionFiles) {
+async function countObjects({ stop }: Setup, { after, state }: Change, files: VersionFiles) {
   const { snapshot } = files.notification;
-  const known = [...after.staged, state.files.get(snapshot.path)].find(
+  const fileRecord = [...after.staged, state.files.get(snapshot.path)].find(
     (file) => file?.hash === snapshot.hash,
   );
-  return known?.publishes ?? (await countPublishes(files.pathOf(snapshot), stop));
+  return fileRecord?.publishes ?? (await countPublishes(files.pathOf(snapshot), stop));
 }
 
 /** A ROA payload takes at least six bytes, which are eight characters in base64. */
@@ -81,7 +88,7 @@ const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
  * many objects, it reads their content. A removed object counts as many times as it has payloads.
  * If a ROA is replaced by a shorter one, the payloads that may be missing count.
  *
- * @param looksInside whether payloads count for the total share. Otherwise only names count, as in
+ * @param countsPayloads whether payloads count for the total share. Otherwise only names count, as in
  * deltas.
  * @throws KrillsyncError if the offered snapshot is invalid.
  */
@@ -89,22 +96,22 @@ async function compareSnapshots(
   setup: Setup,
   change: Change,
   { least, percent }: RemovalRule,
-  looksInside: boolean,
+  countsPayloads: boolean,
 ): Promise<Removal> {
   const { before, after } = change;
-  const names = new KeyTable();
+  const offeredSizes = new KeyTable();
   const { snapshot } = after.notification;
   await eachObject(after.pathOf(snapshot), snapshot.uri, setup.stop, (uri, body) => {
-    names.set(uri, body.length);
+    offeredSizes.set(uri, body.length);
   });
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
-  let [of, removed, weight] = [0, 0, 0];
+  let [totalObjects, removed, weight] = [0, 0, 0];
   const look = (uri: string, body: Buffer) => {
-    const size = names.get(uri);
+    const size = offeredSizes.get(uri);
     const point = points.get(pointOf(uri)) ?? emptyPoint();
     // Once the weight is large, more objects need not be read.
-    const weighs = size === undefined && weight <= names.size ? weightOf(uri, body) : 1;
-    of += 1;
+    const weighs = size === undefined && weight <= offeredSizes.size ? countPayloads(uri, body) : 1;
+    totalObjects += 1;
     point.objects += 1;
     point.hasManifest ||= isManifest(uri);
     if (size === undefined) {
@@ -113,32 +120,36 @@ async function compareSnapshots(
       weight += weighs;
     } else {
       point.kept += 1;
-      if (uri.endsWith('.roa')) weight += missingIn(body.length - size);
+      if (uri.endsWith('.roa')) weight += estimateLostPayloads(body.length - size);
     }
     points.set(pointOf(uri), point);
   };
   const served = before.pathOf(before.notification.snapshot);
-  await tolerantly(setup, () => eachObject(served, served, setup.stop, look));
-  const gone = [...points].filter(([, point]) => point.hasManifest && point.kept === 0);
-  const isWhole = gone.some(([, point]) => point.weight >= least);
-  const lost = looksInside ? weight : removed;
-  const isLarge = isWhole || (lost >= least && lost * 100 > of * percent);
-  if (!isLarge) return { of, removed, points: [] };
-  const sizes = new Map(gone.map(([uri, { objects }]) => [uri, objects]));
-  return { of, removed, ...(await comparePayloads(setup, change, names, sizes, least)) };
+  await tryReadServed(setup, () => eachObject(served, served, setup.stop, look));
+  const vanishedPoints = [...points].filter(([, point]) => point.hasManifest && point.kept === 0);
+  const isWhole = vanishedPoints.some(([, point]) => point.weight >= least);
+  const lost = countsPayloads ? weight : removed;
+  const isLarge = isWhole || (lost >= least && lost * 100 > totalObjects * percent);
+  if (!isLarge) return { of: totalObjects, removed, points: [] };
+  const sizes = new Map(vanishedPoints.map(([uri, { objects }]) => [uri, objects]));
+  return {
+    of: totalObjects,
+    removed,
+    ...(await comparePayloads(setup, change, offeredSizes, sizes, least)),
+  };
 }
 
 /** Counts of the objects in one directory. */
 const emptyPoint = () => ({ objects: 0, kept: 0, weight: 0, hasManifest: false });
 
-const weightOf = (uri: string, body: Buffer): number =>
+const countPayloads = (uri: string, body: Buffer): number =>
   readPayloads(uri, Buffer.from(body.toString('latin1'), 'base64'))?.keys.length ?? 1;
 
-const missingIn = (fewerChars: number): number =>
+const estimateLostPayloads = (fewerChars: number): number =>
   fewerChars <= roaSlackChars ? 0 : Math.ceil(fewerChars / minPayloadChars);
 
 /** Reads the served files. Their faults must not prevent an update that may repair them. */
-export async function tolerantly<T>({ log }: Setup, read: () => Promise<T>) {
+export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
   try {
     return await read();
   } catch (error) {
@@ -152,43 +163,43 @@ export async function tolerantly<T>({ log }: Setup, read: () => Promise<T>) {
  * Finds what relying parties lose, whatever the names and places of the objects are. ROA payloads
  * are compared one by one. Any other object is lost if no other object has the same content.
  *
- * @param gone publication points that lose all their names, with their number of objects.
+ * @param vanishedPoints publication points that lose all their names, with their number of objects.
  * @param least publication points with fewer objects and payloads are not reported.
  */
 async function comparePayloads(
   setup: Setup,
   { before, after }: Change,
-  names: KeyTable,
-  gone: ReadonlyMap<string, number>,
+  offeredSizes: KeyTable,
+  vanishedPoints: ReadonlyMap<string, number>,
   least: number,
 ): Promise<Pick<Removal, 'points' | 'losses'>> {
-  const kept = new KeyTable();
+  const offeredPayloads = new KeyTable();
   await after.scanSnapshot(
     payloadSink((_, payloads) => {
-      for (const key of payloads?.keys ?? []) kept.set(key);
+      for (const key of payloads?.keys ?? []) offeredPayloads.set(key);
     }),
   );
-  const seen = new KeyTable();
+  const countedPayloads = new KeyTable();
   const losses = new Map<string, { lost: number; of: number }>();
-  const points = new Map([...gone.keys()].map((uri) => [uri, { lost: 0, kept: 0 }]));
-  const look = payloadSink((uri, payloads) => {
+  const points = new Map([...vanishedPoints.keys()].map((uri) => [uri, { lost: 0, kept: 0 }]));
+  const lossCounter = payloadSink((uri, payloads) => {
     const what = payloads?.what ?? 'other objects';
-    const isReplaced = what !== 'ROA payloads' && names.has(uri);
+    const isReplaced = what !== 'ROA payloads' && offeredSizes.has(uri);
     const loss = losses.get(what) ?? { lost: 0, of: 0 };
     const point = points.get(pointOf(uri));
     for (const key of payloads?.keys ?? [uri]) {
-      const isKept = isReplaced || kept.has(key);
+      const isKept = isReplaced || offeredPayloads.has(key);
       if (point) point[isKept ? 'kept' : 'lost'] += 1;
-      if (!seen.set(key)) continue;
+      if (!countedPayloads.set(key)) continue;
       loss.of += 1;
       loss.lost += Number(!isKept);
     }
     losses.set(what, loss);
   });
-  await tolerantly(setup, () => before.scanSnapshot(look));
+  await tryReadServed(setup, () => before.scanSnapshot(lossCounter));
   const lostPoints = [...points].filter(
     ([uri, { lost, kept }]) =>
-      lost > 0 && kept === 0 && Math.max(lost, gone.get(uri) ?? 0) >= least,
+      lost > 0 && kept === 0 && Math.max(lost, vanishedPoints.get(uri) ?? 0) >= least,
   );
   return {
     points: lostPoints.map(([uri]) => uri).toSorted(),
@@ -197,9 +208,9 @@ async function comparePayloads(
 }
 
 /** Leaves out manifests and CRLs. They have other names after a CA has changed its key. */
-const payloadSink = (tell: (uri: string, payloads: Payloads | undefined) => void): ObjectSink => ({
+const payloadSink = (visit: (uri: string, payloads: Payloads | undefined) => void): ObjectSink => ({
   publish: ({ text: uri }, content) => {
-    if (!/\.(mft|crl)$/.test(uri)) tell(uri, readPayloads(uri, content));
+    if (!/\.(mft|crl)$/.test(uri)) visit(uri, readPayloads(uri, content));
   },
   withdraw() {},
 });

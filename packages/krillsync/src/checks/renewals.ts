@@ -15,17 +15,24 @@ export interface PointChange {
   readonly lostBytes: number;
 }
 
-/** @param served the path of a snapshot, as `offered` */
-export async function comparePoints(served: string, offered: string, stop: AbortSignal) {
-  const [before, after] = [await readPoints(served, stop), await readPoints(offered, stop)];
-  return [...before].map(([point, was]): PointChange => {
+/** @param servedSnapshotPath the path of a snapshot, as `offered` */
+export async function comparePoints(
+  servedSnapshotPath: string,
+  offeredSnapshotPath: string,
+  stop: AbortSignal,
+) {
+  const [before, after] = [
+    await readPoints(servedSnapshotPath, stop),
+    await readPoints(offeredSnapshotPath, stop),
+  ];
+  return [...before].map(([point, servedPoint]): PointChange => {
     const { manifests, refused, bytes } = after.get(point) ?? emptyPoint();
     return {
       point,
-      expiries: was.expiries,
-      isRenewed: manifests.some((each) => !was.manifests.includes(each)),
-      isRepaired: refused < was.refused,
-      lostBytes: was.bytes - bytes,
+      expiries: servedPoint.expiries,
+      isRenewed: manifests.some((manifestHash) => !servedPoint.manifests.includes(manifestHash)),
+      isRepaired: refused < servedPoint.refused,
+      lostBytes: servedPoint.bytes - bytes,
     };
   });
 }
@@ -45,7 +52,7 @@ async function readPoints(snapshot: string, stop: AbortSignal) {
     return point;
   };
   const uris: string[] = [];
-  const look = (uri: string, body: Buffer): void => {
+  const addObject = (uri: string, body: Buffer): void => {
     const point = pointOf(uri);
     const content = Buffer.from(body.toString('latin1'), 'base64');
     uris.push(uri);
@@ -57,7 +64,7 @@ async function readPoints(snapshot: string, stop: AbortSignal) {
     point.manifests.push(hash('sha1', content));
   };
   // An object that is too large to be read has no known directory.
-  await eachObject(snapshot, snapshot, stop, look, () => {
+  await eachObject(snapshot, snapshot, stop, addObject, () => {
     pointOf('').refused += 1;
   });
   for (const uri of uris.filter(clashTest(points.keys()))) pointOf(uri).refused += 1;
@@ -69,7 +76,7 @@ interface Times {
   readonly now: number;
   /** When the hold began, and when it last let renewals through. */
   readonly since: number;
-  readonly lastPassed: number | undefined;
+  readonly lastInterimAt: number | undefined;
 }
 
 /** Each interim version makes all relying parties fetch a snapshot. */
@@ -80,7 +87,7 @@ const minPauseSeconds = 60;
  * to `margin` at most. Each point is held until `margin` before its own manifest expires.
  */
 export function planRenewals(points: readonly PointChange[], margin: number, times: Times) {
-  const { now, since, lastPassed = -Infinity } = times;
+  const { now, since, lastInterimAt = -Infinity } = times;
   const all = points.flatMap(({ expiries }) => expiries);
   const first = earliest(all.filter((expiry) => expiry > since));
   const last = all.reduce((a, b) => Math.max(a, b), -Infinity);
@@ -93,13 +100,13 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const loserDueAt = loser && loser.lostBytes > 0 ? dueAt(loser) : Infinity;
   const isUrgent = loserDueAt <= now || passing.some(({ isRepaired }) => isRepaired);
   // Renewals are collected for half of the time that the most urgent one had at the last passing.
-  const halfway = (lastPassed + earliest(passing.flatMap(({ expiries }) => expiries))) / 2;
-  const isTime = Math.abs(now - lastPassed) >= minPauseSeconds && (isUrgent || now >= halfway);
+  const halfway = (lastInterimAt + earliest(passing.flatMap(({ expiries }) => expiries))) / 2;
+  const isTime = Math.abs(now - lastInterimAt) >= minPauseSeconds && (isUrgent || now >= halfway);
   return {
     isOver: all.length > 0 && now >= end - margin,
     /** The expiry for which the removal will be published. Undefined without any manifest. */
     expiry: all.length > 0 ? Math.min(end, loserDueAt + margin) : undefined,
-    passing: new Set(isTime ? passing.map(({ point }) => point) : []),
+    releasedPoints: new Set(isTime ? passing.map(({ point }) => point) : []),
   };
 }
 

@@ -9,10 +9,10 @@ import type { RsyncUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { treePath, treeWriter } from '../tree/tree-writer.ts';
 import { type Candidate, childEnv, type Gate } from '../update/gate.ts';
-import { placeAnchors, readTal, refusedAnchors } from './trust-anchors.ts';
+import { findAnchorErrors, placeAnchors, readTal } from './trust-anchors.ts';
 
 /** The result for a version. A `fault` refuses it, a `note` is only logged. */
-interface Judgement {
+interface ValidationResult {
   readonly fault?: string;
   readonly note?: string;
 }
@@ -25,71 +25,78 @@ interface Judgement {
  */
 export function rpkiClientGate(options: Options): Gate {
   options.tals.forEach(readTal);
-  let told: string | undefined;
+  let lastNote: string | undefined;
   return async (setup, candidate) => {
     const { session, serial } = candidate.files.notification;
-    const { fault, note } = await judge(options, setup, candidate);
+    const { fault, note } = await validate(options, setup, candidate);
     if (fault !== undefined) {
       const message = `session ${session} serial ${serial} ${fault}`;
       if (options.talRejectInvalid) throw refuse(message);
       setup.log.warn(message);
     }
     // A daemon logs a lasting problem once, not for each serial.
-    if (note !== undefined && note !== told) {
+    if (note !== undefined && note !== lastNote) {
       setup.log.warn(`session ${session} serial ${serial} ${note}`);
     }
-    told = note;
+    lastNote = note;
   };
 }
 
-async function judge(options: Options, setup: Setup, { files }: Candidate): Promise<Judgement> {
+async function validate(
+  options: Options,
+  setup: Setup,
+  { files }: Candidate,
+): Promise<ValidationResult> {
   const { snapshot } = files.notification;
   const dir = join(setup.stateDir, '.validation');
   rmSync(dir, { recursive: true, force: true });
   for (const part of ['cache', 'output']) makeDirectories(join(dir, part));
   try {
-    const objects = ownObjects(join(dir, 'cache'));
-    const repeated = await findRepeated(files.pathOf(snapshot), snapshot.uri, setup.stop);
-    await files.scanSnapshot(lastEntries(objects, repeated));
-    const missing: string[] = [];
-    const anchors = await placeAnchors(dir, options, missing);
-    if (missing.length > 0) return notValidated(missing);
+    const cacheWriter = createCacheWriter(join(dir, 'cache'));
+    const repeatedUris = await findRepeated(files.pathOf(snapshot), snapshot.uri, setup.stop);
+    await files.scanSnapshot(lastEntries(cacheWriter, repeatedUris));
+    const missingAnchors: string[] = [];
+    const anchors = await placeAnchors(dir, options, missingAnchors);
+    if (missingAnchors.length > 0) return notValidated(missingAnchors);
     const tals = anchors.map(({ file }) => file);
     const run = await runRpkiClient(dir, tals, setup.stop);
     if (typeof run === 'string') return notValidated([run]);
-    const refused = refusedAnchors(anchors, run);
-    return refused.length > 0 ? notValidated(refused) : judgementOf(objects, run);
+    const anchorErrors = findAnchorErrors(anchors, run);
+    return anchorErrors.length > 0 ? notValidated(anchorErrors) : evaluateRun(cacheWriter, run);
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
 }
 
-const notValidated = (reasons: readonly string[]): Judgement => ({
-  fault: `was not validated: ${inShort(reasons)}`,
+const notValidated = (reasons: readonly string[]): ValidationResult => ({
+  fault: `was not validated: ${summarise(reasons)}`,
 });
 
-function judgementOf(objects: OwnObjects, { faults, manifests }: Run): Judgement {
-  const { invalid, outdated } = objects.complaints(faults);
+function evaluateRun(
+  cacheWriter: CacheWriter,
+  { faults, manifests }: ValidatorRun,
+): ValidationResult {
+  const { invalid, outdated } = cacheWriter.classifyFaults(faults);
   // If most of the repository has expired, the whole copy is old. Then it is not a matter of single
   // publishers.
-  const isOld = outdated.length > manifests;
-  const against = isOld ? [...invalid, ...outdated] : invalid;
-  if (against.length > 0) return { fault: `is not valid: ${inShort(against)}` };
+  const isMostlyExpired = outdated.length > manifests;
+  const errors = isMostlyExpired ? [...invalid, ...outdated] : invalid;
+  if (errors.length > 0) return { fault: `is not valid: ${summarise(errors)}` };
   if (manifests === 0)
     return { note: 'was not judged: no given trust anchor leads to its objects' };
   return outdated.length > 0
-    ? { note: `has objects that are not valid any more: ${inShort(outdated)}` }
+    ? { note: `has objects that are not valid any more: ${summarise(outdated)}` }
     : {};
 }
 
-function inShort([first = '', ...more]: readonly string[]): string {
+function summarise([first = '', ...more]: readonly string[]): string {
   return more.length === 0 ? first : `${first} (and ${more.length} more)`;
 }
 
-type OwnObjects = ReturnType<typeof ownObjects>;
+type CacheWriter = ReturnType<typeof createCacheWriter>;
 
 /** Writes a repository's objects, and ignores reports about those of other repositories. */
-function ownObjects(root: string) {
+function createCacheWriter(root: string) {
   const writer = treeWriter(root, true);
   const directories = new Set<string>();
   const modules = new Set<string>();
@@ -100,16 +107,16 @@ function ownObjects(root: string) {
       directories.add(posix.dirname(treePath(uri, true)));
       modules.add(`${uri.authority}/${uri.module}`);
     },
-    complaints(faults: readonly ObjectFault[]) {
-      const files = Map.groupBy(faults, ({ path }) => path);
+    classifyFaults(faults: readonly ObjectFault[]) {
+      const faultsByPath = Map.groupBy(faults, ({ path }) => path);
       const invalid: string[] = [];
       /** Objects that their publishers no longer renew. They harm no client. */
       const outdated: string[] = [];
-      for (const [path, [first, ...more]] of files) {
-        const isEmpty = !directories.has(posix.dirname(path));
-        if (!first || (isEmpty && !modules.has(moduleOf(path)))) continue;
+      for (const [path, [first, ...more]] of faultsByPath) {
+        const isDirectoryEmpty = !directories.has(posix.dirname(path));
+        if (!first || (isDirectoryEmpty && !modules.has(moduleOf(path)))) continue;
         const hasExpired = [first, ...more].some(({ what }) => /\bexpired\b/i.test(what));
-        (isEmpty || hasExpired ? outdated : invalid).push(`${path}: ${first.what}`);
+        (isDirectoryEmpty || hasExpired ? outdated : invalid).push(`${path}: ${first.what}`);
       }
       return { invalid, outdated };
     },
@@ -127,7 +134,7 @@ interface ObjectFault {
   readonly what: string;
 }
 
-export interface Run {
+export interface ValidatorRun {
   readonly faults: readonly ObjectFault[];
   /** The number of valid ones. */
   readonly certificates: number;
@@ -149,17 +156,19 @@ async function runRpkiClient(dir: string, tals: readonly string[], stop: AbortSi
   for (const path of [dir, cache, output]) chmodSync(path, 0o777);
   const offline = ['-R', '-e', '/bin/false'];
   const args = [...offline, '-j', '-d', cache, ...tals.flatMap((tal) => ['-t', tal]), output];
-  const { error, said } = await started(args, stop);
+  const { error, stderrLines } = await execRpkiClient(args, stop);
   stop.throwIfAborted();
-  if (error) return `rpki-client ${endOf(error, said)}`;
-  const counts = countsIn(join(output, 'json'));
-  return counts ? { faults: said.flatMap(faultIn), ...counts } : 'rpki-client left no result';
+  if (error) return `rpki-client ${describeExit(error, stderrLines)}`;
+  const counts = readValidCounts(join(output, 'json'));
+  return counts
+    ? { faults: stderrLines.flatMap(parseFaultLine), ...counts }
+    : 'rpki-client left no result';
 }
 
-function started(
+function execRpkiClient(
   args: readonly string[],
   signal: AbortSignal,
-): Promise<{ error: ExecFileException | null; said: readonly string[] }> {
+): Promise<{ error: ExecFileException | null; stderrLines: readonly string[] }> {
   const timeout = runMaxMinutes * 60_000;
   const options = { env: childEnv(), timeout, signal, maxBuffer: 64 * 1024 * 1024 };
   return new Promise((resolve, reject) => {
@@ -168,35 +177,41 @@ function started(
         const message = `cannot run rpki-client: ${messageOf(error)}`;
         return reject(new KrillsyncError('local', message, { cause: error }));
       }
-      resolve({ error, said: stderr.split('\n').filter((line) => line !== '') });
+      resolve({ error, stderrLines: stderr.split('\n').filter((line) => line !== '') });
     });
   });
 }
 
 /** rpki-client has several processes. If one is killed, another one reports it. */
-function endOf({ killed, signal, code }: ExecFileException, said: readonly string[]): string {
+function describeExit(
+  { killed, signal, code }: ExecFileException,
+  stderrLines: readonly string[],
+): string {
   if (killed) return `took more than ${runMaxMinutes} minutes`;
-  const ended = said.findLast((line) => /terminated signal/.test(line)) ?? said.at(-1);
-  const why = ended?.replace(/^(rpki-client: )+/, '') ?? `exit code ${code}`;
+  const lastMessage =
+    stderrLines.findLast((line) => /terminated signal/.test(line)) ?? stderrLines.at(-1);
+  const why = lastMessage?.replace(/^(rpki-client: )+/, '') ?? `exit code ${code}`;
   const isKilled = signal === 'SIGKILL' || /signal 9\b/.test(why);
   if (isKilled) return 'was killed, as happens when memory is short';
   return signal ? `was killed by ${signal}` : `failed: ${why}`;
 }
 
 /** A line such as "rpki-client: host/module/a.roa: what is wrong". */
-function faultIn(line: string): readonly ObjectFault[] {
+function parseFaultLine(line: string): readonly ObjectFault[] {
   const [, path, what] = /^rpki-client: ([^\s:]+(?::\d+)?\/[^\s:]+): (.+)$/.exec(line) ?? [];
   return path === undefined || what === undefined ? [] : [{ path, what }];
 }
 
-function countsIn(path: string): Pick<Run, 'certificates' | 'manifests'> | undefined {
+function readValidCounts(
+  path: string,
+): Pick<ValidatorRun, 'certificates' | 'manifests'> | undefined {
   try {
     const { metadata } = JSON.parse(readFileSync(path, 'utf8'));
     const count = (name: string): number => Number(metadata[name] ?? 0);
-    const failed = count('failedmanifests') + count('stalemanifests');
+    const failedManifests = count('failedmanifests') + count('stalemanifests');
     return {
       certificates: count('certificates') - count('invalidcertificates'),
-      manifests: count('manifests') - failed,
+      manifests: count('manifests') - failedManifests,
     };
   } catch {
     return undefined;

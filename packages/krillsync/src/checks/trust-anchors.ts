@@ -7,7 +7,7 @@ import { makeDirectories } from '../durable.ts';
 import { KrillsyncError, messageOf, refuse } from '../krillsync-error.ts';
 import { objectMaxBytes } from '../limits.ts';
 import { httpsFetcher, wholeBody } from '../source/https-fetch.ts';
-import type { Run } from './rpki-client.ts';
+import type { ValidatorRun } from './rpki-client.ts';
 
 interface PlacedAnchor {
   readonly tal: string;
@@ -22,44 +22,44 @@ interface PlacedAnchor {
  * `cache/ta/NAME/`. If a TAL does not end in .tal, rpki-client expects it elsewhere and validates
  * nothing.
  *
- * @param missing gets the reason for each anchor that has no certificate.
+ * @param errors gets the reason for each anchor that has no certificate.
  */
 export async function placeAnchors(
   dir: string,
   options: Options,
-  missing: string[],
+  errors: string[],
 ): Promise<readonly PlacedAnchor[]> {
-  const placed: PlacedAnchor[] = [];
+  const anchors: PlacedAnchor[] = [];
   // If two files name the same anchor, rpki-client refuses the second one.
   const tals = new Map(options.tals.map(readTal).map((tal) => [tal.key.toString('hex'), tal]));
   for (const tal of tals.values()) {
     const certificate = await findCertificate(tal, join(dir, 'cache'), options);
     if (typeof certificate === 'string') {
-      missing.push(certificate);
+      errors.push(certificate);
       continue;
     }
-    const name = String(placed.length);
+    const name = String(anchors.length);
     const [file, path] = [join(dir, `${name}.tal`), join('ta', name, 'anchor.cer')];
     makeDirectories(join(dir, 'cache', 'ta', name));
     writeFileSync(join(dir, 'cache', path), certificate);
     writeFileSync(file, formatTal('rsync://anchor.invalid/ta/anchor.cer', tal));
-    placed.push({ tal: tal.file, file, path });
+    anchors.push({ tal: tal.file, file, path });
   }
-  return placed;
+  return anchors;
 }
 
 /** The reasons why rpki-client did not use every anchor, if any. */
-export function refusedAnchors(
+export function findAnchorErrors(
   anchors: readonly PlacedAnchor[],
-  { faults, certificates }: Run,
+  { faults, certificates }: ValidatorRun,
 ): readonly string[] {
-  const refused = anchors.flatMap(({ tal, path }) =>
+  const errors = anchors.flatMap(({ tal, path }) =>
     faults
       .filter((fault) => fault.path === path)
       .map(({ what }) => `rpki-client refuses the trust anchor of ${tal}: ${what}`),
   );
-  const isSilent = refused.length === 0 && certificates < anchors.length;
-  return isSilent ? ['rpki-client did not judge every trust anchor'] : refused;
+  const hasSkippedAnchor = errors.length === 0 && certificates < anchors.length;
+  return hasSkippedAnchor ? ['rpki-client did not judge every trust anchor'] : errors;
 }
 
 /**
@@ -71,22 +71,22 @@ export function refusedAnchors(
  */
 async function findCertificate(tal: Tal, cache: string, options: Options) {
   const urls = tal.uris.map((uri) => new URL(uri));
-  const published = urls
+  const repositoryPaths = urls
     .filter(({ protocol }) => protocol === 'rsync:')
     .map(({ host, pathname }) => join(cache, host, pathname));
   // For servers without network access: x.cer beside x.tal.
-  const beside = `${tal.file.replace(/\.tal$/i, '')}.cer`;
-  const files = [...published, beside].filter((path) => existsSync(path));
-  const fetched = options.offlineValidation
+  const pathBesideTal = `${tal.file.replace(/\.tal$/i, '')}.cer`;
+  const files = [...repositoryPaths, pathBesideTal].filter((path) => existsSync(path));
+  const httpsUrls = options.offlineValidation
     ? []
     : urls.filter(({ protocol }) => protocol === 'https:');
   const reasons: string[] = [];
-  for (const place of [...files, ...fetched]) {
-    const name = String(place).replace(`${cache}/`, 'rsync://');
+  for (const location of [...files, ...httpsUrls]) {
+    const name = String(location).replace(`${cache}/`, 'rsync://');
     try {
-      const isFile = typeof place === 'string';
-      const content = isFile ? readFileSync(place) : await fetchWhole(place, options);
-      return certificateIn(name, content, tal);
+      const isFile = typeof location === 'string';
+      const content = isFile ? readFileSync(location) : await download(location, options);
+      return verifyAnchorCertificate(name, content, tal);
     } catch (error) {
       reasons.push(messageOf(error));
     }
@@ -95,17 +95,17 @@ async function findCertificate(tal: Tal, cache: string, options: Options) {
   return `no certificate for the trust anchor of ${tal.file} (${why})`;
 }
 
-async function fetchWhole(url: URL, { insecure, caFile }: Options): Promise<Buffer> {
+async function download(url: URL, { insecure, caFile }: Options): Promise<Buffer> {
   const options = { insecure, caFile, env: process.env, userAgent: 'krillsync' };
   using fetcher = httpsFetcher(options);
   return await wholeBody(url, await fetcher.get(url, {}), objectMaxBytes);
 }
 
 /** @throws the reason if the content is not the anchor's certificate. */
-function certificateIn(name: string, content: Buffer, { key }: Tal): Buffer {
+function verifyAnchorCertificate(name: string, content: Buffer, { key }: Tal): Buffer {
   const certificate = parseCertificate(name, content);
-  const own = certificate.publicKey.export({ format: 'der', type: 'spki' });
-  if (!own.equals(key)) throw refuse(`${name} has another key than the TAL`);
+  const certificateKey = certificate.publicKey.export({ format: 'der', type: 'spki' });
+  if (!certificateKey.equals(key)) throw refuse(`${name} has another key than the TAL`);
   if (certificate.validToDate.getTime() < Date.now()) throw refuse(`${name} has expired`);
   return certificate.raw;
 }
@@ -131,24 +131,25 @@ interface Tal {
  * @throws KrillsyncError (usage) if the file cannot be read or is not a TAL.
  */
 export function readTal(file: string): Tal {
-  const lines = textOf(file)
+  const lines = readTalText(file)
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'));
   const uris = lines.filter(isUri);
-  if (uris.length === 0) throw noTal(file, 'it names no rsync or https URI of a certificate');
-  const key = keyOf(lines.filter((line) => !isUri(line)).join(''));
-  if (!key) throw noTal(file, 'after its URIs, it has no public key in base64');
+  if (uris.length === 0)
+    throw invalidTalError(file, 'it names no rsync or https URI of a certificate');
+  const key = parsePublicKey(lines.filter((line) => !isUri(line)).join(''));
+  if (!key) throw invalidTalError(file, 'after its URIs, it has no public key in base64');
   return { file, uris, key };
 }
 
 const isUri = (line: string): boolean =>
   /^(rsync|https):\/\/\S+$/i.test(line) && URL.canParse(line);
 
-const noTal = (file: string, why: string): KrillsyncError =>
+const invalidTalError = (file: string, why: string): KrillsyncError =>
   new KrillsyncError('usage', `${file} is no trust anchor locator: ${why}`);
 
-function textOf(file: string): string {
+function readTalText(file: string): string {
   try {
     return decodeText(readFileSync(file));
   } catch (cause) {
@@ -156,7 +157,7 @@ function textOf(file: string): string {
   }
 }
 
-function keyOf(base64: string): Buffer | undefined {
+function parsePublicKey(base64: string): Buffer | undefined {
   const der = { format: 'der', type: 'spki' } as const;
   try {
     return createPublicKey({ key: Buffer.from(base64, 'base64'), ...der }).export(der);

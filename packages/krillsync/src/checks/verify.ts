@@ -9,7 +9,7 @@ import { readServed } from '../update/rrdp-directory.ts';
 import { clearStaging } from '../update/staging.ts';
 import { readState, writeState } from '../update/state.ts';
 import { update } from '../update/update.ts';
-import { fileFaults, treeFaults } from './find-faults.ts';
+import { findRrdpFaults, findTreeFaults } from './find-faults.ts';
 
 export interface VerifyResult {
   readonly result: 'sound' | 'not sound';
@@ -29,53 +29,55 @@ const faultsMaxCount = 100;
  * has updated the files meanwhile, everything is compared once more.
  */
 export async function verify(setup: Setup): Promise<VerifyResult> {
-  const before = shown(setup);
-  const result = await look(setup);
-  return result.result === 'sound' || shown(setup) === before ? result : look(setup);
+  const fingerprint = servedFingerprint(setup);
+  const result = await verifyOnce(setup);
+  return result.result === 'sound' || servedFingerprint(setup) === fingerprint
+    ? result
+    : verifyOnce(setup);
 }
 
-const unheard = textLog({ write() {} }, 'silent');
+const silentLog = textLog({ write() {} }, 'silent');
 
 /** A value that changes whenever clients get another version. */
-function shown({ rrdpDir, rsync, notification }: Setup): string {
-  const bytes = readServed(rrdpDir, notification, unheard)?.bytes.toString('latin1');
+function servedFingerprint({ rrdpDir, rsync, notification }: Setup): string {
+  const bytes = readServed(rrdpDir, notification, silentLog)?.bytes.toString('latin1');
   return `${rsync && currentTree(rsync.dir)} ${bytes}`;
 }
 
-async function look(setup: Setup): Promise<VerifyResult> {
+async function verifyOnce(setup: Setup): Promise<VerifyResult> {
   const { rrdpDir, rsync, notification, log } = setup;
   const served = readServed(rrdpDir, notification, log)?.notification;
   if (!served) {
     const faults = [`${join(rrdpDir, notification.fileName)} is missing or damaged`];
-    const nothing = { session: null, serial: null, faults, files: [], isTreeSound: true };
-    return { result: 'not sound', ...nothing };
+    const details = { session: null, serial: null, faults, files: [], isTreeSound: true };
+    return { result: 'not sound', ...details };
   }
-  const faults = await fileFaults(setup, served);
-  const canRead = !faults.has(served.snapshot.path);
-  const ofTree = rsync && canRead ? await treeFaults(setup, rsync, served) : [];
-  const all = [...faults.values(), ...ofTree];
+  const rrdpFaults = await findRrdpFaults(setup, served);
+  const isSnapshotIntact = !rrdpFaults.has(served.snapshot.path);
+  const treeFaults = rsync && isSnapshotIntact ? await findTreeFaults(setup, rsync, served) : [];
+  const allFaults = [...rrdpFaults.values(), ...treeFaults];
   return {
-    result: all.length === 0 ? 'sound' : 'not sound',
+    result: allFaults.length === 0 ? 'sound' : 'not sound',
     session: served.session,
     serial: served.serial,
-    faults: all.slice(0, faultsMaxCount),
-    files: [...faults.keys()],
-    isTreeSound: ofTree.length === 0,
+    faults: allFaults.slice(0, faultsMaxCount),
+    files: [...rrdpFaults.keys()],
+    isTreeSound: treeFaults.length === 0,
   };
 }
 
 /** Replaces the faulty files and trees that `verify` found, then updates. */
 export async function repair(
   setup: Setup,
-  { files: faulty, isTreeSound }: Pick<VerifyResult, 'files' | 'isTreeSound'>,
+  { files: faultyPaths, isTreeSound }: Pick<VerifyResult, 'files' | 'isTreeSound'>,
 ): Promise<UpdateResult> {
   const state = readState(setup.stateDir);
   // After a crash, the staging directory may contain the faulty file itself.
   clearStaging(setup.rrdpDir);
   // The next compression makes new copies. Until then, clients get the original file.
-  const copies = faulty.filter((path) => path.endsWith(compressedSuffix));
-  for (const path of copies) rmSync(join(setup.rrdpDir, path), { force: true });
-  const files = new Map([...state.files].filter(([path]) => !faulty.includes(path)));
+  const gzipPaths = faultyPaths.filter((path) => path.endsWith(compressedSuffix));
+  for (const path of gzipPaths) rmSync(join(setup.rrdpDir, path), { force: true });
+  const files = new Map([...state.files].filter(([path]) => !faultyPaths.includes(path)));
   const trees = new Map(state.trees);
   if (setup.rsync && !isTreeSound) trees.delete(currentTree(setup.rsync.dir) ?? '');
   writeState(setup.stateDir, { ...state, files, trees });

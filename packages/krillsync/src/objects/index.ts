@@ -1,4 +1,4 @@
-export { isShare } from '../checks/hold.ts';
+export { exceedsShare } from '../checks/hold.ts';
 export { eachObject } from '../rrdp/scan-file.ts';
 export {
   allChildren,

@@ -1,4 +1,4 @@
-import { parseNote } from '../checks/hold.ts';
+import { parseHoldRecord } from '../checks/hold.ts';
 import type { Health } from '../daemon/health.ts';
 import { refuse, SourceMoved } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
@@ -56,7 +56,7 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
     });
     if (!response) return undefined;
     const body = await wholeBody(heldUrl, response, followLimits.maxReportBytes);
-    const note = parseNote(body.toString());
+    const note = parseHoldRecord(body.toString());
     if (note === undefined) throw refuse('its held.json cannot be read');
     return note;
   };

@@ -24,7 +24,7 @@ import { checkup } from '../checkup.ts';
 import { krillCapabilities } from '../krill-capabilities.ts';
 import { serviceUriOf } from '../krill-configuration.ts';
 import { placesBelow } from '../paths.ts';
-import { lateLooks } from '../policy.ts';
+import { lateChecks } from '../policy.ts';
 import { krillBuild } from '../testing/krill-build.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-krill.ts';
 import { exchangePostponer } from '../unpatched/postpone-exchanges.ts';
@@ -167,7 +167,7 @@ async function start() {
         { ...supervised, can: krillCapabilities(), publishes: true, delayMs: 0 },
         0,
       );
-      return async (looks = lateLooks) => {
+      return async (looks = lateChecks) => {
         for (let count = 1; count < looks; count++) await look();
         return (await look())?.map(describeFault).join('\n');
       };

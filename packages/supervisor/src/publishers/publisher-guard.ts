@@ -14,7 +14,7 @@ import {
 import { uriMaxLengthFor } from '@krillmanager/core/validator-limits';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
-import { unless } from '../abortable.ts';
+import { unlessAborted } from '../abortable.ts';
 import { actionsOf, lastActions } from '../actions.ts';
 import type { Places } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
@@ -94,7 +94,7 @@ export class PublisherGuard {
     if (this.#given.settings.krill.mode === 'third-party') return;
     while (!this.#over.aborted) {
       try {
-        await unless(this.#over, this.look());
+        await unlessAborted(this.#over, this.look());
         this.#failures = { count: 0, why: '' };
       } catch (error) {
         this.#failures = { count: this.#failures.count + 1, why: messageOf(error) };

@@ -16,7 +16,7 @@ import {
 import { advanceTasks, readSchedulersTime } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
 import { leaveSession } from '../leave-session.ts';
-import { lateLooks } from '../policy.ts';
+import { lateChecks } from '../policy.ts';
 import { readGuarded } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 import { clockOffsetMs, isSynchronised } from './clock.ts';
@@ -101,7 +101,7 @@ export class Reissuer {
     const left = this.#round?.isRepeat === false ? this.#round.left.size : 0;
     return {
       faults:
-        times < lateLooks ? [] : [fault('reissue-fails', why, 'see "krillmanager logs krill"')],
+        times < lateChecks ? [] : [fault('reissue-fails', why, 'see "krillmanager logs krill"')],
       notes: left === 0 ? [] : [`Krill reissues its manifests: ${count(left, 'CA')} to go`],
     };
   }

@@ -1,6 +1,6 @@
 import { type Fault, fault, type KrillCapabilities, messageOf } from '@krillmanager/core';
 import { ChildCertificates, type StaleSuspension } from '@krillmanager/krill-data';
-import { lateLooks } from '../policy.ts';
+import { lateChecks } from '../policy.ts';
 import { type Obstacle, type Repairer, repairChild, resumeRepair } from './repair-child.ts';
 
 /** Krill has no cheap list of the CAs with children, so each look asks some CAs. */
@@ -74,7 +74,7 @@ export class StaleSuspensions {
       const what = `${nameChildren(atRisk)} was suspended once, so its parent's next key rollover or transfer interrupts its certificate`;
       return `${what}. That cannot be prevented, because ${why}; ${todo}`;
     });
-    if (this.#failure !== null && this.#failure.times >= lateLooks)
+    if (this.#failure !== null && this.#failure.times >= lateChecks)
       notes.push(`children that were suspended once are not checked: ${this.#failure.why}`);
     return { faults, notes };
   }

@@ -153,7 +153,7 @@ export class KrillStage {
   }
 
   async locksAreFree(): Promise<boolean> {
-    const outcome = await TwoLocks.contend(this.places.locks, new AbortController().signal);
+    const outcome = await TwoLocks.tryAcquire(this.places.locks, new AbortController().signal);
     if (outcome.held) await outcome.release();
     return outcome.held;
   }

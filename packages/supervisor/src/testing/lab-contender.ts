@@ -5,7 +5,7 @@ const [a = '', b = '', ms = '0'] = process.argv.slice(2);
 const until = AbortSignal.timeout(Number(ms));
 const came = { attempts: 0, had: 0 };
 while (!until.aborted) {
-  const outcome = await TwoLocks.contend([a, b], until);
+  const outcome = await TwoLocks.tryAcquire([a, b], until);
   came.attempts += 1;
   if (!outcome.held) continue;
   came.had += 1;

@@ -4,7 +4,7 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { krillApi } from '@krillmanager/krill-api';
 import { isOnFuse } from '../guard.ts';
-import { majoritySeenIn } from '../lock-keeper.ts';
+import { majorityReader } from '../lock-keeper.ts';
 import { placesBelow } from '../paths.ts';
 import { supervise, volumeTroubleCode } from '../supervise.ts';
 
@@ -30,7 +30,7 @@ const code = await supervise({
     if (method === 'POST') await appendFile(join(root, 'log'), `POST ${path}\n`);
     return readFile(join(root, 'answers', path));
   }),
-  majoritySeen: majoritySeenIn(places.majority),
+  majoritySeen: majorityReader(places.majority),
   lookEveryMs: 50,
 });
 // The container's main function does the same.

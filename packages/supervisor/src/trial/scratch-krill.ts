@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, mebibyte, messageOf } from '@krillmanager/core';
 import { type KrillApi, krillApi, overSocket } from '@krillmanager/krill-api';
 import { stringify } from 'smol-toml';
-import { unless } from '../abortable.ts';
+import { unlessAborted } from '../abortable.ts';
 import { awaitAnswer } from '../initialise.ts';
 import { krillKeys } from '../krill-configuration.ts';
 import { startKrill } from '../krill-process.ts';
@@ -57,7 +57,7 @@ export async function withScratchKrill<T>(
   const api = krillApi(overSocket(socketIn(work), timeoutMs, 512 * mebibyte));
   try {
     const used = awaitAnswer(api.health, wanted).then(() => use(api, wanted));
-    return { value: await unless(wanted, used) };
+    return { value: await unlessAborted(wanted, used) };
   } catch (error) {
     // A call fails a moment before Krill's exit is known.
     const ended = await Promise.race([krill.ended, pause(1000, null)]);

@@ -25,17 +25,17 @@ export interface AcmePorts extends Pick<Ports, 'files' | 'certificates' | 'clock
 
 type AcmeTls = Extract<ClusterSettings['tls'], { mode: 'acme' }>;
 
-export interface Situation {
+export interface AcmeContext {
   readonly settings: ClusterSettings;
   readonly tls: AcmeTls;
   readonly names: readonly string[];
   readonly account: AcmeAccount;
   readonly state: AcmeState;
   /** Null if the volume has no valid pair. */
-  readonly served: Served | null;
+  readonly served: ServedCertificate | null;
 }
 
-export interface Served extends CertificateFacts {
+export interface ServedCertificate extends CertificateFacts {
   readonly id: string | null;
 }
 
@@ -43,12 +43,15 @@ export interface Served extends CertificateFacts {
 export const readAcmeState = async (files: Pick<VolumeFiles, 'read'>): Promise<AcmeState> =>
   (await readRecord(files, onVolume.acmeState, acmeStateSchema)) ?? {};
 
-export async function readSituation({ files, certificates }: AcmePorts): Promise<Situation | null> {
+export async function readAcmeContext({
+  files,
+  certificates,
+}: AcmePorts): Promise<AcmeContext | null> {
   const settings = await readSettings(files);
   const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   if (settings?.tls.mode !== 'acme' || account === null || settings.stopped) return null;
   const pem = await files.read(onVolume.certificate);
-  const isWhole = isPair(pem ?? '', (await files.read(onVolume.certificateKey)) ?? '');
+  const isValidPair = isPair(pem ?? '', (await files.read(onVolume.certificateKey)) ?? '');
   return {
     settings,
     tls: settings.tls,
@@ -56,14 +59,14 @@ export async function readSituation({ files, certificates }: AcmePorts): Promise
     state: await readAcmeState(files),
     names: [...new Set(Object.values(settings.domains))].sort(),
     served:
-      pem !== null && isWhole
+      pem !== null && isValidPair
         ? { id: certificateId(pem), ...(await certificates.inspect(pem)) }
         : null,
   };
 }
 
 /** Null if another certificate than the wanted one is served, e.g. the cluster's own at first. */
-export function ownRenewal({ state: { issued }, served, tls, names }: Situation): Issued | null {
+export function ownRenewal({ state: { issued }, served, tls, names }: AcmeContext): Issued | null {
   if (issued === undefined || served === null || issued.id !== served.id) return null;
   const fits = names.every((name) => covers(served.names, name));
   return fits && issued.directory === tls.directory ? issued : null;

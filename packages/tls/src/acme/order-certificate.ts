@@ -17,12 +17,12 @@ import { thumbprintOf } from './account-key.ts';
 import { type AcmeClient, acmeClient } from './acme-client.ts';
 import { AcmeProblem } from './acme-problem.ts';
 import {
+  type AcmeContext,
   type AcmePorts,
   ownRenewal,
+  readAcmeContext,
   readAcmeState,
-  readSituation,
-  type Served,
-  type Situation,
+  type ServedCertificate,
   writeAcmeState,
 } from './acme-state.ts';
 import { checkChallenges } from './challenge-check.ts';
@@ -35,25 +35,30 @@ const graceMs = 600_000;
 
 export interface OrderOptions {
   readonly say: (line: string) => void;
-  /** How long the test challenges have failed. After 10 minutes, the authority is asked. */
+  /** How long the test challenges have failed. After 10 minutes, the ACME server is asked. */
   readonly waitedMs?: number;
 }
 
 /** Chooses a time in the suggested window once, and again only if the window has changed. */
-export async function suggestion(now: Situation, served: Served, ports: AcmePorts, known?: string) {
+export async function fetchRenewalSuggestion(
+  acme: AcmeContext,
+  served: ServedCertificate,
+  ports: AcmePorts,
+  knownWindow?: string,
+) {
   // Without an answer, the renewal stays as it is.
-  const asked = served.id === null ? null : clientOf(now, ports).renewal(served.id);
-  const found = await asked?.catch(() => null);
+  const request = served.id === null ? null : clientOf(acme, ports).renewal(served.id);
+  const renewalInfo = await request?.catch(() => null);
   const nowMs = ports.clock.now();
-  const askAgainMs = Math.max(found?.askAgainMs ?? nowMs + askRenewalEveryMs, nowMs + 60_000);
-  if (!found) return { askAgainMs };
-  const window = `${found.startMs}-${found.endMs}`;
-  const renewAtMs = suggestedRenewal(served, found, Math.random());
-  return window === known ? { askAgainMs } : { askAgainMs, window, renewAtMs };
+  const askAgainMs = Math.max(renewalInfo?.askAgainMs ?? nowMs + askRenewalEveryMs, nowMs + 60_000);
+  if (!renewalInfo) return { askAgainMs };
+  const window = `${renewalInfo.startMs}-${renewalInfo.endMs}`;
+  const renewAtMs = suggestedRenewal(served, renewalInfo, Math.random());
+  return window === knownWindow ? { askAgainMs } : { askAgainMs, window, renewAtMs };
 }
 
 const clientOf = (
-  { tls, account, settings: { proxy } }: Situation,
+  { tls, account, settings: { proxy } }: AcmeContext,
   { scratch }: AcmePorts,
 ): AcmeClient =>
   acmeClient({
@@ -80,24 +85,28 @@ const clientOf = (
 
 /** Orders a certificate, and lets the nodes present it. @throws UserError; the volume has the reason */
 export async function orderCertificate(
-  now: Situation,
+  acme: AcmeContext,
   ports: AcmePorts,
   options: OrderOptions,
 ): Promise<void> {
-  const faulty = now.tls.dnsHook === undefined ? await requireAnswers(now, options) : [];
+  const challengeProblems =
+    acme.tls.dnsHook === undefined ? await testChallenges(acme, options) : [];
   let isFetched = false;
   try {
-    const pair = await fetchPair(now, ports, options.say);
+    const pair = await fetchPair(acme, ports, options.say);
     isFetched = true;
-    await requireFit(pair, now.names);
-    await replace(pair, now, ports);
+    await requireFit(pair, acme.names);
+    await installPair(pair, acme, ports);
   } catch (error) {
-    const { order: left } = await readAcmeState(ports.files);
-    const failure = failureOf(error, faulty, now, ports.clock.now());
+    const { order: openOrder } = await readAcmeState(ports.files);
+    const failure = failureOf(error, challengeProblems, acme, ports.clock.now());
     // An unfinished order goes on at the next try, perhaps on another node.
-    const { issued } = now.state;
-    const kept = { ...(issued && { issued }), ...(left && !isFetched && { order: left }) };
-    await writeAcmeState(ports, { ...kept, failure });
+    const { issued } = acme.state;
+    const keptState = {
+      ...(issued && { issued }),
+      ...(openOrder && !isFetched && { order: openOrder }),
+    };
+    await writeAcmeState(ports, { ...keptState, failure });
     throw new UserError(describeFailure(failure), { hint: tryNow, cause: error });
   }
 }
@@ -106,15 +115,15 @@ export const tryNow = 'remove the cause; "krillmanager renew" tries at once';
 
 function failureOf(
   error: unknown,
-  faulty: readonly string[],
-  { state, served, tls }: Situation,
+  challengeProblems: readonly string[],
+  { state, served, tls }: AcmeContext,
   nowMs: number,
 ): AcmeFailure {
   const times = (state.failure?.times ?? 0) + 1;
   const notBeforeMs = error instanceof AcmeProblem ? error.notBeforeMs : 0;
   const leftMs = served === null ? 0 : served.notAfterMs - nowMs;
   const againMs = nextTry({ times, notBeforeMs }, nowMs, leftMs, Math.random());
-  const because = [messageOf(error), ...faulty].join('; ');
+  const because = [messageOf(error), ...challengeProblems].join('; ');
   return {
     because: `no certificate from ${new URL(tls.directory).host}: ${because}`,
     times,
@@ -126,45 +135,46 @@ export const describeFailure = ({ because, againMs }: AcmeFailure): string =>
   `${because}. The next try is at ${new Date(againMs).toISOString()}`;
 
 /**
- * Names a node that would fail the validation before the authority's limits are used up. A node that
+ * Names a node that would fail the validation before the ACME server's limits are used up. A node that
  * is down does not delay the others, because it may be out of the DNS and the balancer already.
- * @returns what may be why the authority refuses
+ * @returns what may be why the ACME server refuses
  */
-async function requireAnswers(
-  { settings, names, account }: Situation,
+async function testChallenges(
+  { settings, names, account }: AcmeContext,
   { waitedMs = 0, say }: OrderOptions,
 ): Promise<readonly string[]> {
   const { nodes, ports } = settings;
   say(`asking ${nodes.length === 1 ? 'this server' : 'all nodes'} for a test challenge`);
   const thumbprint = thumbprintOf(account.key);
-  const found = await checkChallenges({ nodes, port: ports.http, names, thumbprint });
-  const all = [...found.wrong, ...found.silent];
-  const wouldFail = found.silent.length === nodes.length || found.wrong.length > 0;
+  const results = await checkChallenges({ nodes, port: ports.http, names, thumbprint });
+  const problems = [...results.wrong, ...results.silent];
+  const wouldFail = results.silent.length === nodes.length || results.wrong.length > 0;
   // This check may be wrong: a firewall can close port 80 on the cluster's addresses only.
   if (wouldFail && waitedMs < graceMs) {
-    throw new NotReady(`the ACME server is not asked yet: ${all.join('; ')}`, {
+    throw new NotReady(`the ACME server is not asked yet: ${problems.join('; ')}`, {
       hint: 'see "krillmanager status"; the agents go on trying',
     });
   }
-  return all;
+  return problems;
 }
 
-/** A node would fail the validation, so the authority was not asked. */
+/** A node would fail the validation, so the ACME server was not asked. */
 export class NotReady extends UserError {}
 
-async function fetchPair(now: Situation, ports: AcmePorts, say: OrderOptions['say']) {
-  const { tls, state, served } = now;
-  const names = now.names.join(' ');
-  const known = state.order;
-  const keptKey = await ports.files.read(onVolume.acmeNextKey);
-  const isSame = known?.names === names && known.directory === tls.directory && keptKey !== null;
-  const key = isSame ? new Secret(keptKey) : await newServerKey();
-  if (!isSame) await ports.files.write(onVolume.acmeNextKey, key.reveal(), rootOnly);
-  const certificate = await clientOf(now, ports).obtain({
-    names: now.names,
+async function fetchPair(acme: AcmeContext, ports: AcmePorts, say: OrderOptions['say']) {
+  const { tls, state, served } = acme;
+  const names = acme.names.join(' ');
+  const openOrder = state.order;
+  const storedKey = await ports.files.read(onVolume.acmeNextKey);
+  const canResumeOrder =
+    openOrder?.names === names && openOrder.directory === tls.directory && storedKey !== null;
+  const key = canResumeOrder ? new Secret(storedKey) : await newServerKey();
+  if (!canResumeOrder) await ports.files.write(onVolume.acmeNextKey, key.reveal(), rootOnly);
+  const certificate = await clientOf(acme, ports).obtain({
+    names: acme.names,
     key,
-    earlier: isSame ? known.url : null,
-    replaces: ownRenewal(now) ? (served?.id ?? null) : null,
+    earlier: canResumeOrder ? openOrder.url : null,
+    replaces: ownRenewal(acme) ? (served?.id ?? null) : null,
     placed: (url) =>
       writeAcmeState(ports, { ...state, order: { url, directory: tls.directory, names } }),
     say,
@@ -173,24 +183,24 @@ async function fetchPair(now: Situation, ports: AcmePorts, say: OrderOptions['sa
 }
 
 /** Keeps the old pair. All nodes take the new one from the volume. */
-async function replace(pair: KeyPair, now: Situation, ports: AcmePorts): Promise<void> {
+async function installPair(pair: KeyPair, acme: AcmeContext, ports: AcmePorts): Promise<void> {
   const { files } = ports;
   // The operator may have chosen another mode meanwhile.
-  if ((await readSituation(ports))?.tls.directory !== now.tls.directory) return;
-  const old = await files.read(onVolume.certificate);
+  if ((await readAcmeContext(ports))?.tls.directory !== acme.tls.directory) return;
+  const oldCertificate = await files.read(onVolume.certificate);
   const oldKey = await files.read(onVolume.certificateKey);
-  if (old !== null && oldKey !== null) {
+  if (oldCertificate !== null && oldKey !== null) {
     await files.write(onVolume.previousKey, oldKey, rootOnly);
-    await files.write(onVolume.previousCertificate, old, readableToAll);
+    await files.write(onVolume.previousCertificate, oldCertificate, readableToAll);
   }
   await publishCertificate(pair, ports);
   const facts = await ports.certificates.inspect(pair.certificate);
   const served = { id: certificateId(pair.certificate), ...facts };
-  const usual = usualRenewal(served, Math.random());
-  const suggested = await suggestion(now, served, ports);
-  const { directory } = now.tls;
+  const defaultRenewAtMs = usualRenewal(served, Math.random());
+  const suggestion = await fetchRenewalSuggestion(acme, served, ports);
+  const { directory } = acme.tls;
   await writeAcmeState(ports, {
-    issued: { directory, id: served.id, renewAtMs: usual, ...suggested },
+    issued: { directory, id: served.id, renewAtMs: defaultRenewAtMs, ...suggestion },
   });
   await files.remove(onVolume.acmeNextKey);
 }

@@ -1,11 +1,15 @@
 import {
+  type AcmeContext,
   type AcmePorts,
   ownRenewal,
-  readSituation,
-  type Situation,
+  readAcmeContext,
   writeAcmeState,
 } from './acme-state.ts';
-import { type OrderOptions, orderCertificate, suggestion } from './order-certificate.ts';
+import {
+  fetchRenewalSuggestion,
+  type OrderOptions,
+  orderCertificate,
+} from './order-certificate.ts';
 
 export interface ObtainOptions extends OrderOptions {
   /** Also if the certificate is not due. */
@@ -25,16 +29,16 @@ export async function obtainCertificate(
   ports: AcmePorts,
   options: ObtainOptions,
 ): Promise<Obtained> {
-  const early = verdict(await readSituation(ports), ports, options);
+  const early = verdict(await readAcmeContext(ports), ports, options);
   if (early !== null) return early;
   const lock = await ports.acmeLock('order of a certificate').tryLock();
   if (!lock.held) return 'busy';
   try {
     // Read again, because the previous holder of the lock may have finished the order.
-    const now = await askWhenToRenew(await readSituation(ports), ports);
-    const late = verdict(now, ports, options);
-    if (late !== null || now === null) return late ?? 'valid';
-    await orderCertificate(now, ports, options);
+    const acme = await askWhenToRenew(await readAcmeContext(ports), ports);
+    const outcome = verdict(acme, ports, options);
+    if (outcome !== null || acme === null) return outcome ?? 'valid';
+    await orderCertificate(acme, ports, options);
     return 'issued';
   } finally {
     await lock.release();
@@ -42,33 +46,39 @@ export async function obtainCertificate(
 }
 
 /** A failure has announced the next try, also if it was that of a forced renewal. */
-const isDue = (now: Situation, nowMs: number): boolean =>
-  now.state.failure !== undefined || (ownRenewal(now)?.renewAtMs ?? 0) <= nowMs;
+const isDue = (acme: AcmeContext, nowMs: number): boolean =>
+  acme.state.failure !== undefined || (ownRenewal(acme)?.renewAtMs ?? 0) <= nowMs;
 
 export async function isAcmeDue(ports: AcmePorts): Promise<boolean> {
-  const now = await readSituation(ports);
-  return now !== null && isDue(now, ports.clock.now());
+  const acme = await readAcmeContext(ports);
+  return acme !== null && isDue(acme, ports.clock.now());
 }
 
 /** Null if there is something to do now. */
 function verdict(
-  now: Situation | null,
+  acme: AcmeContext | null,
   { clock }: AcmePorts,
   { force, atOnce }: ObtainOptions,
 ): Obtained | null {
-  if (now === null) return 'valid';
+  if (acme === null) return 'valid';
   const nowMs = clock.now();
-  if (force !== true && !isDue(now, nowMs))
-    return (ownRenewal(now)?.askAgainMs ?? 0) <= nowMs ? null : 'valid';
-  return atOnce !== true && (now.state.failure?.againMs ?? 0) > nowMs ? 'later' : null;
+  if (force !== true && !isDue(acme, nowMs))
+    return (ownRenewal(acme)?.askAgainMs ?? 0) <= nowMs ? null : 'valid';
+  return atOnce !== true && (acme.state.failure?.againMs ?? 0) > nowMs ? 'later' : null;
 }
 
 /** Asks the authority from time to time, because it may want an earlier renewal. */
-async function askWhenToRenew(now: Situation | null, ports: AcmePorts): Promise<Situation | null> {
-  const known = now && ownRenewal(now);
-  if (!now?.served || !known || known.askAgainMs > ports.clock.now()) return now;
-  const issued = { ...known, ...(await suggestion(now, now.served, ports, known.window)) };
-  const state = { ...now.state, issued };
+async function askWhenToRenew(
+  acme: AcmeContext | null,
+  ports: AcmePorts,
+): Promise<AcmeContext | null> {
+  const renewal = acme && ownRenewal(acme);
+  if (!acme?.served || !renewal || renewal.askAgainMs > ports.clock.now()) return acme;
+  const issued = {
+    ...renewal,
+    ...(await fetchRenewalSuggestion(acme, acme.served, ports, renewal.window)),
+  };
+  const state = { ...acme.state, issued };
   await writeAcmeState(ports, state);
-  return { ...now, state };
+  return { ...acme, state };
 }

@@ -12,8 +12,8 @@ import type { View } from '../view.ts';
 export const settled: View = {
   ...settledView,
   nowMs: 200_000,
-  named: [h1, h2],
-  recruit: null,
+  hostsFileIps: [h1, h2],
+  joinTerms: null,
   standing: { is: 'unchanged' },
   krillBlockedBy: null,
   family: 'ipv4',
@@ -25,17 +25,17 @@ export const settled: View = {
     readAtMs: 199_000,
     cluster,
     join: null,
-    askedAtMs: null,
+    joinRequestedAtMs: null,
     wanted: serving,
     evicted: false,
     trust: null,
-    offered: null,
+    offeredRenewal: null,
   },
   missingImages: [],
   volumeProblem: null,
   files: { changes: [], missing: [], hash: 'f1' },
   lag: null,
-  tried: { failed: [], startedAgoMs: {}, restartedAgoMs: {}, renewedAgoMs: {} },
+  attempts: { failed: [], startedAgoMs: {}, restartedAgoMs: {}, catchUpAgoMs: {} },
 };
 
 export const fresh = { cluster: null, settings: null, serving: null, loaded: null, left: null };
@@ -51,13 +51,13 @@ export const slave: Partial<View> = { memory: fresh, containers: [] };
 export const alone: Partial<View> = {
   mount: unmounted,
   volume: null,
-  named: [],
+  hostsFileIps: [],
   pool: { ...pool, peers: [], volumeExists: false },
 };
 export const volume = (change: object) => ({ ...settled.volume, ...change }) as View['volume'];
 
 export const failed = (...what: readonly string[]) => ({
-  ...settled.tried,
+  ...settled.attempts,
   failed: what.map((each) => ({ what: each, error: 'port is taken' })),
 });
 

@@ -3,18 +3,18 @@ import { join } from 'node:path';
 import { paths, supervisorReports } from '@krillmanager/core';
 
 /** One system call each time. inotify would need one of the machine's few instances. */
-const lookEveryMs = 500;
+const pollEveryMs = 500;
 
 /**
  * Calls back when the supervisor on this node has killed Krill, because it may have lost the
  * volume. The agent's own next look at the volume may be 10 s away.
  * @returns a function that ends the watch
  */
-export function watchKrillsEnd(killed: () => void, directory: string = paths.supervisor) {
+export function watchKrillKill(onKill: () => void, directory: string = paths.supervisor) {
   const file = join(directory, supervisorReports.killed);
-  watchFile(file, { interval: lookEveryMs, persistent: false }, ({ ino }) => {
+  watchFile(file, { interval: pollEveryMs, persistent: false }, ({ ino }) => {
     // Zero: the file does not exist.
-    if (ino !== 0) killed();
+    if (ino !== 0) onKill();
   });
   return (): void => unwatchFile(file);
 }

@@ -5,7 +5,7 @@ import type { View } from './view.ts';
  * The age of this node's list of nodes. Another node that cannot see the volume needs it to decide
  * whether it is still a member. Absent if the volume did not confirm the list at the last look.
  */
-export function nodesRead(
+export function nodeListAge(
   { memory, volume }: Pick<View, 'memory' | 'volume'>,
   nowMs: number,
 ): Pick<NodeStatus, 'nodesReadAgoMs'> {

@@ -5,7 +5,7 @@ import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportKilled } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { watchKrillsEnd } from './watch-krills-end.ts';
+import { watchKrillKill } from './watch-krill-kill.ts';
 
 let directory: string;
 beforeEach(() => {
@@ -20,7 +20,7 @@ test.each([
   const places = { ...placesBelow('/'), killed };
   if (before) await writeFile(killed, 'long ago');
   let heard = 0;
-  const end = watchKrillsEnd(() => {
+  const end = watchKrillKill(() => {
     heard += 1;
   }, directory);
   try {

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { nothingToTell, silenceJudge, type Verdict } from './judge-silence.ts';
+import { hangDetector, nothingToReport, type Verdict } from './detect-hang.ts';
 import type { Activity } from './krill-activity.ts';
 
 type Look = 'answers' | 'progresses' | Activity['state'];
 
 /** The verdict after these phases, which last for some seconds each. */
 function after(phases: readonly (readonly [Look, number])[], hasHsm = false): Verdict {
-  const judge = silenceJudge(1000, hasHsm);
+  const judge = hangDetector(1000, hasHsm);
   let switches = 0;
   const looks = phases.flatMap(([look, seconds]) => Array<Look>(seconds).fill(look));
   const verdicts = looks.map((look) => {
@@ -14,7 +14,7 @@ function after(phases: readonly (readonly [Look, number])[], hasHsm = false): Ve
     if (look === 'progresses') switches += 1;
     return judge({ switches, state: look === 'progresses' ? 'asleep' : look });
   });
-  return verdicts.find(({ hangs }) => hangs) ?? verdicts.at(-1) ?? nothingToTell;
+  return verdicts.find(({ killReason }) => killReason) ?? verdicts.at(-1) ?? nothingToReport;
 }
 
 const answers = ['answers', 1] as const;
@@ -22,14 +22,14 @@ const answers = ['answers', 1] as const;
 test.each(['stopped', 'asleep'] as const)(
   'a Krill that stays %s is named, then replaced',
   (state) => {
-    expect(after([answers, [state, 11]])).toEqual(nothingToTell);
+    expect(after([answers, [state, 11]])).toEqual(nothingToReport);
     expect(after([answers, [state, 19]])).toEqual({
       faults: [
         expect.objectContaining({ what: 'Krill has not answered for 19 s, and does nothing' }),
       ],
       notes: [],
     });
-    expect(after([answers, [state, 20]]).hangs).toBe('it did nothing for 20 s');
+    expect(after([answers, [state, 20]]).killReason).toBe('it did nothing for 20 s');
   },
 );
 
@@ -39,19 +39,19 @@ test.each(['running', 'progresses'] as const)('a Krill that is %s has an hour', 
     isBusy: true,
     faults: [{ code: 'krill-silent' }],
   });
-  expect(after([answers, [look, 3600]]).hangs).toContain('busy for 60 min');
+  expect(after([answers, [look, 3600]]).killReason).toContain('busy for 60 min');
 });
 
 test('a start may take any time, but may not hang', () => {
-  expect(after([['progresses', 4000]])).toEqual(nothingToTell);
-  expect(after([['stopped', 20]]).hangs).toBeDefined();
+  expect(after([['progresses', 4000]])).toEqual(nothingToReport);
+  expect(after([['stopped', 20]]).killReason).toBeDefined();
 });
 
 test.each(['answers', 'progresses', 'storage'] as const)(
   'the count begins anew at "%s"',
   (look) => {
     const pause = ['stopped', 19] as const;
-    expect(after([answers, pause, [look, 1], pause]).hangs).toBeUndefined();
+    expect(after([answers, pause, [look, 1], pause]).killReason).toBeUndefined();
   },
 );
 
@@ -66,5 +66,5 @@ test.each([
 });
 
 test('an HSM does not excuse a stopped process', () => {
-  expect(after([answers, ['stopped', 20]], true).hangs).toBeDefined();
+  expect(after([answers, ['stopped', 20]], true).killReason).toBeDefined();
 });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { contend } from './contend.ts';
+import { acquireLocks } from './acquire-locks.ts';
 import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
@@ -15,8 +15,8 @@ afterEach(() => stage.end());
 test('a supervisor that waits long for the locks reports that to the agent', async () => {
   const over = new AbortController();
   const contender = { places: stage.places, say: () => undefined, signal: over.signal };
-  const first = await contend(contender);
-  const second = contend(contender, 0);
+  const first = await acquireLocks(contender);
+  const second = acquireLocks(contender, 0);
   const told = () => stage.refusal().then(({ because }) => because, String);
   await waitUntil(async () => (await told()).includes('another Krill holds the locks'), 'a word');
   expect(await stage.refusal()).toMatchObject({ startOver: false, waits: true });
@@ -29,6 +29,6 @@ test('if the locks cannot be reached, no other server is blamed', async () => {
   const over = new AbortController();
   const locks = [join(root, 'nowhere/a'), join(root, 'nowhere/b')] as const;
   const contender = { places: { ...places, locks }, say: () => over.abort(), signal: over.signal };
-  await expect(contend(contender, 0)).rejects.toThrow('aborted');
+  await expect(acquireLocks(contender, 0)).rejects.toThrow('aborted');
   expect(existsSync(places.refusal)).toBe(false);
 });

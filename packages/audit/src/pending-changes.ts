@@ -1,11 +1,11 @@
 import type { AuditReason } from '@krillmanager/core';
 import type { CertifiedKey } from '@krillmanager/krill-data';
-import type { Followed } from './follow-key.ts';
+import type { KeyResult } from './evaluate-key.ts';
 import type { SubmittedKey } from './submit-keys.ts';
 
-interface Changes {
+interface ChangeContext {
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
-  readonly follow: (key: CertifiedKey) => Followed;
+  readonly resultOf: (key: CertifiedKey) => KeyResult;
   /** When its CA last got another key or certificate, or other data. */
   readonly keyChangedAtMs: (key: CertifiedKey) => number;
   /** Whether the repository of this URI may still be busy with a change of that time. */
@@ -16,32 +16,40 @@ interface Changes {
  * A difference is on its way only if Krill has made a change a moment ago, and if the publication of
  * that change can end it. So a new ROA does not excuse the parent's expired CRL.
  */
-export function changesOnTheirWay({ submitted, follow, keyChangedAtMs, isRecent }: Changes) {
+export function pendingChangeTest({
+  submitted,
+  resultOf,
+  keyChangedAtMs,
+  isRecent,
+}: ChangeContext) {
   const awaitsManifest = (key: CertifiedKey, changedAtMs = 0): boolean =>
-    submitted.get(key)?.isLatest === false &&
+    submitted.get(key)?.isLatestManifestPublished === false &&
     isRecent(Math.max(keyChangedAtMs(key), changedAtMs), key.manifestUri);
 
-  const isNew = (key: CertifiedKey): boolean => isRecent(keyChangedAtMs(key), key.certificateUri);
+  const hasRecentKeyChange = (key: CertifiedKey): boolean =>
+    isRecent(keyChangedAtMs(key), key.certificateUri);
 
   const awaitsCertificate = (key: CertifiedKey | undefined): boolean => {
-    const given = key && submitted.get(key);
-    if (!given || given.found instanceof Error) return false;
-    const { found, received } = given;
+    const submission = key && submitted.get(key);
+    if (!submission || submission.publishedCert instanceof Error) return false;
+    const { publishedCert, krillCert } = submission;
     return (
-      isNew(key) && !found.der.equals(received.der) && found.notBeforeMs <= received.notBeforeMs
+      hasRecentKeyChange(key) &&
+      !publishedCert.der.equals(krillCert.der) &&
+      publishedCert.notBeforeMs <= krillCert.notBeforeMs
     );
   };
 
   /** @param changedAtMs when the payload itself was last changed */
-  const isOnItsWay = (key: CertifiedKey, reason: AuditReason, changedAtMs = 0): boolean => {
-    const { issuer } = follow(key);
+  const isPending = (key: CertifiedKey, reason: AuditReason, changedAtMs = 0): boolean => {
+    const { issuer } = resultOf(key);
     switch (reason) {
       case 'withdrawn':
-        return isNew(key);
+        return hasRecentKeyChange(key);
       case 'parent': {
-        const above = topmost(key, follow);
-        const cause = follow(above).rejected?.reason ?? 'parent';
-        return cause !== 'parent' && isOnItsWay(above, cause);
+        const ancestor = findRejectedAncestor(key, resultOf);
+        const cause = resultOf(ancestor).rejected?.reason ?? 'parent';
+        return cause !== 'parent' && isPending(ancestor, cause);
       }
       case 'chain':
         return (
@@ -62,15 +70,15 @@ export function changesOnTheirWay({ submitted, follow, keyChangedAtMs, isRecent 
         return false;
     }
   };
-  return isOnItsWay;
+  return isPending;
 }
 
 /** The key above that is rejected for a reason of its own. Certificates may name each other as issuers. */
-function topmost(key: CertifiedKey, follow: Changes['follow']): CertifiedKey {
-  const line = new Set([key]);
-  for (const each of line) {
-    const { issuer, rejected } = follow(each);
-    if (issuer && rejected?.reason === 'parent') line.add(issuer);
+function findRejectedAncestor(key: CertifiedKey, follow: ChangeContext['resultOf']): CertifiedKey {
+  const lineage = new Set([key]);
+  for (const ancestor of lineage) {
+    const { issuer, rejected } = follow(ancestor);
+    if (issuer && rejected?.reason === 'parent') lineage.add(issuer);
   }
-  return [...line].at(-1) ?? key;
+  return [...lineage].at(-1) ?? key;
 }

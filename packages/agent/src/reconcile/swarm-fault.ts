@@ -1,12 +1,12 @@
 import { type Fault, fault, noSwarmLeader, type SwarmMembership } from '@krillmanager/core';
 
 /** A manager asks the leader for the Swarm's state. Without one, that fails in several ways. */
-const leaderless = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
+const noLeaderPattern = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
 
 /** What Docker's error about the Swarm means; null if there is none. */
 export function swarmFault(swarm: SwarmMembership | null): Fault | null {
   if (swarm?.problem == null) return null;
-  if (swarm.state === 'active' && swarm.manager && leaderless.test(swarm.problem)) {
+  if (swarm.state === 'active' && swarm.manager && noLeaderPattern.test(swarm.problem)) {
     return noSwarmLeader;
   }
   if (/swarm-node\.crt.*not valid after/.test(swarm.problem)) {

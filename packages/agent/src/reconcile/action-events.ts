@@ -2,8 +2,8 @@ import { type ActionName, specHash } from '@krillmanager/core';
 import { type Action, describeAction } from './action.ts';
 import type { View } from './view.ts';
 
-const names: Partial<Record<Action['do'], ActionName>> = {
-  renew: 'catch-up',
+const eventNameByAction: Partial<Record<Action['do'], ActionName>> = {
+  catchUp: 'catch-up',
   askToJoin: 'swarm-rejoin',
   blockKrill: 'krill-block',
   suspend: 'node-suspend',
@@ -12,7 +12,7 @@ const names: Partial<Record<Action['do'], ActionName>> = {
 };
 
 /** The loop's actions that a pause stops. Its table leaves them out, so that the others go on. */
-export const pausable = ['service-restart', 'catch-up'] as const;
+export const pausableActions = ['service-restart', 'catch-up'] as const;
 
 /** The event of an action of the loop; null for routine work, and for what a command has asked for. */
 export function eventOf(action: Action, view: View): readonly [ActionName, string] | null {
@@ -20,20 +20,20 @@ export function eventOf(action: Action, view: View): readonly [ActionName, strin
   if (action.do === 'restart')
     return [action.because.includes('unhealthy') ? 'service-restart' : 'service-start', text];
   if (action.do === 'mount')
-    return view.memory.serving && ['volume-mount', `${text}: ${whyMount(view)}`];
-  if (action.do === 'serve') {
+    return view.memory.serving && ['volume-mount', `${text}: ${reasonForMount(view)}`];
+  if (action.do === 'startContainer') {
     if (action.container === view.memory.serving?.spec.follower)
       return ['follow-peers', 'copying from the other nodes, because the volume cannot be read'];
     const hasExited = view.containers?.some(
-      (each) => each.specHash === specHash(action.container) && !each.running,
+      (container) => container.specHash === specHash(action.container) && !container.running,
     );
     return hasExited ? ['service-start', `${text}: it does not run`] : null;
   }
-  const name = names[action.do];
+  const name = eventNameByAction[action.do];
   return name ? [name, text] : null;
 }
 
-function whyMount({ mount: { mounted, holds } }: View): string {
+function reasonForMount({ mount: { mounted, holds } }: View): string {
   if (!mounted) return 'it is not mounted';
   return holds === undefined ? 'it does not answer' : `it blocks the killed process ${holds}`;
 }

@@ -1,0 +1,121 @@
+import { refuse } from '../krillsync-error.ts';
+import { firstExpiry } from '../objects/next-update.ts';
+import type { Setup } from '../setup.ts';
+import { versionFiles } from '../update/rrdp-directory.ts';
+import {
+  buildHoldRecord,
+  describeHeld,
+  type HeldVersion,
+  isHoldExpired,
+  mayPublish,
+  type RemovalRule,
+  readHeld,
+  requiresHold,
+  writeHeld,
+} from './hold.ts';
+import { InterimReady, interimDirectory, writeInterim } from './interim-version.ts';
+import { type Change, findRemoval, tryReadServed } from './removal.ts';
+import { comparePoints, planRenewals } from './renewals.ts';
+
+/** How a hold goes on: the changes of its note, and whether it is over. */
+type HoldDecision = Pick<HeldVersion, 'expiresAt' | 'endsAt' | 'interim'> & {
+  readonly isOver?: boolean;
+};
+
+/**
+ * Lets an update pass if it removes little or was accepted. It can be accepted for this node, or
+ * for all nodes that share a barrier. Until clients get an accepted version, later versions also
+ * pass. They must not remove so much more that this alone would be held.
+ *
+ * @returns a warning if the update passes only because the served content would expire.
+ * @throws KrillsyncError (source) after it has written the note for `accept`. It is an InterimReady
+ * if some CAs cannot wait.
+ */
+export async function enforceHold(
+  setup: Setup,
+  rule: RemovalRule,
+  change: Change,
+): Promise<string | undefined> {
+  const { stateDir } = setup;
+  const [served, offered] = [change.before.notification, change.after.notification];
+  const removal = await findRemoval(setup, change, rule);
+  if (mayPublish(setup, rule, [served, offered], removal)) return undefined;
+  const previousRecord = readHeld(stateDir);
+  const baseRecord = buildHoldRecord(offered, removal, previousRecord, setup.now());
+  const { isOver: hasEnded, ...decision } =
+    (rule.passesRenewals ? await holdExceptRenewals(setup, rule, change, baseRecord) : undefined) ??
+    (await holdAllCas(setup, rule, change, previousRecord));
+  const record = { ...baseRecord, ...decision };
+  const description = describeHeld(record, rule);
+  if (hasEnded) {
+    const because = record.expiresAt
+      ? `expires at ${record.expiresAt}`
+      : 'is refused by validators';
+    return `published without --accept, because served content ${because}: ${description}`;
+  }
+  if (JSON.stringify(previousRecord) !== JSON.stringify(record)) writeHeld(stateDir, record);
+  if (decision.interim) throw new InterimReady(`an interim version is due: ${description}`);
+  const until = record.endsAt === undefined ? '' : ` until ${record.endsAt}`;
+  throw refuse(`held${until}: ${description}; to let it through: krillsync --accept ${stateDir}`);
+}
+
+const isoTime = (seconds: number): string => new Date(seconds * 1000).toISOString();
+const secondsOf = (time: string | undefined): number | undefined =>
+  time === undefined ? undefined : Date.parse(time) / 1000;
+const holdTimesFor = (expiry: number | undefined, margin: number) =>
+  expiry === undefined ? {} : { expiresAt: isoTime(expiry), endsAt: isoTime(expiry - margin) };
+const snapshotPathOf = ({ pathOf, notification }: Change['before']) =>
+  pathOf(notification.snapshot);
+
+/** The served version stays the same, so its manifests are read only once. */
+async function holdAllCas(
+  setup: Setup,
+  { marginSeconds }: RemovalRule,
+  change: Change,
+  previousRecord: HeldVersion | undefined,
+): Promise<HoldDecision> {
+  if (marginSeconds === undefined) return {};
+  const readFirstExpiry = () =>
+    firstExpiry(snapshotPathOf(change.before), setup.now() / 1000, setup.stop);
+  const holdTimes = holdTimesFor(
+    secondsOf(previousRecord?.expiresAt) ?? (await tryReadServed(setup, readFirstExpiry)),
+    marginSeconds,
+  );
+  return { ...holdTimes, isOver: isHoldExpired(holdTimes, setup) };
+}
+
+/** @returns undefined if the served snapshot cannot be read. */
+async function holdExceptRenewals(
+  setup: Setup,
+  rule: RemovalRule,
+  change: Change,
+  { since, interim }: HeldVersion,
+): Promise<HoldDecision | undefined> {
+  const { marginSeconds: margin = 0 } = rule;
+  const { session, serial } = change.before.notification;
+  const snapshots = [snapshotPathOf(change.before), snapshotPathOf(change.after)] as const;
+  const points = await tryReadServed(setup, () => comparePoints(...snapshots, setup.stop));
+  if (points === undefined) return undefined;
+  const now = setup.now() / 1000;
+  // An interim version that did not reach the clients is made again at once.
+  const lastInterimAt = interim?.session === session ? secondsOf(interim.at) : undefined;
+  const plan = planRenewals(points, margin, { now, since: secondsOf(since) ?? now, lastInterimAt });
+  const holdTimes = holdTimesFor(plan.expiry, margin);
+  if (plan.isOver || plan.releasedPoints.size === 0) return { ...holdTimes, isOver: plan.isOver };
+
+  const interimVersion = await writeInterim(setup, snapshots, plan.releasedPoints);
+  const interimFiles = versionFiles(
+    { ...setup, rrdpDir: interimDirectory(setup.stateDir) },
+    interimVersion,
+  );
+  const isRestHeld = requiresHold(
+    await findRemoval(setup, { ...change, before: interimFiles }, rule),
+    rule,
+  );
+  if (isRestHeld && interimVersion.session !== session) {
+    const base = interim?.base ?? { session, serial };
+    return { ...holdTimes, interim: { session: interimVersion.session, at: isoTime(now), base } };
+  }
+  if (isRestHeld) return holdTimes;
+  return { ...((plan.expiry ?? Infinity) - margin <= now && holdTimes), isOver: true };
+}

@@ -1,0 +1,67 @@
+import { writeFile } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { FaultCode } from '@krillmanager/core';
+import { abortAfter, unlessAborted } from './abortable.ts';
+import { acquireEveryMs, longWaitMs, unreachableMs } from './policy.ts';
+import { report } from './records.ts';
+import type { Supervision } from './supervision.ts';
+import { type NotHeld, TwoLocks } from './two-locks.ts';
+
+type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
+
+/**
+ * Waits until this process holds the locks.
+ * @throws Error if the volume cannot be reached for long: this container's mount may be dead, and
+ *   only the next container gets a new one. The signal's reason if it is aborted.
+ */
+export async function acquireLocks(
+  { places, say, signal }: Contender,
+  reportAfterMs = longWaitMs,
+): Promise<TwoLocks> {
+  const startedAt = performance.now();
+  let volumeAnsweredAt = startedAt;
+  let lastReason = '';
+  for (;;) {
+    const attemptSignal = AbortSignal.any([
+      signal,
+      abortAfter(unreachableMs, describeUnreachable('no answer')),
+    ]);
+    const outcome = await unlessAborted(
+      attemptSignal,
+      TwoLocks.tryAcquire(places.locks, attemptSignal),
+    );
+    if (outcome.held) return outcome;
+    if (outcome.why === 'taken') volumeAnsweredAt = performance.now();
+    else if (performance.now() - volumeAnsweredAt > unreachableMs) {
+      throw new Error(describeUnreachable(outcome.detail));
+    }
+    const because = describeWait(outcome);
+    if (because !== lastReason) {
+      lastReason = because;
+      await writeFile(places.waiting, because);
+      say(because);
+    }
+    const isLongWait = performance.now() - startedAt >= reportAfterMs;
+    // An unreachable volume is another fault, and soon ends this container.
+    if (isLongWait && outcome.why === 'taken') await reportWait(places, because);
+    await pause(acquireEveryMs, undefined, { signal });
+  }
+}
+
+const describeWait = ({ why, detail }: NotHeld): string =>
+  why === 'taken'
+    ? 'another Krill holds the locks: waiting until they are free'
+    : describeUnreachable(detail);
+
+const code: FaultCode = 'krill-locked';
+const todo =
+  'if it stays so, restart the server that ran Krill last: it may never release the locks';
+
+/** Without this report, `status` would show no Krill and no reason. */
+const reportWait = (places: Contender['places'], because: string): Promise<void> =>
+  report(places, { code, because, todo, startOver: false, waits: true, atMs: Date.now() }).catch(
+    () => undefined,
+  );
+
+const describeUnreachable = (detail: string): string =>
+  `the locks on the volume cannot be reached: ${detail}`;
