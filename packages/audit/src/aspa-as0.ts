@@ -1,8 +1,9 @@
 /**
- * AS0 says "no provider", so the ASPA profile forbids it beside others. Krill signs such an object, and
- * some validators pass it on. A router must answer that with an error, which ends its RTR session.
- * @param payload of any kind, as payload-text.ts writes it: with sorted providers
- * @returns null if it is no such ASPA
+ * Detects an ASPA that lists AS0 together with other providers. AS0 means "no provider", so the
+ * ASPA profile forbids that. Krill signs such an object anyway, and some validators pass it on. A
+ * router must answer it with an error, which ends its RTR session.
+ * @param payload a ROA, router key or ASPA as text. Providers are sorted: "AS64496 => AS0, AS64497"
+ * @returns the problem with its remedy, or null
  */
 export function findAs0BesideProviders(payload: string, ca: string) {
   const customer = /^(AS\d+) => AS0, /.exec(payload)?.[1];

@@ -1,3 +1,16 @@
+/**
+ * The audit checks that relying parties get exactly the ROAs, ASPAs and router keys that are
+ * configured in Krill. This file runs its steps:
+ * 1. Read each CA's keys and configuration from Krill's data directory.
+ * 2. Fetch what is published for each key, with its certificate chain, and submit it to
+ *   rpki-client.
+ * 3. Run rpki-client, and evaluate which payloads of each key are valid.
+ * 4. Compare them with the configuration. A difference is only pending if a recent change explains
+ *   it.
+ *
+ * Invariant: what could not be validated is reported as unchecked, never as valid.
+ */
+
 import type { CaAudit } from '@krillmanager/core';
 import { hourMs, lostDirectory, minuteMs } from '@krillmanager/core';
 import {
@@ -20,36 +33,38 @@ import { submitKeys } from './submit-keys.ts';
 export interface AuditInput {
   /** Krill's data directory. */
   readonly data: string;
+  /** The cluster's own repository. Null if Krill publishes at a third party. */
   readonly own: OwnRepository | null;
-  /** It has rsync. */
+  /** A shell that can run rsync. */
   readonly shell: Shell;
-  /** It has rpki-client. */
+  /** A shell that can run rpki-client. */
   readonly validator: Shell;
   readonly cache?: FetchCache;
-  /** Keys may be in an HSM, where no audit sees them. */
+  /** With an HSM, a key that is missing from the data directory is not lost. */
   readonly hasHsm: boolean;
-  /** A manifest with less time left is late. */
+  /** Krill should have renewed a manifest that has less than this time left. */
   readonly lateMs: number;
-  /** When Krill last got other data. That is a change of every ROA. */
+  /** When Krill's data was last restored. That counts as a change of every ROA. */
   readonly restoredAtMs?: number;
   readonly now: () => number;
   readonly progress?: (done: number, total: number) => void;
 }
 
-/** How long a change may be on its way. Registries publish in intervals. */
+/**
+ * How long a change may take to appear in our repository, and in others. RIRs publish in batches.
+ */
 const maxPublicationDelayMs = { own: 2 * minuteMs, other: hourMs };
 
 /**
- * Compares what each CA has configured with what relying parties can take.
- * @returns also the ids of all keys, and rpki-client's CPU time
- * @throws UnknownData
+ * @returns the result for each CA, the IDs of all keys, and rpki-client's CPU time
+ * @throws UnknownData if Krill's files have an unknown format
  */
 export async function auditCas({ data, own, shell, progress, ...input }: AuditInput) {
   const nowMs = input.now();
   const handles = (await listCas(data)).toSorted();
   const cas: Ca[] = [];
   for (const handle of handles) {
-    // The commands come last. So they have every change that has led to these keys.
+    // Read the configuration after the keys, so that it includes every change that led to them.
     const keys = await readCertifiedKeys(data, handle);
     const sinceMs = nowMs - maxPublicationDelayMs.other;
     cas.push({ handle, keys, ...(await readCaConfiguration(data, handle, sinceMs)) });
@@ -68,6 +83,7 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
     new Map(cas.flatMap(describeSuspendedChildren)),
     input.now(),
   );
+  // An rsync tree that lags behind RRDP does not show what most relying parties get.
   const resultOf = (key: CertifiedKey) =>
     own?.outdated && isOwnUri(key.manifestUri, own)
       ? { ...evaluateFromTree(key), unchecked: own.outdated }
@@ -97,6 +113,7 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
   };
 }
 
+/** The result for a CA whose directory has disappeared from Krill's data. */
 function auditOfLostCa(handle: string): CaAudit {
   const emptyComparison = {
     configured: 0,

@@ -1,6 +1,9 @@
 import type { ServedFiles } from '@krillmanager/host';
 
-/** What an audit depends on, apart from the time and from other repositories. */
+/**
+ * Identifies an audit's local inputs: our release, and the version that this node serves over
+ * rsync. If this value changes, the last audit is outdated.
+ */
 export async function auditFingerprint(
   release: string,
   served: Pick<ServedFiles, 'rsync'>,

@@ -1,3 +1,13 @@
+/**
+ * Builds the certificate chains from Krill's CA certificates up to their trust anchors, and submits
+ * them to rpki-client. The audit has no TALs: it follows each certificate's issuer URI (AIA) up to
+ * a self-signed one. rpki-client runs later, so a verdict is a function to call after that run.
+ *
+ * Invariant: `Rejected` means that relying parties reject the chain, too. If only this bottom-up
+ * search fails, the error is `Unverifiable`, because relying parties work top-down and may still
+ * succeed.
+ */
+
 import { directoryOf, type PublishedFiles, Unverifiable } from './published-files.ts';
 import { type Certificate, readCertificate } from './read-objects.ts';
 import { attempt, type Outcome, orThrow, Rejected } from './rejected.ts';
@@ -8,11 +18,12 @@ export interface CaCertificate extends Certificate {
   readonly der: Buffer;
 }
 
-/** A certificate that rpki-client has got, with all above it. */
+/** A submitted certificate, linked to its issuer. The trust anchor has no issuer. */
 export interface Chain {
   readonly certificate: CaCertificate;
   readonly verdict: Verdict;
   readonly issuer: Chain | null;
+  /** Submits another file for validation under this chain's trust anchor. */
   readonly submit: Submit;
 }
 
@@ -40,16 +51,13 @@ export async function fetchChains(
   published: PublishedFiles,
   validator: Validator,
 ): Promise<(certificate: CaCertificate) => Outcome<Chain>> {
-  // Krill knows the present URIs of its own certificates. Their children may name former ones.
+  // Krill knows the current URIs of its own certificates. A child's AIA may still have an old one.
   const ownUris = new Map(certificates.map(({ id, uri }) => [id, uri]));
   const issuerUriOf = (child: Certificate) =>
     child.issuerUri && (ownUris.get(child.issuerId) ?? child.issuerUri);
 
-  for (
-    let [level, depth] = [certificates, 0];
-    level.length > 0 && depth < maxChainDepth;
-    depth += 1
-  ) {
+  let level = certificates;
+  for (let depth = 0; level.length > 0 && depth < maxChainDepth; depth += 1) {
     const uris = [...new Set(level.flatMap((child) => issuerUriOf(child) ?? []))];
     await published.fetch([...uris, ...level.flatMap(({ crlUri }) => crlUri ?? [])]);
     level = uris
@@ -62,6 +70,7 @@ export async function fetchChains(
   const chainByUri = new Map<string, Outcome<Chain>>();
   const issuerChainAt = (uri: string): Chain => {
     if (!chainByUri.has(uri)) {
+      // This placeholder ends the recursion if certificates name each other as issuers.
       chainByUri.set(uri, new Unverifiable(`${uri} leads to no trust anchor`));
       chainByUri.set(
         uri,
@@ -75,7 +84,7 @@ export async function fetchChains(
     const certificate = readPublishedCertificate(uri, published);
     if (certificate === null) throw issuerMovedError(uri);
     const chain = submitChain(certificate);
-    // A copy outside its issuer's publication point is not what validators take.
+    // Relying parties ignore a certificate that is outside its issuer's publication point.
     const parentManifestUri = chain.issuer?.certificate.manifestUri ?? uri;
     if (directoryOf(parentManifestUri) !== directoryOf(uri)) throw issuerMovedError(uri);
     return chain;
@@ -97,7 +106,6 @@ export async function fetchChains(
   return (certificate) => attempt(() => submitChain(certificate));
 }
 
-/** Validators come from the top, and do not use the URI by which a certificate names its issuer. */
 const issuerMovedError = (uri: string) =>
   new Unverifiable(`the issuer's certificate is no longer at ${uri}`);
 
@@ -107,6 +115,6 @@ export function assertChainValid({ certificate: { uri, crlUri }, issuer, verdict
   const why = verdict();
   if (why === null) return;
   const text = `rpki-client rejects ${uri}: ${why}${why.includes('CRL') ? ` (${crlUri})` : ''}`;
-  // Validators get a trust anchor by their TAL, perhaps a newer one.
+  // Relying parties find the trust anchor by their TAL, and may get a newer one than this.
   throw issuer === null ? new Unverifiable(text) : new Rejected('chain', text);
 }

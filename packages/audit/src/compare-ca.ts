@@ -1,3 +1,13 @@
+/**
+ * The last step of the audit: compares what one CA has configured with what relying parties accept.
+ * A payload is one ROA prefix, ASPA or router key, as text. Each payload gets exactly one state:
+ * - valid: configured and accepted.
+ * - missing: configured, but not accepted.
+ * - extra: accepted, but not configured.
+ * - pending: missing or extra, but a recent change that is still being published explains it.
+ * - unchecked: it could not be validated, e.g. because a repository is unreachable.
+ */
+
 import {
   type AuditReason,
   byGravity,
@@ -20,7 +30,13 @@ export type Ca = CaConfiguration & {
 };
 
 interface ComparisonContext {
+  /**
+   * What was fetched for each key. `krillCert` is Krill's copy, and `publishedCert` the parent's.
+   */
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
+  /**
+   * The validation result: why the whole key is rejected, or each payload's rejection (null: none).
+   */
   readonly resultOf: (key: CertifiedKey) => KeyResult;
   readonly isPending: (key: CertifiedKey, reason: AuditReason, changedAtMs?: number) => boolean;
   readonly canSign: (keyId: string) => boolean;
@@ -38,7 +54,6 @@ type Finding = { readonly payload: string } & (
   | ({ readonly state: 'missing' | 'extra' } & Cause)
 );
 
-/** Compares what a CA has configured with what relying parties take. */
 export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   const { resultOf, isPending } = context;
   const configured = new Set([
@@ -98,10 +113,12 @@ function classifyPayloads(
     ]),
   );
   const classifyDifference = (payload: string, key: CertifiedKey, cause: Cause): Finding => {
+    // Changes of an ASPA are recorded under its customer AS.
     const name = kindOf(payload) === 'aspas' ? payload.replace(/ .*/, '') : payload;
     if (isPending(key, cause.reason, changeTimes.get(name))) return { payload, state: 'pending' };
     return { payload, state: configured.has(payload) ? 'missing' : 'extra', ...cause };
   };
+  // If Krill's latest manifest is published and still lacks the change, Krill never completed it.
   const explainStalePublication = (key: CertifiedKey, reason: AuditReason, why: string): Cause =>
     submitted.get(key)?.isLatestManifestPublished
       ? { reason: 'interrupted', why: interruptedChange }
@@ -143,13 +160,16 @@ function classifyPayloads(
   });
 }
 
-/** A CA that has lost its last certificate has an outage, and no leftover. */
+/**
+ * A payload outside the CA's resources is a leftover in its configuration. But if the CA has no
+ * certificate at all, that is an outage.
+ */
 const whyUncovered = (payload: string, { keys }: Ca): Cause => ({
   reason: keys.length > 0 ? 'leftover' : 'no-certificate',
   why: `no certificate of the CA has this ${kindOf(payload) === 'roas' ? 'prefix' : 'AS number'}`,
 });
 
-/** @param keyFailures causes that count also if no payload has them */
+/** @param keyFailures reported even if they affect no payload */
 function summarise(
   findings: readonly Finding[],
   configured: ReadonlySet<string>,
@@ -177,31 +197,29 @@ function summarise(
 }
 
 /**
- * Krill asks all parents of a CA together. It revokes a key that it does not know, and that may be the
- * only certified one. So each of its keys must be seen in the parent's repository.
+ * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill
+ * contact the CA's parents.
+ *
+ * That is safe only if the parents publish every key that Krill has. Krill contacts all parents at
+ * once and revokes any key that it does not know, which may be the only certified one.
  */
 function hasParentChangedResources(
   { keys }: Ca,
   { submitted, resultOf }: ComparisonContext,
 ): boolean {
-  const seen = keys.flatMap((key) => {
+  const certificatePairs = keys.flatMap((key) => {
     const { publishedCert, krillCert } = submitted.get(key) ?? {};
     const isLost = ['revoked', 'withdrawn'].includes(resultOf(key).rejected?.reason ?? '');
-    return !publishedCert || !krillCert || publishedCert instanceof Error || isLost
-      ? []
-      : [{ found: publishedCert, received: krillCert }];
+    if (!publishedCert || !krillCert || publishedCert instanceof Error || isLost) return [];
+    return [{ publishedCert, krillCert }];
   });
-  return (
-    seen.length === keys.length &&
-    seen.some(
-      ({ found, received }) =>
-        found.notBeforeMs >= received.notBeforeMs &&
-        !(
-          containsAll(found.resources, received.resources) &&
-          containsAll(received.resources, found.resources)
-        ),
-    )
-  );
+  if (certificatePairs.length !== keys.length) return false;
+  return certificatePairs.some(({ publishedCert, krillCert }) => {
+    const hasSameResources =
+      containsAll(publishedCert.resources, krillCert.resources) &&
+      containsAll(krillCert.resources, publishedCert.resources);
+    return publishedCert.notBeforeMs >= krillCert.notBeforeMs && !hasSameResources;
+  });
 }
 
 function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): string | null {

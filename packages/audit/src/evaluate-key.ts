@@ -1,3 +1,16 @@
+/**
+ * Determines what relying parties accept from one CA key, after rpki-client has validated the
+ * submitted files one by one. It adds what that mode of rpki-client does not check, such as whether
+ * the parent's manifest lists the certificate.
+ * - A payload is one ROA prefix, ASPA or router key, as text.
+ * - `krillCert` is Krill's copy of the key's certificate, and `publishedCert` is the parent's.
+ * - `point` is the key's publication point: its manifest and the files that it lists.
+ *
+ * A check throws `Rejected` if relying parties reject the key, or `Unverifiable` if it cannot tell.
+ * `attempt` returns those errors as values. Invariant: any rejection takes precedence over "cannot
+ * tell".
+ */
+
 import type { CertifiedKey } from '@krillmanager/krill-data';
 import { assertChainValid } from './chain.ts';
 import { isoTime } from './publication-point.ts';
@@ -5,22 +18,21 @@ import { Unverifiable } from './published-files.ts';
 import { attempt, orThrow, Rejected } from './rejected.ts';
 import type { SubmittedKey } from './submit-keys.ts';
 
-/** What relying parties take of one key. */
 export interface KeyResult {
-  /** Why they take nothing. */
+  /** Why relying parties reject everything under this key. */
   readonly rejected: Rejected | null;
-  /** Why rpki-client has not judged its payloads. */
+  /** Why its payloads could not be validated. */
   readonly unchecked: string | null;
-  /** Each published payload, with null or with why it is rejected. Null if they cannot be read. */
+  /**
+   * Maps each published payload to why it is rejected, or to null. Null if the files are
+   * unreadable.
+   */
   readonly payloads: ReadonlyMap<string, string | null> | null;
-  /** The key of a CA in the same Krill that has issued its certificate. */
+  /** The issuer's key, if the parent CA is in the same Krill. */
   readonly issuer: CertifiedKey | undefined;
 }
 
-/**
- * Puts rpki-client's verdicts and our checks of the manifests together.
- * @param suspensionByKeyId why a key is suspended, by its id
- */
+/** @returns a memoised function that gives the result for a key */
 export function keyEvaluator(
   submitted: ReadonlyMap<CertifiedKey, SubmittedKey>,
   suspensionByKeyId: ReadonlyMap<string, string>,
@@ -46,16 +58,16 @@ export function keyEvaluator(
     const issuer = keyById.get(
       (publishedCert instanceof Error ? krillCert : publishedCert).issuerId,
     );
-    const above = [
-      attempt(() => assertCertificateValid(submission, suspensionByKeyId.get(key.id), nowMs)),
-      attempt(() => issuer && assertLocalIssuerValid(issuer, key.certificateUri)),
-      attempt(() => assertChainValid(orThrow(chain))),
-    ];
-    const payloads = attempt(() => evaluatePayloads(submission, above.at(-1) === undefined));
-    const all = [...above, payloads];
-    const rejected = all.find((outcome) => outcome instanceof Rejected);
+    const certificateError = attempt(() =>
+      assertCertificateValid(submission, suspensionByKeyId.get(key.id), nowMs),
+    );
+    const issuerError = attempt(() => issuer && assertLocalIssuerValid(issuer, key.certificateUri));
+    const chainError = attempt(() => assertChainValid(orThrow(chain)));
+    const payloads = attempt(() => evaluatePayloads(submission, chainError === undefined));
+    const outcomes = [certificateError, issuerError, chainError, payloads];
+    const rejected = outcomes.find((outcome) => outcome instanceof Rejected);
     if (rejected) return { ...rejectedResult(rejected), issuer };
-    const unchecked = all.find((outcome) => outcome instanceof Unverifiable)?.message ?? null;
+    const unchecked = outcomes.find((outcome) => outcome instanceof Unverifiable)?.message ?? null;
     return {
       rejected: null,
       unchecked,
@@ -67,6 +79,8 @@ export function keyEvaluator(
   const resultOf = (key: CertifiedKey): KeyResult => {
     if (!results.has(key)) {
       const submission = submitted.get(key);
+      // A key is not submitted if its certificate is damaged. For any other key, this placeholder
+      // ends the recursion if certificates name each other as issuers.
       results.set(key, submission ? issuerLoopResult : damagedKeyResult);
       if (submission) results.set(key, evaluate(key, submission));
     }
@@ -98,14 +112,16 @@ function assertCertificateValid(
     throw new Rejected('revoked', `the parent has revoked the certificate ${uri}`);
   }
   if (publishedCert instanceof Rejected) throw publishedCert;
-  // A parent that is out of reach has not renewed an expired certificate either.
+  // If the parent is unreachable, Krill's copy counts: such a parent has not renewed it either.
   if (notAfterMs <= nowMs) throw new Rejected('chain', `${uri} expired at ${isoTime(notAfterMs)}`);
   if (manifestUri !== krillCert.manifestUri) {
     throw new Rejected('chain', `${uri} names another repository`);
   }
 }
 
-/** @param hasChain without a valid chain, rpki-client rejects everything */
+/**
+ * @param hasChain if false, rpki-client's verdicts are ignored, because it rejects everything then
+ */
 function evaluatePayloads({ point }: SubmittedKey, hasChain: boolean) {
   const { manifest, files } = orThrow(point);
   const whyRejected = ({ verdict, flaw }: typeof manifest, what: string): string | null => {
@@ -117,6 +133,7 @@ function evaluatePayloads({ point }: SubmittedKey, hasChain: boolean) {
   const payloads = new Map<string, string | null>();
   for (const file of files.values()) {
     const why = whyRejected(file, 'the published object');
+    // A payload is valid if any one of the objects that contain it is valid.
     for (const payload of file.payloads)
       if (payloads.get(payload) !== null) payloads.set(payload, why);
   }

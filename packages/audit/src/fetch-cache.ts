@@ -2,14 +2,20 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { deserialize, serialize } from 'node:v8';
 import type { Answers } from './published-files.ts';
 
-/** Keeps the answers of other repositories, so that not each of our serials is a request to an RIR. */
+/**
+ * Caches the files that the audit fetches from other repositories, so that it rarely contacts an
+ * RIR.
+ */
 export interface FetchCache {
   readonly file: string;
   /** Answers from before this time are not used. */
   readonly sinceMs: number;
 }
 
-/** All answers expire together, because a chain from two moments may not fit together. */
+/**
+ * Calls `use` with the cached answers by URI, and saves those that it adds. All answers expire
+ * together, because certificates and CRLs from different times may not form a valid chain.
+ */
 export async function withCache<T>(
   cache: FetchCache | undefined,
   nowMs: number,
@@ -31,7 +37,7 @@ export async function withCache<T>(
   }
 }
 
-/** A full disk must not cost the result of the audit. */
+/** Ignores errors, because a full disk must not fail the audit. */
 async function trySave(file: string, content: Buffer): Promise<void> {
   const temporaryFile = `${file}.${process.pid}`;
   await writeFile(temporaryFile, content)

@@ -1,10 +1,18 @@
+/**
+ * The audit's jobs. A job is heavy work that the agent runs in a child process, to keep its own
+ * memory small.
+ */
+
 import { type HoldReview, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
 import type { Job } from '@krillmanager/tasks';
 import type { RrdpResult } from './follow/follow-rrdp.ts';
 import type { AuditContext } from './run-audit.ts';
 
-/** The regular audit. It records its result on the volume, and also a failure. */
+/**
+ * Checks that relying parties get what Krill has configured. It stores the result or failure on the
+ * volume.
+ */
 export const auditJob: Job<undefined, { readonly failure: string | null }, AuditContext> = {
   name: 'audit',
   timeoutMs: hourMs,
@@ -15,7 +23,7 @@ export const auditJob: Job<undefined, { readonly failure: string | null }, Audit
   },
 };
 
-/** Compares what this node serves with the update that it holds. */
+/** Finds what routers would lose by an update that this node holds back for removing too much. */
 export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, AuditContext> = {
   name: 'review-hold',
   timeoutMs: 5 * minuteMs,
@@ -23,7 +31,7 @@ export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, A
     machine.reviewHeld(await recallSettings(machine.local), asksParents),
 };
 
-/** Finds what clients do not get from this node. */
+/** Fetches from this node over RRDP and rsync, as a relying party does. */
 export const probeSelfJob: Job<undefined, Omit<RrdpResult, 'objects'>, AuditContext> = {
   name: 'probe-self',
   // rpki-client gives a repository 15 minutes.

@@ -1,12 +1,14 @@
+/**
+ * The audit compares payloads as text, in Krill's notation. There are three kinds:
+ * - a ROA: "192.0.2.0/24 => 64496"
+ * - an ASPA: "AS64496 => AS1, AS2"
+ * - a router key: "ROUTER-0000FBF0-KEYID", with the AS number in hex
+ */
+
 import { readPayloads } from '@krillmanager/krillsync/objects';
 import { readCertificate } from './read-objects.ts';
 import { asNumbers, containsRange, type Resources } from './resources.ts';
 import { isRoaCovered, publishedRoa } from './roa-text.ts';
-
-/**
- * A payload is a text, as Krill writes it: a ROA as in roa-text.ts, an ASPA as "AS64496 => AS1, AS2",
- * and a router key as "ROUTER-0000FBF0-" with the key's identifier.
- */
 
 export const kindOf = (payload: string) =>
   payload.startsWith('AS') ? 'aspas' : payload.startsWith('ROUTER') ? 'routerKeys' : 'roas';
@@ -29,7 +31,7 @@ export function payloadsIn(name: string, der: Buffer): readonly string[] {
   );
 }
 
-/** Whether a certificate with these resources can sign it. */
+/** Whether a certificate with these resources has the payload's prefix or AS number. */
 export function isCovered(payload: string, resources: Resources): boolean {
   if (kindOf(payload) === 'roas') return isRoaCovered(payload, resources);
   const asn = BigInt(/^AS(\d+)/.exec(payload)?.[1] ?? `0x${payload.split('-')[1]}`);

@@ -1,3 +1,14 @@
+/**
+ * Decides whether a difference between Krill's configuration and the published objects is only
+ * pending. Publication takes time, so the audit must not raise an alarm right after a change.
+ *
+ * `krillCert` is Krill's copy of a key's certificate, and `publishedCert` is the one in the
+ * parent's repository. `issuer` is the parent's key, if that CA is in the same Krill.
+ *
+ * Invariant: a difference is pending only if Krill made a change recently, and publishing that
+ * change can resolve it. For example, a new ROA does not excuse the parent's expired CRL.
+ */
+
 import type { AuditReason } from '@krillmanager/core';
 import type { CertifiedKey } from '@krillmanager/krill-data';
 import type { KeyResult } from './evaluate-key.ts';
@@ -6,16 +17,14 @@ import type { SubmittedKey } from './submit-keys.ts';
 interface ChangeContext {
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
   readonly resultOf: (key: CertifiedKey) => KeyResult;
-  /** When its CA last got another key or certificate, or other data. */
+  /** When the key's CA last got a new key or certificate, or was restored from a backup. */
   readonly keyChangedAtMs: (key: CertifiedKey) => number;
-  /** Whether the repository of this URI may still be busy with a change of that time. */
+  /**
+   * Whether the repository of this URI may still be publishing a change that was made at that time.
+   */
   readonly isRecent: (atMs: number, uri: string) => boolean;
 }
 
-/**
- * A difference is on its way only if Krill has made a change a moment ago, and if the publication of
- * that change can end it. So a new ROA does not excuse the parent's expired CRL.
- */
 export function pendingChangeTest({
   submitted,
   resultOf,
@@ -29,6 +38,7 @@ export function pendingChangeTest({
   const hasRecentKeyChange = (key: CertifiedKey): boolean =>
     isRecent(keyChangedAtMs(key), key.certificateUri);
 
+  /** Krill has just received a certificate, and the parent still publishes the previous one. */
   const awaitsCertificate = (key: CertifiedKey | undefined): boolean => {
     const submission = key && submitted.get(key);
     if (!submission || submission.publishedCert instanceof Error) return false;
@@ -73,7 +83,10 @@ export function pendingChangeTest({
   return isPending;
 }
 
-/** The key above that is rejected for a reason of its own. Certificates may name each other as issuers. */
+/**
+ * The nearest ancestor that is rejected for a reason of its own. The set guards against issuer
+ * loops.
+ */
 function findRejectedAncestor(key: CertifiedKey, follow: ChangeContext['resultOf']): CertifiedKey {
   const lineage = new Set([key]);
   for (const ancestor of lineage) {

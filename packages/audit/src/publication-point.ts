@@ -8,9 +8,12 @@ export const hashOf = (object: Buffer): string => createHash('sha256').update(ob
 export const isoTime = (ms: number): string => new Date(ms).toISOString();
 
 /**
- * Reads a manifest and its files. rpki-client's file mode does not compare the two.
- * @param visit gets each file once, so that not all are in memory
- * @throws Rejected, Unverifiable
+ * Reads a CA's manifest at `uri` and the files that it lists. It checks the manifest's validity
+ * period and each file's hash, because rpki-client's file mode does not compare a manifest with its
+ * files.
+ * @param visit is called once for each file. Only its results are kept, to save memory
+ * @throws Rejected if relying parties would reject the manifest; Unverifiable if it cannot be
+ *   fetched
  */
 export function readPublicationPoint<T>(
   uri: string,

@@ -1,3 +1,12 @@
+/**
+ * Gives the audit the published RPKI files by their rsync URIs. Files of the cluster's own
+ * repository are read from this node's rsync tree. Others are fetched with rsync, because RRDP
+ * cannot fetch single files, and an RIR's snapshot has hundreds of megabytes.
+ *
+ * Invariant: "the file does not exist" (null) is never confused with "the server did not answer"
+ * (`Unverifiable`).
+ */
+
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mebibyte, printable } from '@krillmanager/core';
@@ -7,14 +16,16 @@ import { makeDirectory, type Shell } from './shell.ts';
 export interface PublishedFiles {
   /** Null if there is no such file. @throws Unverifiable */
   read(uri: string): Buffer | null;
-  /** Call it before `read`. With a manifest comes its directory. */
+  /** Call it before `read`. For a manifest, it fetches the whole directory. */
   fetch(uris: readonly string[]): Promise<void>;
 }
 
 /** By URI: the content, null if there is no such file, or why the server does not answer. */
 export type Answers = Map<string, Buffer | null | string>;
 
-/** Nothing is known of a file, mostly because another repository does not answer. */
+/**
+ * The audit cannot tell whether something is valid, usually because a repository is unreachable.
+ */
 export class Unverifiable extends Error {}
 
 /** The cluster's own repository, as this node serves it. */
@@ -33,15 +44,19 @@ export interface OwnRepository {
 const largestBytes = 64 * mebibyte;
 
 /**
- * Each line has a number, and URIs in one directory. The options are those of validators, because
- * servers refuse others. Error 23 with these words says that a file is not there.
+ * Each input line has the number of a local directory, and the URIs to fetch into it. Each output
+ * line has that number, rsync's exit code and its first message. The options are those that
+ * validators use, because servers refuse others.
  */
 const script = `timeout 300 sh -c 'set -f; while read -r number uris; do
   said=$(rsync -r --no-motd --contimeout=10 --timeout=30 --max-size=${largestBytes} -- $uris $number/ 2>&1 </dev/null)
   echo "$number $? $(echo "$said" | head -1 | cut -c-300)"
 done'`;
 
-/** No character that a shell or rsync would take for more than a name. */
+/**
+ * URIs come from untrusted certificates. This allows no "..", and no metacharacter of a shell or
+ * rsync.
+ */
 const plainUri =
   /^rsync:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?(?:\/(?!\.\.?(?:\/|$))[\w.~+=@%,-]+)+\/?$/i;
 
@@ -52,11 +67,7 @@ export const isOwnUri = (uri: string, own: OwnRepository | null): boolean =>
 
 export const directoryOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 
-/**
- * Fetches the files of other repositories. A snapshot of a registry has hundreds of megabytes, so only
- * rsync can do that.
- * @param answers what is known already. It gets all that is read
- */
+/** @param answers a cache. Everything that is read from other repositories is added to it */
 export function openPublished(
   own: OwnRepository | null,
   shell: Shell,
@@ -116,7 +127,7 @@ interface FetchedDirectory {
 
 const hasManifest = (uris: readonly string[]): boolean => uris.some((uri) => uri.endsWith('.mft'));
 
-/** @param firstNumber the number of the first local directory */
+/** Fetches each remote directory into a local one. Those are numbered from `firstNumber`. */
 async function fetchDirectories(
   urisByDirectory: ReadonlyMap<string, readonly string[]>,
   shell: Shell,
@@ -143,7 +154,9 @@ async function fetchDirectories(
   return directories;
 }
 
-/** Thousands of small files are read faster without a thread in between. */
+/**
+ * Synchronous, because that is faster for thousands of small files. It does not follow a symlink.
+ */
 function readRegularFile(path: string): Buffer | null {
   let file: number;
   try {

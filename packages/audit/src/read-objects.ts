@@ -1,3 +1,7 @@
+/**
+ * Extracts the fields that the audit needs from DER-encoded RPKI objects. It verifies no signature.
+ */
+
 import {
   allChildren,
   childAt,
@@ -11,7 +15,7 @@ import { type Resources, readResources, rootElement } from './resources.ts';
 
 /** Times are in milliseconds since the epoch. */
 export interface Certificate {
-  /** The identifiers of its key and of the issuer's, and where the issuer's certificate is. */
+  /** The subject key identifier, in hex. `issuerId` is the authority key identifier. */
   readonly id: string;
   readonly issuerId: string;
   readonly issuerUri: string | undefined;
@@ -20,7 +24,6 @@ export interface Certificate {
   /** Its SubjectPublicKeyInfo. */
   readonly key: Buffer;
   readonly resources: Resources;
-  /** The issuer's list of revoked certificates. */
   readonly crlUri: string | undefined;
   readonly manifestUri: string | undefined;
 }
@@ -51,7 +54,7 @@ export function readCertificate(der: Buffer): Certificate | undefined {
     collectUris(extensions.get(oid)).find(
       (uri) => uri.startsWith('rsync://') && uri.endsWith(ending),
     );
-  // Both extensions end with a SHA-1.
+  // Both key identifier extensions end with the 20 bytes of a SHA-1 hash.
   const readKeyId = (oid: string): string =>
     extensions.get(oid)?.subarray(-20).toString('hex') ?? '';
   return {
@@ -67,7 +70,9 @@ export function readCertificate(der: Buffer): Certificate | undefined {
   };
 }
 
-const [uriTag, constructedBit, maxDepth] = [0x86, 0x20, 6];
+const uriTag = 0x86;
+const constructedBit = 0x20;
+const maxDepth = 6;
 
 function collectUris(
   der: Buffer | undefined,

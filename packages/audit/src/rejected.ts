@@ -1,7 +1,13 @@
+/**
+ * A check of the audit can fail in two expected ways: relying parties reject the object
+ * (`Rejected`), or the audit cannot tell (`Unverifiable`). `attempt` turns both into values, so
+ * that one broken CA does not stop the audit of the others.
+ */
+
 import type { AuditReason } from '@krillmanager/core';
 import { Unverifiable } from './published-files.ts';
 
-/** Why relying parties take nothing of a key. */
+/** Relying parties reject everything under a CA key. */
 export class Rejected extends Error {
   readonly reason: AuditReason;
 

@@ -1,3 +1,8 @@
+/**
+ * Parses the IP and AS resources of a certificate (RFC 3779), and tests whether they contain
+ * others.
+ */
+
 import {
   allChildren,
   childAt,
@@ -9,7 +14,10 @@ import {
 /** The first and the last number. */
 type Range = readonly [bigint, bigint];
 
-/** By the bits of an address, or 0 for AS numbers. Null: the certificate inherits them. */
+/**
+ * The key is 32 for IPv4, 128 for IPv6, or `asNumbers`. Null means "inherit", and contains
+ * everything.
+ */
 export type Resources = ReadonlyMap<number, readonly Range[] | null>;
 
 export const asNumbers = 0;
@@ -21,18 +29,14 @@ export function readResources(
   asExtension: Buffer | undefined,
 ): Resources {
   const resources = new Map<number, readonly Range[] | null>();
-  if (asExtension)
-    resources.set(
-      0,
-      readRanges(
-        asExtension,
-        childAt(asExtension, childAt(asExtension, rootElement(asExtension), 0), 0),
-        0,
-      ),
-    );
+  if (asExtension) {
+    const asList = childAt(asExtension, childAt(asExtension, rootElement(asExtension), 0), 0);
+    resources.set(asNumbers, readRanges(asExtension, asList, asNumbers));
+  }
   if (!ipExtension) return resources;
   for (const family of listOf(ipExtension, rootElement(ipExtension))) {
-    const bits = ipExtension[(childAt(ipExtension, family, 0)?.start ?? 0) + 1] === 1 ? 32 : 128;
+    const afi = ipExtension[(childAt(ipExtension, family, 0)?.start ?? 0) + 1];
+    const bits = afi === 1 ? 32 : 128;
     resources.set(bits, readRanges(ipExtension, childAt(ipExtension, family, 1), bits));
   }
   return resources;
@@ -58,7 +62,8 @@ function readRange(der: Buffer, { tag, start, end }: Element, bits: number): Ran
   const value = BigInt(`0x0${der.toString('hex', isPrefix ? start + 1 : start, end)}`);
   if (!isPrefix) return [value, value];
   const encodedBits = (end - start - 1) * 8;
-  return prefixRange(value << BigInt(bits - encodedBits), encodedBits - (der[start] ?? 0), bits);
+  const unusedBits = der[start] ?? 0;
+  return prefixRange(value << BigInt(bits - encodedBits), encodedBits - unusedBits, bits);
 }
 
 export const prefixRange = (first: bigint, length: number, bits: number): Range => [
@@ -66,7 +71,9 @@ export const prefixRange = (first: bigint, length: number, bits: number): Range 
   first | ((1n << BigInt(Math.max(0, bits - length))) - 1n),
 ];
 
-/** The ranges of a certificate are sorted, and no two of them touch (RFC 3779, 2.2.3.6). */
+/**
+ * A binary search: a certificate's ranges are sorted, and no two are adjacent (RFC 3779, 2.2.3.6).
+ */
 export function containsRange(resources: Resources, bits: number, [first, last]: Range): boolean {
   const ranges = resources.get(bits);
   if (!ranges) return ranges === null;

@@ -1,5 +1,12 @@
-// A hold must not publish a mistake while `restore` corrects it. The cluster's lock would not show
-// that, because the command first tries its backup for minutes.
+/**
+ * Nodes hold back an update that removes many ROAs, but an agent publishes it when the hold's
+ * deadline passes. That must not happen while `restore` is undoing the removal. So `restore` keeps
+ * renewing a lease, a timestamp on the shared volume, which postpones the deadline.
+ *
+ * The cluster's command lock cannot serve for this: `restore` tests its backup for minutes before
+ * it locks.
+ */
+
 import { field, minuteMs, onVolume, readableToAll, readRecord, recordOf } from '@krillmanager/core';
 import type { TaskPorts } from '@krillmanager/tasks';
 
@@ -8,15 +15,15 @@ type LeasePorts = Pick<TaskPorts, 'files' | 'clock' | 'served'>;
 const leaseSchema = recordOf<{ readonly atMs: number }>(() => ({ atMs: field.number }));
 
 const renewEveryMs = 30_000;
-/** Time to start again with another backup. */
+/** Long enough for the operator to retry a failed restore with another backup. */
 const leaseMs = 5 * minuteMs;
 
-/** Delays the deadline of a present hold until some minutes after this work. */
+/** Runs `work`, and keeps renewing the lease meanwhile if an update is held. */
 export async function withRestoreLease<T>(
   { files, clock, served }: LeasePorts,
   work: () => Promise<T>,
 ): Promise<T> {
-  // A new node holds nothing itself, but an agent's review shows that there may be a hold.
+  // A new node holds nothing itself. The hold record on the volume shows that other nodes may.
   const renew = async (): Promise<void> => {
     if ((await served.held()) === null && (await files.read(onVolume.hold)) === null) return;
     await files.write(onVolume.restoring, JSON.stringify({ atMs: clock.now() }), readableToAll);
@@ -28,7 +35,9 @@ export async function withRestoreLease<T>(
   return work().finally(() => clearInterval(timer));
 }
 
-/** When the last lease expires; 0 without one. One from a clock that was ahead does not count. */
+/**
+ * When the lease expires, or 0 if there is none. A lease that is dated in the future is ignored.
+ */
 export async function readLeaseEndMs({ files, clock }: LeasePorts): Promise<number> {
   const lease = await readRecord(files, onVolume.restoring, leaseSchema).catch(() => null);
   return lease === null || lease.atMs > clock.now() + minuteMs ? 0 : lease.atMs + leaseMs;

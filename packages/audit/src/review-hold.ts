@@ -1,3 +1,15 @@
+/**
+ * Reviews an update that krillsync holds back because it removes many payloads (ADR 34). A payload
+ * is a VRP, an ASPA, a router key or a CA certificate. The served snapshot is what clients get now,
+ * and the offered one is the held update. A point is a publication point: the directory of one CA.
+ *
+ * krillsync only counts what disappears. The review leaves out payloads that are already invalid,
+ * and prefixes that a new ROA covers. If the rest is within the hold's limits, the update is
+ * harmless. The review also counts the valid payloads that are waiting behind the hold.
+ *
+ * Invariant: a payload whose validity is unknown counts as valid, so its removal counts as a loss.
+ */
+
 import type { HeldLoss, HoldReview } from '@krillmanager/core';
 import { listCas, readCertifiedKeys } from '@krillmanager/krill-data';
 import { exceedsShare } from '@krillmanager/krillsync/objects';
@@ -22,7 +34,7 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
   /** Krill's data directory. */
   readonly data: string;
   readonly limits: { readonly percent: number; readonly least: number };
-  /** Null: no other repository is asked. */
+  /** Fetches certificates from the parents' repositories. Null means that none is fetched. */
   readonly shell: Shell | null;
 }
 
@@ -30,9 +42,8 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
 const maxIssuersToFetch = 4;
 const maxPoints = 100;
 
-/** Finds what routers would lose by a held update, and what they wait for (ADR 34). */
 export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
-  // This one first, because Krill deletes it after its next serial.
+  // Read the offered snapshot first, because Krill deletes it after its next serial.
   const offered = await readSnapshot(input.offered);
   const served = await readSnapshot(input.served);
   const certificates = await readKrillCertificates(input.data);
@@ -40,7 +51,8 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   const { review, objectsWithLosses } = compare();
   if (review.isHarmless || input.shell === null) return review;
 
-  // Krill has no certificate of other publishers, or of a CA that has lost all its resources.
+  // Krill has no certificate of other publishers, or of a CA that has lost all its resources. The
+  // parent's repository may show that their payloads are already invalid.
   const unknownIssuers = objectsWithLosses.flatMap(({ certificate }) => {
     const { issuerId = '', issuerUri = input.uri } = certificate ?? {};
     const isKnown = certificates.has(issuerId) || issuerUri.startsWith(input.uri);
@@ -53,6 +65,7 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
     try {
       const der = published.read(uri);
       const certificate = der && readCertificate(der);
+      // Null records that the parent no longer publishes a certificate for this key.
       if (certificate !== undefined)
         certificates.set(id, certificate?.id === id ? certificate : null);
     } catch (error) {

@@ -1,21 +1,25 @@
+/**
+ * Converts ROAs to one canonical text, so that configured and published ROAs can be compared as
+ * strings. It is krillc's notation: "192.0.2.0/24 => 64496", or "2001:db8::/32-48 => 64496".
+ */
+
 import { canonicalAddress, coveringPrefixes, resourceRange } from '@krillmanager/core';
 import { containsRange, type Resources } from './resources.ts';
-
-/**
- * A ROA is a text here, as krillc takes it: "192.0.2.0/24 => 64496", or "2001:db8::/32-48 => 64496".
- * Equal ROAs have equal texts.
- */
 
 /** @param stored as Krill stores it */
 export function configuredRoa(stored: string): string {
   const [address = '', length, maxLength = length, asn] = stored.split(/\/|-| => /);
-  // Krill before 0.9 stored no maximum length if it was the prefix's own.
+  // Krill before 0.9 omitted a maximum length that equals the prefix length. The AS is then the
+  // third field.
   return asn === undefined
     ? formatRoa(address, length, length, maxLength)
     : formatRoa(address, length, maxLength, asn);
 }
 
-/** @param key as `readPayloads` gives it */
+/**
+ * @param key a VRP as krillsync's parser gives it: AS, address bits, hex prefix, length and maximum
+ *   length
+ */
 export function publishedRoa(key: string): string {
   const [asn, bits, hex = '', length, maxLength] = key.split(/[ /-]/);
   const digits = hex.padEnd(Number(bits) / 4, '0');
@@ -24,7 +28,9 @@ export function publishedRoa(key: string): string {
   return formatRoa(address, length, maxLength, asn);
 }
 
-/** Tells whether one of these ROAs has another one's prefix, or a shorter one that contains it. */
+/**
+ * @returns a test for whether a VRP's prefix equals, or lies within, the prefix of one of `keys`
+ */
 export function prefixCoverTest(keys: ReadonlySet<string>): (key: string) => boolean {
   const findCovering = coveringPrefixes(
     [...keys].map((key) => ({ prefix: prefixOf(publishedRoa(key)) })),

@@ -1,3 +1,14 @@
+/**
+ * Validates single RPKI files with rpki-client's file mode, which needs no network (ADR 32). It is
+ * a batch:
+ * 1. `addTrustAnchor` returns a function that submits files under that anchor. `place` adds the
+ *   issuers' certificates and CRLs.
+ * 2. `run` validates all submitted files.
+ * 3. Each submission has returned a `Verdict`, which can now be called.
+ *
+ * Invariant: a file that rpki-client does not mention is never taken as valid.
+ */
+
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { printable } from '@krillmanager/core';
@@ -7,7 +18,7 @@ import { makeDirectory, type Shell } from './shell.ts';
 /** Why rpki-client rejects a file, or null. Call it after `run`. @throws Unverifiable without a verdict */
 export type Verdict = () => string | null;
 
-/** Submits a file below one trust anchor. The name tells its type. */
+/** Submits a file under one trust anchor. The name's extension gives its type. */
 export type Submit = (name: string, der: Buffer) => Verdict;
 
 export type Validator = ReturnType<typeof openValidator>;
@@ -24,7 +35,6 @@ grep -a '^rpki-client: _/' errors
 echo "last: $(tail -1 errors)"
 times`;
 
-/** Collects files for rpki-client's file mode, which needs no network and no manifests (ADR 32). */
 export function openValidator(shell: Shell) {
   const fileListByAnchor: string[][] = [];
   const placedUris = new Set<string>();
@@ -51,7 +61,10 @@ export function openValidator(shell: Shell) {
       write(uri.slice('rsync://'.length), der);
     },
 
-    /** @param uri as its children name it: rpki-client 9 finds a trust anchor only by that */
+    /**
+     * @param uri must be the issuer URI in its children, because rpki-client 9 finds it only by
+     *   that
+     */
     addTrustAnchor(uri: string, der: Buffer, key: Buffer): Submit {
       const fileList: string[] = [];
       const anchorIndex = fileListByAnchor.push(fileList) - 1;
@@ -60,7 +73,7 @@ export function openValidator(shell: Shell) {
       return (name, object) => {
         const path = `_/${fileCount++}${extname(name)}`;
         write(path, object);
-        // With a URI, it reads each file only when it comes to it.
+        // Given a URI instead of a path, rpki-client reads each file only when it validates it.
         fileList.push(`rsync://${path}\n`);
         return verdictOf(path, name);
       };
@@ -90,7 +103,7 @@ export function openValidator(shell: Shell) {
 const sanitiseText = (text: string): string => printable(text).slice(0, 200);
 
 function readVerdicts(output: string): ReadonlyMap<string, string | null> {
-  // Of a file that it cannot parse, it tells the cause only on standard error.
+  // If rpki-client cannot parse a file, the cause appears only on standard error.
   const warnings = [...output.matchAll(/^rpki-client: (_\/[\w.]+): (.*)$/gm)];
   const causes = new Map(warnings.reverse().map(([, path, why]) => [path, why]));
   // rpki-client 8.2 writes "Failed, why", and 9 has a field for that.
@@ -105,7 +118,9 @@ function readVerdicts(output: string): ReadonlyMap<string, string | null> {
   );
 }
 
-/** rpki-client runs as another user, and our umask may be strict. */
+/**
+ * Null content makes a directory. rpki-client runs as another user, and our umask may be strict.
+ */
 function writeWorldReadable(path: string, content: Buffer | string | null): void {
   if (!existsSync(dirname(path))) writeWorldReadable(dirname(path), null);
   if (content === null) mkdirSync(path);

@@ -1,3 +1,11 @@
+/**
+ * Runs one audit, which checks that relying parties get what Krill's CAs have configured. It stores
+ * the result, or the failure, on the shared volume for `status`.
+ *
+ * Invariant: a new problem is reported only from a second pass with freshly fetched files. Krill
+ * and other repositories may replace files during a pass, which can look like a problem.
+ */
+
 import { createHash } from 'node:crypto';
 import type { Ip } from '@krillmanager/core';
 import {
@@ -29,21 +37,21 @@ export type AuditContext = JobContext<
 >;
 
 /**
- * Audits all CAs, and leaves the result on the volume for `status`. A failure is left there, too.
- * @param isScheduled nobody waits for it, so it takes the answers that other repositories have given lately
+ * @param isScheduled a scheduled audit may use cached files of other repositories; a manual one
+ *   does not
  */
 export async function runAudit({ machine, say }: AuditContext, isScheduled = false) {
   const { files, clock } = machine;
-  // The cost decides when the next audit runs. `restore` has done much other work in this process.
+  // The audit's CPU time decides when the next one runs. Earlier work of this process must not
+  // count.
   const cpuAtStart = process.cpuUsage();
   const settings = await recallSettings(machine.local);
-  const [triedAtMs, state] = [
-    clock.now(),
-    await auditFingerprint((await machine.release()).release, machine.served),
-  ];
+  const triedAtMs = clock.now();
+  const state = await auditFingerprint((await machine.release()).release, machine.served);
   const previousRecord =
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
   let validatorMs = 0;
+  // Cached files from before this time are fetched again.
   let fetchedAtMs = isScheduled ? Math.min(previousRecord.fetchedAtMs ?? 0, triedAtMs) : triedAtMs;
   const saveRecord = (change: Partial<AuditRecord>): Promise<void> => {
     const { user, system } = process.cpuUsage(cpuAtStart);
@@ -73,7 +81,6 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       validatorMs += result.validatorMs;
       return result;
     };
-    // Krill and other repositories may replace files while they are read. So news is checked twice.
     const firstResult = await audit().catch(() => null);
     const isConfirmed = firstResult !== null && !hasNewProblems(firstResult.cas, previousRecord);
     if (!isConfirmed) await clock.sleep(2000);

@@ -1,3 +1,9 @@
+/**
+ * Reads the payloads of an RRDP snapshot, estimates which are valid, and finds those that an update
+ * loses. A payload is a VRP, an ASPA, a router key or a CA certificate. The served snapshot is what
+ * clients get now, and the offered one is the update.
+ */
+
 import { eachObject, manifestTimes, readPayloads } from '@krillmanager/krillsync/objects';
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { containsAll } from './resources.ts';
@@ -10,7 +16,7 @@ export const roaPayloads = 'ROA payloads';
 
 export interface PublishedObject {
   readonly uri: string;
-  /** As krillsync counts them. */
+  /** The kind of its payloads, such as "ROA payloads" or "ASPAs". */
   readonly what: string;
   readonly payloads: readonly string[];
   /** Undefined if it cannot be read. */
@@ -50,7 +56,7 @@ function readCertificateFields(der: Buffer): CertificateFields | undefined {
   return fields;
 }
 
-/** What a snapshot does not show. */
+/** What validity depends on, apart from the snapshot. */
 export interface ValidityContext {
   readonly nowMs: number;
   /** The rsync URI of the repository. */
@@ -60,8 +66,9 @@ export interface ValidityContext {
 }
 
 /**
- * Tells whether relying parties reject an object for its resources, for an expiry, or for a
- * withdrawn CA certificate. It checks no signature, and takes what it cannot judge for valid.
+ * Returns a test for whether an object is valid. It is invalid if it or its manifest has expired,
+ * if it exceeds its issuer's resources, or if its issuer's certificate is withdrawn or invalid. No
+ * signature is checked, and an object that cannot be checked counts as valid.
  */
 export function validityTest({ objects, manifestEndsMs }: Snapshot, context: ValidityContext) {
   const publishedCertById = new Map(
@@ -88,16 +95,18 @@ export function validityTest({ objects, manifestEndsMs }: Snapshot, context: Val
     const publishedIssuerCert = publishedCertById.get(issuerId);
     if (publishedIssuerCert)
       return containsAll(publishedIssuerCert.resources, resources) && isValid(publishedIssuerCert);
-    return (
-      !issuerUri?.startsWith(context.uri) &&
-      (latestIssuerCert?.notAfterMs ?? Infinity) > context.nowMs
-    );
+    // The issuer's certificate is not in the snapshot. If it belongs in this repository, it was
+    // withdrawn.
+    const isIssuerWithdrawn = issuerUri?.startsWith(context.uri);
+    return !isIssuerWithdrawn && (latestIssuerCert?.notAfterMs ?? Infinity) > context.nowMs;
   };
 
   const isValid = (fields: CertificateFields): boolean => {
-    // Set first, because certificates may name each other as issuers.
-    if (!validityCache.has(fields))
-      validityCache.set(fields, true).set(fields, checkValidity(fields));
+    if (!validityCache.has(fields)) {
+      // This placeholder ends the recursion if certificates name each other as issuers.
+      validityCache.set(fields, true);
+      validityCache.set(fields, checkValidity(fields));
+    }
     return validityCache.get(fields) === true;
   };
   return ({ certificate }: PublishedObject): boolean => !certificate || isValid(certificate);

@@ -1,3 +1,13 @@
+/**
+ * The audit's fetch step. For each CA key in Krill, it fetches the certificate that the parent
+ * publishes, the chain above it, and the key's publication point (its manifest and files). It
+ * submits them to rpki-client, which runs later. So a verdict is a function to call after that run.
+ *
+ * A payload is one ROA prefix, ASPA or router key. An `Outcome` is a value or an error: `Rejected`
+ * if relying parties reject it, `Unverifiable` if the audit cannot tell. Such an error in one key
+ * does not stop the others.
+ */
+
 import type { CertifiedKey } from '@krillmanager/krill-data';
 import { type CaCertificate, type Chain, fetchChains, readPublishedCertificate } from './chain.ts';
 import { payloadsIn } from './payload-text.ts';
@@ -11,24 +21,23 @@ interface SubmittedObject {
   readonly payloads: readonly string[];
   /** Null if the chain is not known. */
   readonly verdict: Verdict | null;
-  /** What is wrong with it, as far as that shows without a chain. */
+  /** A problem of its signing certificate that shows even without a chain. */
   readonly flaw: string | null;
 }
 
 /** What is published of one key. */
 export interface SubmittedKey {
-  /** The certificate that Krill has krillCert last. */
+  /** The last certificate that Krill has received from the parent. */
   readonly krillCert: CaCertificate;
   /** The one that the parent publishes for this key. */
   readonly publishedCert: Outcome<CaCertificate>;
-  /** Of the published certificate, or else of the krillCert one. */
+  /** The chain of `publishedCert`, or of `krillCert` if the parent publishes none. */
   readonly chain: Outcome<Chain>;
   readonly point: Outcome<ReturnType<typeof readPublicationPoint<SubmittedObject>>>;
-  /** Krill's last manifest is published, so nothing waits. */
   readonly isLatestManifestPublished: boolean;
 }
 
-/** Fetches all that these keys depend on, and hands it to rpki-client. It leaves out damaged keys. */
+/** The result leaves out keys whose certificate in Krill cannot be parsed. */
 export async function submitKeys(
   keys: readonly CertifiedKey[],
   published: PublishedFiles,
@@ -58,7 +67,7 @@ export async function submitKeys(
       certToValidate: publishedCert instanceof Error ? krillCert : publishedCert,
     };
   });
-  // Nothing above a parent that does not answer would change the result.
+  // If the parent's repository is unreachable, the chain above it cannot change the result.
   const reachableKeys = keysWithCerts.filter(
     ({ publishedCert }) => !(publishedCert instanceof Unverifiable),
   );

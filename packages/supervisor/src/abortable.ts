@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * The work's result, unless the signal aborts first; then this throws its reason. Work that waits
- * for the volume cannot be ended, so it continues without a reader.
+ * Returns the work's result, or throws the signal's reason if it aborts first. The work itself
+ * continues, because a call that is blocked on the volume cannot be cancelled.
  */
 export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
@@ -19,7 +19,7 @@ export function abortAfter(ms: number, because: string): AbortSignal {
   return controller.signal;
 }
 
-/** Repeats a look, with pauses, until the signal aborts. Never rejects. */
+/** Repeats the work, with pauses, until the signal aborts. It ignores the work's errors. */
 export async function repeat(signal: AbortSignal, everyMs: number, work: () => Promise<void>) {
   while (!signal.aborted) {
     await unlessAborted(signal, work()).catch(() => undefined);

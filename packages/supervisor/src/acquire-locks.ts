@@ -10,9 +10,12 @@ import { type NotHeld, TwoLocks } from './two-locks.ts';
 type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
 
 /**
- * Waits until this process holds the locks.
- * @throws Error if the volume cannot be reached for long: this container's mount may be dead, and
- *   only the next container gets a new one. The signal's reason if it is aborted.
+ * Waits until this supervisor holds the two locks on the shared volume, which allow it to run
+ * Krill. While another Krill holds them, it retries without a limit, and reports a long wait to
+ * `status`.
+ * @throws Error if the volume stays unreachable. This container's mount may be dead, and only a new
+ *   container gets a new one
+ * @throws the signal's reason if it is aborted
  */
 export async function acquireLocks(
   { places, say, signal }: Contender,

@@ -1,3 +1,12 @@
+/**
+ * Keeps two Krills from running at once after a shut-out. In a shut-out, the healthy nodes cut a
+ * degraded node off from the shared volume with firewall rules.
+ *
+ * That frees its locks on the volume at once. But its heartbeats continue, so its supervisor
+ * assumes that another node has failed, and kills its Krill only after the longest timeout. A new
+ * holder of the locks must wait for that before it starts Krill.
+ */
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
@@ -6,8 +15,8 @@ import { maxShutOutKillMs } from './policy.ts';
 import type { Supervision } from './supervision.ts';
 
 /**
- * A shut-out frees the locks of a node at once. But its heartbeats go on, so its supervisor takes the
- * silence of the volume for the loss of another node, and is patient. Call this with the locks held.
+ * Call it with the locks held. It returns at once unless the local agent has recorded a recent
+ * shut-out.
  */
 export async function awaitShutOutKrill(
   { places, say }: Pick<Supervision, 'places' | 'say'>,
@@ -18,7 +27,7 @@ export async function awaitShutOutKrill(
     .catch(() => null);
   const remainingMs =
     (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + maxShutOutKillMs - monotonicMs();
-  // A time to come is from before a reboot.
+  // A monotonic time in the future was recorded before a reboot.
   if (remainingMs <= 0 || remainingMs > maxShutOutKillMs) return;
   const because = 'a node is shut out: waiting until no Krill can run there any more';
   await writeFile(places.waiting, because);

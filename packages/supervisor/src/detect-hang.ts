@@ -1,36 +1,49 @@
+/**
+ * Decides whether a Krill that does not answer its health check (a silent one) is hung or only
+ * busy. One large API call blocks all others, so silence alone proves nothing. The kernel's thread
+ * statistics do:
+ * - Busy: a thread is running, or the count of context switches has changed.
+ * - Waiting: it is blocked on storage, or perhaps on an HSM.
+ * - Hung: neither, for `hangMs`. Krill's timers stop together with its sockets, so no thread runs
+ *   at all.
+ *
+ * Invariant: a waiting Krill is never killed, and a busy one only after `maxBusyMs`. Time is
+ * counted in samples and not by a clock, so a pause of the whole server is not taken for a hang.
+ */
+
 import { durationText, type Fault, fault } from '@krillmanager/core';
 import type { Activity } from './krill-activity.ts';
 import { busyFaultMs, hangMs, maxBusyMs, reportSilenceAfterMs } from './policy.ts';
 
-/** What follows from a Krill's silence. */
 export interface Verdict {
   readonly faults: readonly Fault[];
   readonly notes: readonly string[];
-  /** It has answered before, and works now. Docker's health check must not end it. */
+  /** Krill is silent but working, so Docker's health check must not kill it. */
   readonly isBusy?: boolean;
-  /** Why it has to be replaced. */
+  /** Set if Krill must be killed and replaced. */
   readonly killReason?: string;
 }
 
 export const nothingToReport: Verdict = { faults: [], notes: [] };
 
 /**
- * Tells a Krill that hangs from one that works. One large call keeps Krill from answering any other.
- * But its timers stop together with its sockets, so no thread of a hanging Krill ever runs.
- *
- * It counts looks, and reads no clock. So a pause of the whole server does not count as a hang.
+ * @param everyMs the time between two samples
  * @param hasHsm an HSM may take minutes for one key, and Krill sleeps meanwhile
- * @returns a function for each look. It gets null if Krill has answered since the last one
+ * @returns a function to call with each sample, or with null if Krill has answered since the last
+ *   one
  */
 export function hangDetector(everyMs: number, hasHsm: boolean) {
   let hasAnswered = false;
-  let [silentMs, inactiveMs] = [0, 0];
+  let silentMs = 0;
+  let inactiveMs = 0;
   let lastSwitches: number | undefined;
 
   return (activity: Activity | null): Verdict => {
     if (activity === null) {
       hasAnswered = true;
-      [silentMs, inactiveMs, lastSwitches] = [0, 0, undefined];
+      silentMs = 0;
+      inactiveMs = 0;
+      lastSwitches = undefined;
       return nothingToReport;
     }
     const { state, switches } = activity;
@@ -43,7 +56,8 @@ export function hangDetector(everyMs: number, hasHsm: boolean) {
     const silenceText = `Krill has not answered for ${durationText(silentMs)}`;
     if (inactiveMs >= hangMs)
       return hungVerdict(`it did nothing for ${durationText(hangMs)}`, silenceText);
-    // A start has its own report, and may take any time.
+    // A Krill that has never answered is still starting. That may take long, and is reported
+    // elsewhere.
     if (!hasAnswered || silentMs < reportSilenceAfterMs) return nothingToReport;
     if (isWorking) return busyVerdict(silentMs, silenceText);
     return {

@@ -1,3 +1,16 @@
+/**
+ * The checks that the supervisor makes before it starts Krill. A Krill that starts on an empty or
+ * wrong directory creates a new repository, which would replace the real one.
+ * - The sentinel is a file that names the cluster to which the shared volume belongs.
+ * - The state file records whether Krill is "initialising" or "initialised".
+ * - The permit is a file from `krillmanager init` that allows one initialisation.
+ * - `places` has the paths of these files. A `Refusal` keeps Krill stopped, and tells the operator
+ *   why.
+ *
+ * Invariant: Krill starts without data only for a permitted initialisation, and only on this
+ * cluster's volume.
+ */
+
 import { randomUUID } from 'node:crypto';
 import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -61,9 +74,10 @@ export async function assertOwnVolume({
 }
 
 /**
- * Another node may just have moved Krill's data aside, to `data-TIME`. GlusterFS's client knows a
- * directory by its former name while something on this node keeps using it. Krill would load it.
- * @throws Error in that case: this container's mounts lead there too, so another one must start
+ * Another node may just have replaced Krill's data, and renamed the old directory to `data-TIME`.
+ * While a process on this node uses that directory, the GlusterFS client still resolves `data` to
+ * it. Krill would then load the old data.
+ * @throws Error in that case. This container's mounts are stale, too, so a new one must start
  */
 export async function assertDataNotStale({ krill, data }: Places): Promise<void> {
   const inodeOf = async (path: string) =>
@@ -78,8 +92,8 @@ export async function assertDataNotStale({ krill, data }: Places): Promise<void>
 }
 
 /**
- * Tries a write. The volume's free space does not tell: it is that of the fullest copy, and the
- * others may be enough.
+ * Tries a write. The volume reports the free space of its fullest brick, but the other bricks may
+ * still be enough for a quorum.
  */
 export async function hasFreeSpace({ state }: Places): Promise<boolean> {
   const guardDirectory = dirname(state);
@@ -90,7 +104,8 @@ export async function hasFreeSpace({ state }: Places): Promise<boolean> {
     if (isDiskFull(error)) return false;
     throw error;
   } finally {
-    // A file that only one copy has taken cannot be removed before it is healed.
+    // Earlier probes are removed, too: a file that reached only one brick cannot be deleted until
+    // it is healed.
     const probeFiles = (await readdir(guardDirectory).catch(() => [])).filter((name) =>
       name.startsWith(probePrefix),
     );
@@ -104,7 +119,8 @@ const probePrefix = '.room.';
 export const isDiskFull = (error: unknown): boolean =>
   ['ENOSPC', 'EDQUOT'].includes(errorCode(error) ?? '');
 
-// Krill is not refused for a field that its supervisor does not need.
+// These schemas have only the fields that the supervisor needs, so that no other field blocks a
+// start.
 const sentinelSchema = recordOf<{ readonly id: string }>(() => ({ id: field.text }));
 const settingsSchema = recordOf<object>(() => ({
   nodes: field.texts,
@@ -147,14 +163,10 @@ interface Evidence {
   readonly configuredMode: unknown;
 }
 
-/** Each command of their initialisation can be skipped if it was already done. */
+/** In these modes, every step of the initialisation can be skipped if it is already done. */
 const resumableModes: readonly unknown[] = ['own', 'third-party'];
 
-/**
- * In 2025, a repository was lost because Krill started on an empty directory. This check prevents
- * that.
- * @throws Refusal if Krill must not start
- */
+/** @throws Refusal if Krill must not start */
 export function decideStart(evidence: Evidence): Permission {
   const { state, hasContent, hasPermit, recordedMode, configuredMode } = evidence;
   switch (state) {

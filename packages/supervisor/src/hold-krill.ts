@@ -1,3 +1,9 @@
+/**
+ * Lets a command work on Krill's data while Krill is stopped. Krill runs only while its supervisor
+ * holds two locks on the shared volume. So no Krill can start on any node while the command holds
+ * them.
+ */
+
 import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { systemClock, viewWithoutLinks } from '@krillmanager/host';
 import { abortAfter } from './abortable.ts';
@@ -6,11 +12,11 @@ import { acquireEveryMs, unreachableMs } from './policy.ts';
 import { TwoLocks } from './two-locks.ts';
 
 /**
- * Takes the locks of a Krill that does not run, so that none starts.
- * @param timeoutMs how long a stopping Krill may still have them
+ * Acquires Krill's locks, and keeps renewing them until the caller releases them.
+ * @param timeoutMs how long to wait for a stopping Krill to release them
  */
 export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
-  // flock(1) would create the file that a link names.
+  // flock(1) would follow a symlink and create its target, so use a mount that follows none.
   const guardDirectory = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
   const tryAcquire = () => {
     const timeout = abortAfter(unreachableMs, 'the volume does not answer');
@@ -23,6 +29,8 @@ export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): P
   };
   if (!locks.held)
     await waitAWhile(retry, { clock: systemClock, timeoutMs, everyMs: acquireEveryMs });
+  // A command has no heartbeats, so the majority is unknown, and the shortest renewal timeout
+  // applies.
   if (locks.held) return keepLocks(locks, () => 'unknown');
   const isTaken = locks.why === 'taken';
   throw new UserError(

@@ -1,9 +1,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { orWhenMissing } from '@krillmanager/host';
 
-/** What the kernel knows of a process's threads. */
+/** What /proc says about a process's threads. It tells a busy Krill from a hung one. */
 export interface Activity {
-  /** How often its threads have left a processor. It changes with any work, however little. */
+  /** The context switches of all threads. The count changes with any work, however little. */
   readonly switches: number;
   /**
    * - `running`: a thread has a processor, or waits for one.
@@ -40,7 +40,10 @@ async function readThread(thread: string): Promise<Activity> {
 
 const unknownWaitChannel = '0';
 
-/** A call on a FUSE mount is an ordinary sleep. Only the kernel's function tells it from others. */
+/**
+ * A thread that waits for a FUSE mount has the ordinary state S. Only its wait channel shows the
+ * cause.
+ */
 function stateOf(letter: string | undefined, waitChannel: string): Activity['state'] {
   if (letter === 'T' || letter === 't') return 'stopped';
   if (letter === 'D') return 'storage';

@@ -1,3 +1,16 @@
+/**
+ * Keeps renewing Krill's locks on the shared volume, and signals when they may be lost. The caller
+ * must then kill Krill, because another node may acquire the locks and start a second one.
+ *
+ * A renewal can stall for two reasons. Either this node is cut off, and the GlusterFS bricks will
+ * soon drop its locks. Or another node has failed, which stalls the volume for some seconds but
+ * leaves the locks intact. The agents' heartbeats tell the two apart: a node that is cut off sees
+ * no majority of the nodes.
+ *
+ * Invariant: an overdue renewal is tolerated only if this node has seen a majority without a gap
+ * since the last renewal, or is the only node ("alone"). Even then, the time is limited.
+ */
+
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
@@ -17,7 +30,6 @@ export type MajoritySeen = () => LockEvidence['majority'];
 
 export type LockKeeper = ReturnType<typeof keepLocks>;
 
-/** Renews the locks from the moment that they are held, and reports at once if they may be lost. */
 export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
   const lossController = new AbortController();
   const stopController = new AbortController();
@@ -31,7 +43,7 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
     lossController.abort(new Error(because));
   };
 
-  /** Checks the time now. A process that was frozen notices here what it missed. */
+  /** Checks the age of the last renewal now. A process that was frozen detects its loss here. */
   const check = (): AbortSignal => {
     const { renewedAt, refusedAt } = locks;
     const renewedAgoMs = performance.now() - renewedAt;
@@ -69,8 +81,8 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
 }
 
 /**
- * The agent's last record on this machine. Without an agent, the record is old or missing; then
- * only the locks count. It is read only if a renewal is overdue.
+ * Reads the file in which the local agent records its heartbeats. If the agent is down, the file is
+ * old or missing, and no overdue renewal is tolerated.
  */
 export const majorityReader =
   (path: string): MajoritySeen =>
@@ -103,20 +115,17 @@ interface MajorityAge {
   readonly unbrokenMs: number;
 }
 
-/**
- * Why Krill must be killed because the locks may be lost; null if it need not be. The loss of
- * another node silences the volume too. So a silent volume is tolerated if a majority has been seen
- * without a gap since the last renewal. A refusal is never tolerated: after a node was cut off for
- * long, the bricks forget its locks and refuse its next attempt.
- */
+/** Why the locks must be treated as lost, or null if Krill may keep running. */
 export function whyOverdue({
   renewedAgoMs,
   refusedAfterMs,
   majority,
 }: LockEvidence): string | null {
   if (renewedAgoMs <= renewalOverdueMs) return null;
+  // A late refusal is never tolerated: the bricks have dropped this node's locks while it was cut
+  // off.
   if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
-  // Slow is not dead. The limit only ends a Krill whose volume hangs for good.
+  // No second Krill can start on a single server, so the limit only ends a permanent hang.
   if (majority === 'alone')
     return renewedAgoMs > maxRenewalAgeAloneMs ? 'the volume does not answer' : null;
   if (renewedAgoMs > maxRenewalAgeMs) return 'the volume does not answer';

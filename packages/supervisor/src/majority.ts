@@ -1,11 +1,17 @@
-/** When a majority of the nodes was seen, by the machine's monotonic clock in milliseconds. */
+/**
+ * When this node last had heartbeats from a majority of the nodes. The agent writes this record to
+ * a local file. Krill's supervisor reads it to tell whether this node is cut off, and may have lost
+ * its locks.
+ *
+ * All times are in milliseconds of the machine's monotonic clock.
+ */
 export interface MajorityRecord {
   readonly seenAt: number;
-  /** The start of the period without a gap that counts as a loss of the majority. */
+  /** Since when the majority has been seen without a gap. */
   readonly since: number;
   /** The cluster has no other node, so no other Krill can start. */
   readonly alone?: true;
-  /** When this node last began to shut another one out. */
+  /** When this node last began to cut a degraded node off from the volume with firewall rules. */
   readonly shutOutAt?: number | undefined;
 }
 

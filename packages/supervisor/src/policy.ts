@@ -1,3 +1,12 @@
+/**
+ * The timing of Krill's supervisor. It runs Krill only while it holds two locks on the shared
+ * GlusterFS volume. A contender is a supervisor that tries to acquire them. A refusal is a reported
+ * reason not to start Krill.
+ *
+ * Invariant: a node that is cut off kills its Krill before the bricks give its locks to another
+ * node.
+ */
+
 import { krillStopSeconds } from '@krillmanager/core';
 
 /** Every second, one of the two locks is released and taken again, in turn. */
@@ -13,12 +22,19 @@ export const renewalOverdueMs = 4000;
 export const majorityOverdueMs = 2000;
 /** The loss of another node stalls the volume for 6 s. A longer silence is a fault of this node. */
 export const maxRenewalAgeMs = 10_000;
-/** After a shut-out has begun. The agents set their rules up to two seconds apart. */
+/**
+ * By this time after the firewalls cut a degraded node off from the volume, that node has killed
+ * its Krill. The agents set their rules up to two seconds apart.
+ */
 export const maxShutOutKillMs = maxRenewalAgeMs + 2000;
 /** In place of `maxRenewalAgeMs` on a single server, where no other Krill can start. */
 export const maxRenewalAgeAloneMs = 120_000;
+/** How often the age of the last renewal is checked. */
 export const checkEveryMs = 100;
-/** The volume's client gives up on silent bricks after 5 s, and Krill is killed after 4 s. */
+/**
+ * The wait for the locks' release. Krill is killed after 4 s, and GlusterFS gives up on bricks
+ * after 5 s.
+ */
 export const releaseTimeoutMs = 3000;
 
 /** How long Krill may take to end by itself. The container's own stop timeout allows this. */
@@ -45,14 +61,14 @@ export const lookEveryMs = 20_000;
 export const lastingChecks = 36;
 /** Accepted changes that are unpublished for this many checks (less than 2 minutes) are reported. */
 export const lateChecks = 5;
-/** After this many answers (2 minutes), Krill counts as recovered from its earlier ends. */
+/** After this many answers (2 minutes), Krill counts as recovered from its earlier crashes. */
 export const steadyChecks = 6;
 /** After this many checks (5 minutes) without Krill's answers, its state counts as unknown. */
 export const unansweredChecks = 15;
 /** The same for checks that fail. A single one may fail because another node is lost. */
 export const failedChecks = 3;
 
-/** How often Krill is asked whether it lives. */
+/** How often Krill's health endpoint is polled. */
 export const hangCheckEveryMs = 2000;
 /** A longer silence is reported. The loss of a node stalls Krill for 6 s, and an export for 10 s. */
 export const reportSilenceAfterMs = 12_000;

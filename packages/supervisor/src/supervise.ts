@@ -1,3 +1,13 @@
+/**
+ * The supervisor is the main process of Krill's container. It checks the shared volume, acquires
+ * the two locks on it, checks that Krill may start, repairs what a crash has left, and runs Krill.
+ *
+ * `places` has the paths that it uses. A `Refusal` is a reason not to start Krill, which is
+ * reported to the operator and rechecked for a while before the container exits.
+ *
+ * Invariant: Krill runs, and its data is changed, only while this process holds the locks.
+ */
+
 import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, krillNumber, messageOf } from '@krillmanager/core';
@@ -42,10 +52,7 @@ import type { Supervision, Task } from './supervision.ts';
 /** The container's exit code if the volume was the cause. */
 export const volumeTroubleCode = 75;
 
-/**
- * Runs Krill only while this process holds both locks on this cluster's own volume.
- * @returns the container's exit code. Swarm starts a new container after any code.
- */
+/** @returns the container's exit code. Swarm starts a new container after any code. */
 export async function supervise(supervision: Supervision): Promise<number> {
   const { say, signal } = supervision;
   try {
@@ -112,8 +119,9 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
     await adoptMovedRepository(supervision, AbortSignal.any([signal, keeper.lost]));
     return await runKrill(supervision, keeper, { ...task, ...repairResult });
   } finally {
-    // The holders end with this process. One that still waits for the volume gets some time for its
-    // answer (see tryLock). The time is limited, because the volume may hang.
+    // The child processes that hold the locks die with this one. If one dies during a request, it
+    // can block the GlusterFS client, so wait for them. The wait is limited, as the volume may
+    // hang.
     const timeout = abortAfter(releaseTimeoutMs, 'the volume hangs');
     await unlessAborted(timeout, keeper.release()).catch(() => undefined);
   }
@@ -147,7 +155,7 @@ async function adoptMovedRepository(
   if (formerPath !== null) say(`Krill's data was moved: its repository was in ${formerPath}`);
 }
 
-/** What a new container would find, as far as it needs no locks. */
+/** Repeats the start checks that need no locks. @throws Refusal if one still fails */
 async function recheckStartConditions(supervision: Supervision): Promise<void> {
   const { places, signal } = supervision;
   const runChecks = async () => {
@@ -165,7 +173,9 @@ const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
     abortAfter(preparationMs, `the volume did not answer within ${preparationMs / 1000} s`),
   ]);
 
-/** Every check that can fail comes before the permit is used. */
+/**
+ * Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise.
+ */
 async function prepare(supervision: Supervision, signal: AbortSignal) {
   const { places } = supervision;
   await assertDataNotStale(places);

@@ -3,7 +3,11 @@ import type { KrillApi } from '@krillmanager/krill-api';
 import type { MajoritySeen } from './lock-keeper.ts';
 import type { Places } from './paths.ts';
 
+/**
+ * The environment of the supervisor, the process that starts and watches Krill in its container.
+ */
 export interface Supervision {
+  /** The paths of its files. */
   readonly places: Places;
   readonly clusterId: string;
   /** Writes one line to the container's log. Never a secret. */
@@ -13,7 +17,9 @@ export interface Supervision {
   /** Whether a directory is on the replicated volume. */
   readonly isVolume: (path: string) => Promise<boolean>;
   readonly api: KrillApi;
+  /** When this node last had heartbeats from a majority of the nodes. */
   readonly majoritySeen: MajoritySeen;
+  /** How often a running Krill is checked. */
   readonly lookEveryMs: number;
 }
 
@@ -30,5 +36,5 @@ export interface Task {
   readonly removeLeftovers: () => Promise<void>;
 }
 
-/** `resume` continues an initialisation that died. */
+/** How Krill may start. `resume` continues an interrupted initialisation. */
 export type Permission = 'run' | 'initialise' | 'resume';

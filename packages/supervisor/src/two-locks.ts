@@ -1,17 +1,27 @@
+/**
+ * The mutual exclusion that allows only one Krill in the cluster: flock(2) on two files of the
+ * shared GlusterFS volume.
+ *
+ * One lock is not enough. A brick (a replica of the volume) forgets its locks when it restarts, so
+ * after a rolling restart a second process could get the lock. The owner must therefore renew it:
+ * release it and take it again. The second lock covers that gap.
+ * - The owner has both locks, and renews them in turn.
+ * - A contender is another process that tries to become the owner.
+ * - A holder is a child process that holds one lock, so that a hung volume never blocks this
+ *   process.
+ *
+ * Invariant: the owner never releases both locks during a renewal, and a contender needs both.
+ */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { renewalOverdueMs, retryEveryMs } from './policy.ts';
 
 type Pair<T> = readonly [T, T];
 
-/**
- * Two lock files. The holder has both, and renews one at a time. A restarted brick forgets its
- * locks. If every brick restarts in turn, a second process can get a single lock. With two locks,
- * one is fresh on every brick while the other is being renewed.
- */
 export class TwoLocks {
   readonly held = true;
-  /** Resolves if a holder ended without a request. One lock is then free. */
+  /** Resolves if a holder exits unexpectedly. One lock is then free. */
   readonly lost: Promise<void>;
   readonly #files: Pair<string>;
   /** Null while a lock is being renewed, and after both are released. */
@@ -33,17 +43,13 @@ export class TwoLocks {
     this.#track(1, locks[1]);
   }
 
-  /**
-   * Takes both locks or none, both fresh. If one cannot be taken, the other is released. Never
-   * waits in a queue.
-   * @param signal if aborted, the attempt is given up
-   */
+  /** Takes both locks or neither. It does not wait for a lock that is taken. */
   static async tryAcquire(files: Pair<string>, signal: AbortSignal): Promise<TwoLocks | NotHeld> {
     const startedAt = performance.now();
     const first = await tryLock(files[0], signal);
     if (!first.held) return first;
     const second = await tryLock(files[1], signal);
-    // If the second lock took long, the first may be lost to a holder that renews it.
+    // If the second lock took long, the first may have been lost to another owner meanwhile.
     const isLate = performance.now() - startedAt > renewalOverdueMs;
     if (second.held && !isLate) return new TwoLocks(files, [first, second], startedAt);
     await Promise.all([first.release(), second.held ? second.release() : null]);
@@ -105,12 +111,11 @@ export class TwoLocks {
   }
 }
 
-/** A lock file that a separate process holds, so that a stuck volume never blocks this one. */
 export interface HeldLock {
   readonly held: true;
   /** Resolves when the holding process has ended, for whatever reason. The lock is then free. */
   readonly lost: Promise<void>;
-  /** Lets the holder end. Resolves when the lock is free, which a stuck volume can delay. */
+  /** Lets the holder exit. Resolves when the lock is free, which a hung volume can delay. */
   release(): Promise<void>;
 }
 

@@ -10,7 +10,9 @@ import { replaceRecord } from './records.ts';
 import type { Supervision, Task } from './supervision.ts';
 
 /**
- * Kills a Krill that hangs, and reports a silent one to the agent, until Krill ends. Never rejects.
+ * Polls Krill's health until the signal aborts. If Krill does not answer, its threads' activity
+ * shows whether it is busy or hung. A hung Krill is killed. The agent learns of both from files in
+ * `places`. Never rejects.
  * @returns whether it has killed Krill
  */
 export async function watchHang(
@@ -33,6 +35,7 @@ export async function watchHang(
     await replaceRecord(places.replaced, { notes: [note], atMs: Date.now() });
   };
   const report = async ({ faults, notes, isBusy }: Verdict): Promise<void> => {
+    // While this file exists, Docker's health check passes without an answer from Krill.
     if (isBusy) await writeFile(places.waiting, 'Krill is busy');
     else if (lastVerdict.isBusy) await rm(places.waiting, { force: true });
     if (faults.length + notes.length === 0) await rm(places.silence, { force: true });
@@ -57,7 +60,7 @@ export async function watchHang(
 }
 
 /**
- * Keeps one question open, so that a late answer counts, too.
+ * Keeps one health request in flight, so that a late answer counts, too.
  * @returns a function that says whether an answer has come since its last call
  */
 function healthPoller(health: () => Promise<unknown>): () => boolean {

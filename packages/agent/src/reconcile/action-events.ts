@@ -1,3 +1,8 @@
+/**
+ * Maps actions of the reconcile loop to events. An event is an entry in the operator's timeline
+ * (`krillmanager events`) about something that the cluster did automatically.
+ */
+
 import { type ActionName, specHash } from '@krillmanager/core';
 import { type Action, describeAction } from './action.ts';
 import type { View } from './view.ts';
@@ -11,14 +16,15 @@ const eventNameByAction: Partial<Record<Action['do'], ActionName>> = {
   leave: 'node-leave',
 };
 
-/** The loop's actions that a pause stops. Its table leaves them out, so that the others go on. */
+/** The loop skips these actions after `krillmanager pause`. All its other actions continue. */
 export const pausableActions = ['service-restart', 'catch-up'] as const;
 
-/** The event of an action of the loop; null for routine work, and for what a command has asked for. */
+/** The event's name and text. Null for routine work, and for work that a command requested. */
 export function eventOf(action: Action, view: View): readonly [ActionName, string] | null {
   const text = describeAction(action);
   if (action.do === 'restart')
     return [action.because.includes('unhealthy') ? 'service-restart' : 'service-start', text];
+  // The first mount of a new node, which serves nothing yet, is routine.
   if (action.do === 'mount')
     return view.memory.serving && ['volume-mount', `${text}: ${reasonForMount(view)}`];
   if (action.do === 'startContainer') {
@@ -33,7 +39,9 @@ export function eventOf(action: Action, view: View): readonly [ActionName, strin
   return name ? [name, text] : null;
 }
 
-function reasonForMount({ mount: { mounted, holds } }: View): string {
+function reasonForMount({ mount: { mounted, holds: blockedProcess } }: View): string {
   if (!mounted) return 'it is not mounted';
-  return holds === undefined ? 'it does not answer' : `it blocks the killed process ${holds}`;
+  return blockedProcess === undefined
+    ? 'it does not answer'
+    : `it blocks the killed process ${blockedProcess}`;
 }

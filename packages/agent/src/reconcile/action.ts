@@ -1,3 +1,14 @@
+/**
+ * The actions of the agent's reconcile loop. An action is plain data. Its handler below has its log
+ * text and the code that runs it. The loop observes the node, runs one action, and observes again.
+ *
+ * The serving stack is this node's NGINX, rsyncd and krillsync. The volume is the shared GlusterFS
+ * file system. `store` is the agent's state on the local disk.
+ *
+ * Invariant: every action is idempotent. After a crash, the next observation shows what is left to
+ * do.
+ */
+
 import type { WantedServing } from '@krillmanager/core';
 import {
   type ClusterRecord,
@@ -29,12 +40,14 @@ import type { FileChange } from './view.ts';
 export type Action =
   | { readonly do: 'rest' }
   | { readonly do: 'wait'; readonly for: string }
+  /** Does nothing, and reports a problem that only the operator can fix. */
   | { readonly do: 'refuse'; readonly because: string }
   | { readonly do: 'loadImages'; readonly missing: readonly string[] }
   | { readonly do: 'reloadImages'; readonly keep: readonly string[] }
   | { readonly do: 'writeFiles'; readonly changes: readonly FileChange[] }
   | { readonly do: 'startContainer'; readonly container: ContainerSpec }
   | { readonly do: 'restart'; readonly name: string; readonly because: string }
+  /** Restarts krillsync or remounts the volume, because this node serves an outdated serial. */
   | { readonly do: 'catchUp'; readonly what: 'krillsync' | 'mount' }
   | { readonly do: 'removeContainer'; readonly name: string }
   | { readonly do: 'reload'; readonly hash: string }
@@ -54,19 +67,22 @@ export type Action =
   | { readonly do: 'askToJoin'; readonly as: Ip }
   | { readonly do: 'record'; readonly member: MemberRecord }
   | { readonly do: 'adopt'; readonly wanted: WantedServing }
+  /** The first half of an orderly removal from the cluster. `deleteClusterData` is the second. */
   | { readonly do: 'leave'; readonly cluster: string }
+  /** The node was removed while it was offline. It stops its services, but keeps all files. */
   | { readonly do: 'suspend'; readonly former: FormerCluster }
   | { readonly do: 'resume' }
+  /** `by` is the peer that claims that this node was removed. Null unblocks Krill. */
   | { readonly do: 'blockKrill'; readonly by: Ip | null }
   | { readonly do: 'deleteClusterData' };
 
-/** Whether the node can do nothing by itself now. */
+/** Whether the action changes nothing on the node. */
 export const isIdle = ({ do: kind }: Action): boolean =>
   kind === 'rest' || kind === 'wait' || kind === 'refuse';
 
 interface Handler<Variant> {
   describe(action: Variant): string;
-  /** It can be repeated, and the next look detects a crash during it. */
+  /** Idle actions have none. */
   run?(action: Variant, ports: NodePorts, store: LocalStore): Promise<void>;
 }
 
@@ -147,7 +163,7 @@ const handlers: {
   },
   changeToTls: {
     describe: () => 'changing GlusterFS to TLS',
-    // The volume's client learns of TLS only at its start.
+    // The GlusterFS client reads its TLS setting only when it mounts.
     run: async (_, { mount, storageTls }) => {
       await mount.unmount();
       await storageTls.turn(true);
@@ -232,7 +248,7 @@ const handlers: {
     describe: () => 'deleting the data of the cluster that removed it',
     // The pool no longer lists this node, so no brick process uses the directory.
     run: async (_, { local, names, storageTls }, store) => {
-      // The agent may have died before it removed them.
+      // The agent may have crashed during `leave`, before it removed these files.
       await removeServedFiles(local);
       await local.remove(paths.brick);
       await names.assign([]);

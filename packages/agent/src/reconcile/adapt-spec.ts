@@ -1,4 +1,5 @@
-// All nodes get the same serving specification. These functions adapt it to what one node sees.
+// All nodes get the same serving specification, which includes nginx.conf. These functions adapt
+// that file to one node.
 import type { Ip, ServingSpec } from '@krillmanager/core';
 
 /** Without IPv6 in the kernel ("ipv6.disable=1"), NGINX does not start if it is to listen on it. */
@@ -6,15 +7,17 @@ export const withoutIpv6 = (spec: ServingSpec): ServingSpec =>
   replaceInFiles(spec, /^[ \t]*listen \[::\]:.*\n/gm, '');
 
 /**
- * NGINX answers as before, but ends each connection after one request: by "Connection: close", or
- * GOAWAY in HTTP/2. Otherwise a load balancer could keep its old connections for a long time.
+ * For a drained node. NGINX still answers, but closes each connection after one request: by
+ * "Connection: close", or GOAWAY in HTTP/2. Otherwise a load balancer could keep its old
+ * connections for a long time.
  */
 export const drainedSpec = (spec: ServingSpec): ServingSpec =>
   replaceInFiles(spec, /^([ \t]*keepalive_requests) \d+;/gm, '$1 1;');
 
 /**
- * NGINX looks for Krill on these nodes only if all others refuse. So a wrong or outdated report does no
- * harm. It needs one server that is no backup.
+ * Marks `nodes` as "backup" in NGINX's upstream for Krill, because another program is reported on
+ * Krill's port there. NGINX still tries them if all others refuse, so an outdated report does no
+ * harm.
  */
 export function withBackupUpstreams(spec: ServingSpec, nodes: readonly Ip[]): ServingSpec {
   const markAsBackup = (upstream: string): string => {
@@ -22,7 +25,9 @@ export function withBackupUpstreams(spec: ServingSpec, nodes: readonly Ip[]): Se
       /server \[?([\da-f.:]+?)\]?:\d+ max_fails=0/g,
       (server, ip) => (nodes.includes(ip) ? `${server} backup` : server),
     );
-    return newUpstream.includes('max_fails=0;') ? newUpstream : upstream;
+    // NGINX rejects an upstream that has only backup servers.
+    const hasPrimaryServer = newUpstream.includes('max_fails=0;');
+    return hasPrimaryServer ? newUpstream : upstream;
   };
   const files = spec.files.map((file) => ({
     ...file,

@@ -1,12 +1,17 @@
+/**
+ * Records which actions of the reconcile loop have failed, and when services were last started. The
+ * loop uses this to skip a failing action and to rate-limit restarts. It is kept in memory only.
+ *
+ * Failures are kept for one round. Within a round, a failed action is skipped, so that it cannot
+ * starve the others. The next round tries it again.
+ */
+
 import { type Action, describeAction, isIdle } from './action.ts';
 import type { AttemptHistory, FailedAction, View } from './view.ts';
 
 export type Attempts = ReturnType<typeof newAttempts>;
 
-/**
- * Records the agent's attempts between looks. A new agent starts without any.
- * @param monotonicMs because the wall clock may be changed meanwhile
- */
+/** @param monotonicMs a monotonic clock, because the wall clock may jump */
 export function newAttempts(monotonicMs: () => number) {
   const errorByAction = new Map<string, string>();
   const startedAt = new Map<string, number>();

@@ -1,22 +1,29 @@
-/*
- * krillsync has two specifications under one name: one reads the volume, and the follower copies
- * from the peers. The follower runs only while the repository cannot be read here. So a node that
- * stays behind with a readable volume still gets its new mount.
+/**
+ * Chooses the source of this node's krillsync, the service that copies Krill's repository to the
+ * local disk. Normally it reads the shared volume. The follower is a second specification of the
+ * same container, which copies from the other nodes over HTTPS.
+ *
+ * Invariant: the follower runs only while this node cannot read the repository on the volume. A
+ * node that can read it but lags is repaired by a remount, and the follower would hide that lag.
  */
+
 import { type ContainerSpec, onVolume, specHash, type VolumeFiles } from '@krillmanager/core';
 import type { View } from './view.ts';
 
-/** The loss of another server stalls the volume for 5 to 6 s. */
+/** Longer than the 5 to 6 s for which the loss of another node stalls the volume. */
 const followAfterMs = 8000;
 
-/** One damaged record hides the volume from all agents. If all followed, none would publish. */
+/**
+ * Tests Krill's notification file itself. One corrupt cluster record makes all agents treat the
+ * volume as unreadable. If all nodes then followed each other, none would get Krill's updates.
+ */
 export const isRepositoryUnreadable = (volume: VolumeFiles): Promise<boolean> =>
   volume.read(`${onVolume.krill}/data/repo/rrdp/notification.xml`).then(
     () => false,
     () => true,
   );
 
-/** The follower's container, also if it does not run. */
+/** The krillsync container, running or not, if it was created as the follower. */
 export function findFollowerContainer({ memory, containers }: Pick<View, 'memory' | 'containers'>) {
   const spec = memory.serving?.spec.follower;
   return containers?.find(
@@ -28,10 +35,8 @@ export function findFollowerContainer({ memory, containers }: Pick<View, 'memory
 export function wantedContainers(view: View): readonly ContainerSpec[] {
   const { containers = [], follower } = view.memory.serving?.spec ?? {};
   if (follower === undefined || !view.lacksRepository) return containers;
-  // A restarted agent does not know for how long, but finds the container.
-  const isDue =
-    (view.attempts.repositoryLostMs ?? 0) >= followAfterMs || findFollowerContainer(view);
-  return containers.map((container) =>
-    isDue && container.name === follower.name ? follower : container,
-  );
+  const isLongOutage = (view.attempts.repositoryLostMs ?? 0) >= followAfterMs;
+  // A restarted agent has lost the outage's duration, so it keeps a follower that already exists.
+  const shouldFollow = isLongOutage || findFollowerContainer(view) !== undefined;
+  return containers.map((spec) => (shouldFollow && spec.name === follower.name ? follower : spec));
 }

@@ -1,6 +1,16 @@
+/**
+ * Measures how long this node has served an older RRDP version (session and serial) than its peers.
+ *
+ * When the node falls behind, the peers' newest version becomes its target. The timer restarts when
+ * it reaches that target. So the time grows only on a node that is stuck, and not on one that is
+ * always a moment behind a busy repository.
+ */
+
 import type { RepositoryVersion } from '@krillmanager/core';
 
-/** Time for krillsync and its barrier, and for a volume that stalls when a server is lost. */
+/**
+ * A shorter lag is normal: krillsync waits for the other nodes, and a lost node stalls the volume.
+ */
 export const lagAfterMs = 20_000;
 
 export interface Lag {
@@ -11,10 +21,10 @@ export interface Lag {
   readonly forMs: number;
 }
 
-/** Distinguishes a stuck node from one that is always a moment behind; null if it is neither. */
+/** @returns a function to call with each sample. It returns null if this node is not behind */
 export function lagTracker() {
   let target: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
-  /** @param others the versions of the other nodes that answer; `count` is that of all nodes */
+  /** `others` are the versions of the peers that answer. `count` is the size of the cluster. */
   return (
     own: RepositoryVersion | null,
     others: readonly RepositoryVersion[],
@@ -35,18 +45,21 @@ export function lagTracker() {
 export const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
   own.session !== other.session || own.serial < other.serial;
 
-/** Sessions have no order, so another one counts only if most nodes serve it; null if none. */
+/**
+ * The newest version of a peer that is ahead of this node, or null. Sessions have no order. So
+ * another session counts as newer only if a majority serves it, and no peer shares this node's
+ * session.
+ */
 function findNewerVersion(
   own: RepositoryVersion,
   others: readonly RepositoryVersion[],
   nodeCount: number,
 ): RepositoryVersion | null {
-  const same = others.filter(({ session }) => session === own.session);
-  const ahead = others.filter(
-    ({ session, serial }) =>
-      (session === own.session && serial > own.serial) ||
-      (same.length === 0 &&
-        others.filter((each) => each.session === session).length > nodeCount / 2),
+  const isAloneInSession = !others.some(({ session }) => session === own.session);
+  const hasMajority = (session: string): boolean =>
+    others.filter((other) => other.session === session).length > nodeCount / 2;
+  const newerVersions = others.filter(({ session, serial }) =>
+    session === own.session ? serial > own.serial : isAloneInSession && hasMajority(session),
   );
-  return ahead.toSorted((a, b) => b.serial - a.serial)[0] ?? null;
+  return newerVersions.toSorted((a, b) => b.serial - a.serial)[0] ?? null;
 }

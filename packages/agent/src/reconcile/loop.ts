@@ -1,3 +1,11 @@
+/**
+ * The agent's reconcile loop. One tick observes the node, lets `nextAction` choose one action from
+ * that view, and runs it. The tick's result determines the pause before the next one.
+ *
+ * Invariant: every action is based on a new observation. If the observation fails, nothing is
+ * changed.
+ */
+
 import { type Clock, messageOf } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
@@ -15,13 +23,12 @@ export interface Tick {
   readonly error: string | null;
 }
 
-/** If the agent cannot see its node, it changes nothing. */
 export interface FailedObservation {
   readonly view: null;
   readonly error: string;
 }
 
-/** Looks once and acts once. @param onObserved called between the two */
+/** Observes the node once, and runs one action. */
 export async function tick(
   ports: NodePorts,
   store: LocalStore,
@@ -34,9 +41,10 @@ export async function tick(
   const { view, action } = decision;
   const error = await perform(action, ports, store).then(() => null, messageOf);
   attempts.recordAction(action, error);
-  // A failed restart has still stopped something. Other failures repeat within seconds, and are faults.
-  const event =
-    error === null || ['restart', 'catchUp'].includes(action.do) ? eventOf(action, view) : null;
+  // A failed restart has still interrupted a service, so it belongs in the operator's timeline.
+  // Other failures repeat within seconds, and are reported as faults instead.
+  const hadEffect = error === null || ['restart', 'catchUp'].includes(action.do);
+  const event = hadEffect ? eventOf(action, view) : null;
   if (event !== null) ports.actions.record(...event);
   return { view, action, error };
 }
@@ -53,12 +61,12 @@ async function observeAndDecide(
   return { view, action: nextAction(view) };
 }
 
-/** The pause may be long, because a command that changes something ends it ({@link WakeUp}). */
+/** The pause if there is nothing to do. It can be long, because `WakeUp` interrupts it. */
 const restMs = 10_000;
 const waitMs = 1000;
 const maxBackOffMs = 30_000;
 
-/** After an action, the next look follows at once; at rest after 10 s; after failures later. */
+/** The pause before the next tick, in milliseconds. Consecutive failures back off exponentially. */
 export function pauseAfter(result: Tick | FailedObservation, failures: number): number {
   if (result.view === null || isFailure(result)) return Math.min(maxBackOffMs, 500 * 2 ** failures);
   const { action } = result;
@@ -66,7 +74,7 @@ export function pauseAfter(result: Tick | FailedObservation, failures: number): 
   return action.do === 'wait' || action.do === 'refuse' ? waitMs : 0;
 }
 
-/** The action failed, or only actions that failed before were left. */
+/** Whether the observation or the action failed, or the only work left has failed before. */
 export const isFailure = (result: Tick | FailedObservation): boolean =>
   result.view === null ||
   result.error !== null ||
@@ -81,14 +89,12 @@ interface Loop {
   readonly store: LocalStore;
   readonly clock: Clock;
   readonly wakeUp: WakeUp;
-  /** Called after every look, action and pause. */
+  /** Called after every observation, action and pause, to feed the watchdog. */
   readonly onProgress: () => void;
-  /** Called after every tick. */
   readonly onTick: (tick: Tick | FailedObservation, doing: string) => void;
   readonly isStopped: () => boolean;
 }
 
-/** The loop decides nothing. The table chooses the action, and the result the pause. */
 export async function runLoop(loop: Loop): Promise<void> {
   const { ports, store, clock, wakeUp, onProgress, onTick, isStopped } = loop;
   const attempts = newAttempts(monotonicMs);
@@ -117,10 +123,7 @@ export function describeTick(result: Tick | FailedObservation): string {
 /** Longer than any action may take. Loading images may take 10 minutes. */
 const hungAfterMs = 660_000;
 
-/**
- * Detects a loop that hangs, because a look, an action or a pause does not end. Call `moved` when
- * one has ended.
- */
+/** Detects a hung loop: one that has not called `onProgress` for too long. */
 export function loopWatchdog(nowMs: () => number) {
   let lastProgressAtMs = nowMs();
   return {
@@ -131,9 +134,11 @@ export function loopWatchdog(nowMs: () => number) {
   };
 }
 
-/** The shortest time between two looks, however many requests come. */
+/** The minimum pause between two ticks, however many requests arrive. */
 const minPauseMs = 250;
-/** The same on a busy server, whose agent would otherwise look all the time. */
+/**
+ * Slow ticks raise that minimum up to this value, so that the agent does not load a busy server.
+ */
 const minPauseWhenBusyMs = 1500;
 
 /** Ends the pause of the agent's loop when a request arrives, so that the caller waits less. */
@@ -149,7 +154,7 @@ export class WakeUp {
 
   /**
    * Sleeps for this many milliseconds, or less if a request arrives.
-   * @param tickMs how long the last look took
+   * @param tickMs how long the last tick took
    */
   async pause(ms: number, clock: Clock, tickMs = 0): Promise<void> {
     const minMs = Math.min(ms, Math.max(minPauseMs, Math.min(4 * tickMs, minPauseWhenBusyMs)));

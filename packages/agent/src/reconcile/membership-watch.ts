@@ -1,9 +1,16 @@
 /**
- * Finds out whether the cluster went on without this node, by a removal or by `recover`.
+ * Detects that the cluster removed this node while it was offline, by a removal or by `recover`.
+ * Such a node cannot learn that from the shared volume, so it asks its peers for their lists of
+ * nodes.
+ * - The epoch is a counter of the cluster. Each `recover` raises it.
+ * - An answer is a peer's reply that is authenticated by mutual TLS.
+ * - A claim is an unauthenticated reply, from a peer whose certificate no longer matches.
+ * - The standing is the conclusion about this node's membership.
  *
- * Invariant: only authenticated answers make a node stop serving, or serve again. If certificates no
- * longer match, a plain answer can put its membership in doubt. That only keeps Krill from starting.
+ * Invariant: only answers make a node stop serving, or serve again. A claim can only put the
+ * membership in doubt, which keeps Krill from starting here.
  */
+
 import {
   type ClusterRecord,
   type Ip,
@@ -17,17 +24,19 @@ import {
 import type { Memory } from '@krillmanager/host';
 
 export type Standing =
-  /** Nothing says that the node's memory is wrong. */
+  /** No peer contradicts the membership that this node has stored. */
   | { readonly is: 'unchanged' }
   | { readonly is: 'removed'; readonly epoch: number }
   | { readonly is: 'doubted'; readonly by: Ip }
-  /** It has stopped serving, but the cluster lists it. */
+  /** This node has stopped serving as removed, but the cluster lists it as a member. */
   | { readonly is: 'listed' };
 
 const unchanged: Standing = { is: 'unchanged' };
 
 const pollEveryMs = 10_000;
-/** A reboot of the server that has raised the doubt must not start a second Krill. */
+/**
+ * A doubt outlasts a reboot of the peer that raised it. Otherwise a second Krill could start here.
+ */
 const doubtLastsMs = 10 * minuteMs;
 
 type Answer = Membership & { readonly from: Ip };
@@ -55,15 +64,16 @@ function filterNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): 
 function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | undefined {
   const currentAnswers = filterNewestEpoch(own.cluster, answers);
   if (currentAnswers.some(({ nodes }) => nodes.includes(own.self))) return undefined;
-  return currentAnswers.find(
-    (answer) =>
-      answer.nodes.includes(answer.from) &&
-      (epochOf(answer) > own.cluster.epoch ||
-        (answer.nodesReadAgoMs ?? Number.POSITIVE_INFINITY) < own.volumeUnreadableMs),
-  );
+  return currentAnswers.find((answer) => {
+    const isFromMember = answer.nodes.includes(answer.from);
+    const hasNewerEpoch = epochOf(answer) > own.cluster.epoch;
+    const hasNewerList =
+      (answer.nodesReadAgoMs ?? Number.POSITIVE_INFINITY) < own.volumeUnreadableMs;
+    return isFromMember && (hasNewerEpoch || hasNewerList);
+  });
 }
 
-/** Whether all members that can read the volume list this node, and there is one. */
+/** Whether at least one peer can read the volume, and all such peers list this node. */
 function isListed({ cluster, self }: OwnMembership, answers: readonly Answer[]): boolean {
   const upToDateAnswers = filterNewestEpoch(cluster, answers).filter(
     ({ nodesReadAgoMs }) => nodesReadAgoMs !== undefined,
@@ -74,23 +84,29 @@ function isListed({ cluster, self }: OwnMembership, answers: readonly Answer[]):
 interface WatchPorts extends Pick<PeerQueries, 'membership'> {
   readonly pool: Pick<StoragePool, 'peers'>;
   readonly monotonicMs: () => number;
-  /** Another server claims a newer epoch. That is only a reason to ask. */
+  /** Whether another server claims a newer epoch. That triggers a poll, but proves nothing. */
   readonly isOutdated: () => boolean;
 }
 
 interface Observation {
+  /**
+   * The agent's state on the local disk. `former` is set once it has stopped serving as removed.
+   */
   readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];
   readonly seesVolume: boolean;
-  /** The source of an earlier doubt, which may be from before the agent's start. */
+  /**
+   * The peer that raised an earlier doubt. It is stored on disk, so it survives an agent restart.
+   */
   readonly krillBlockedBy: string | null;
 }
 
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
 
 /**
- * Asks at most every 10 s, and only while the volume is unreadable or may be outdated. Lost servers see
- * their old volume if they return together. But they ask before they mount it.
+ * Polls the peers at most every 10 s, and only while the volume is unreadable or may be outdated.
+ * Removed servers that boot together can mount their old volume again. They still detect their
+ * removal, because the first poll comes before the mount.
  */
 export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
   let unreadableSinceMs: number | null = null;
@@ -99,7 +115,8 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
   let standing = unchanged;
 
   const pollPeers = async (peers: readonly Ip[], seesVolume: boolean) => {
-    // Without glusterd, a readable volume is the better witness.
+    // If glusterd does not answer, assume that the pool is intact as long as the volume is
+    // readable.
     const isInPool = (ip: Ip) =>
       pool.peers().then(
         (poolPeers) => isMember(poolPeers, ip),
@@ -111,7 +128,8 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       const answer = await membership(from);
       if (answer === null) return;
       if (!isUnverified(answer)) answers.push({ ...answer, from });
-      // A server that is still connected to this storage pool has not gone on without it.
+      // A peer that is still in this node's storage pool cannot have removed it, so its claim is
+      // ignored.
       else if (!(await isInPool(from))) claims.push({ ...answer.unverified, from });
     };
     await Promise.all(peers.map(pollPeer));
@@ -132,13 +150,16 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       doubtedAtMs = monotonicMs();
       return { is: 'doubted', by: claim.from };
     }
-    const by = peers.find(
+    // An earlier doubt stays until its source gives an authenticated answer, or until it expires.
+    const doubter = peers.find(
       (ip) => ip === krillBlockedBy && !answers.some(({ from }) => from === ip),
     );
-    return by && monotonicMs() - doubtedAtMs < doubtLastsMs ? { is: 'doubted', by } : unchanged;
+    return doubter && monotonicMs() - doubtedAtMs < doubtLastsMs
+      ? { is: 'doubted', by: doubter }
+      : unchanged;
   };
 
-  /** Call it at every look at the node. */
+  /** Call it at every observation of the node. Between polls, it returns the last result. */
   const check = async (node: Observation): Promise<Standing> => {
     const { memory, addresses, seesVolume, krillBlockedBy } = node;
     const { cluster, nodes = [] } = memory.former ?? {

@@ -1,3 +1,19 @@
+/**
+ * Chooses the one action that the agent runs next, as a pure function of its view of the node. In
+ * order of priority:
+ * 1. Leave, if the cluster has removed this node.
+ * 2. Block Krill while a peer doubts this node's membership, and unblock it afterwards.
+ * 3. Serving: keep NGINX, rsyncd and krillsync running.
+ * 4. Membership: mount the shared volume, cache its settings, and join the Swarm.
+ * 5. Catch up, if this node serves an older serial than its peers.
+ *
+ * In the view, `memory` is the agent's state on the local disk, `standing` is what the peers say
+ * about this node's membership, and `pool` is GlusterFS's storage pool.
+ *
+ * Invariant: serving never waits for the volume or the Swarm. It needs only the local disk and
+ * dockerd.
+ */
+
 import { describeFault, fault, hourMs } from '@krillmanager/core';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
@@ -6,15 +22,11 @@ import { nextMembership } from './next-membership.ts';
 import { nextServing } from './next-serving.ts';
 import type { View } from './view.ts';
 
-/**
- * The next action of this node. Serving comes first, and needs only the local disk and the local
- * dockerd. Then follows the table of joining, from the volume's creation to the member's record.
- */
 export function nextAction(view: View): Action {
   return nextRemovalAction(view) ?? nextKrillBlock(view) ?? nextMemberAction(view);
 }
 
-/** It comes before the mount, without which Krill cannot start. */
+/** Krill can start as soon as the volume is mounted, so the block must come before the mount. */
 function nextKrillBlock({ standing, krillBlockedBy, attempts }: View): Action | null {
   const action = { do: 'blockKrill', by: standing.is === 'doubted' ? standing.by : null } as const;
   return action.by === krillBlockedBy || hasFailed(action, attempts) ? null : action;
@@ -22,8 +34,8 @@ function nextKrillBlock({ standing, krillBlockedBy, attempts }: View): Action | 
 
 function nextMemberAction(view: View): Action {
   const membershipAction = nextMembership(view);
-  // A new specification may correct one that cannot be served.
-  // And all nodes change to TLS together.
+  // Two actions go before serving. A new serving specification may replace one that cannot start.
+  // And all nodes must switch GlusterFS to TLS at the same time.
   const isUrgent = membershipAction.do === 'adopt' || membershipAction.do === 'changeToTls';
   if (isUrgent && !hasFailed(membershipAction, view.attempts)) return membershipAction;
   const servingAction = nextServing(view);
@@ -33,8 +45,11 @@ function nextMemberAction(view: View): Action {
 }
 
 /**
- * A node that the volume tells to leave deletes its cluster data. It does not rejoin while the old pool
- * lists it. One that only hears of its removal keeps all files.
+ * There are two kinds of removal:
+ * - Orderly: the volume marks this node as `evicted`. It leaves (`memory.left`), waits until the
+ *   pool has dropped it, and deletes its cluster data.
+ * - While it was offline: only its peers report the removal. It suspends its services
+ *   (`memory.outlived`) but keeps all files, and resumes if the cluster lists it again.
  */
 function nextRemovalAction({ memory, volume, pool, standing }: View): Action | null {
   if (memory.outlived) {
@@ -57,7 +72,9 @@ function nextRemovalAction({ memory, volume, pool, standing }: View): Action | n
   return { do: 'suspend', former };
 }
 
-/** Its glusterd still lists the old peers, and none of them removes it. */
+/**
+ * The operator has to act: this node's glusterd still lists the old peers, and none will detach it.
+ */
 export const nodeRemovedFault = fault(
   'node-removed',
   'the cluster went on without this server while it was away, so it does not serve any more',
@@ -66,28 +83,30 @@ export const nodeRemovedFault = fault(
 
 /** A krillsync that reads a large or slow repository catches up by itself. */
 const maxLagWhileSyncingMs = 120_000;
-/** The time for a new krillsync to catch up, before the mount is renewed. */
+/** The time that a restarted krillsync gets to catch up, before the volume is remounted. */
 const catchUpMs = 60_000;
+/** The minimum time between two uses of the same remedy. */
 const cooldownMs = 600_000;
-/** The pause before an action that did not help is tried again. */
+/** The same, if the lag has outlasted the last use. */
 const cooldownAfterFailureMs = hourMs;
 
 /**
- * For a node that stays behind the others although all its services run. Its volume client may
- * still return replaced files, or an error. First krillsync is restarted, then the volume is
- * mounted again.
+ * Repairs a node that lags although all its services run. Its GlusterFS client may return stale
+ * files or errors. The first remedy is a restart of krillsync, and the second is a remount.
  */
 function nextCatchUp({ lag, attempts, memory, paused }: View): Action | null {
   if (lag === null || memory.settings?.stopped === true || paused?.includes('catch-up'))
     return null;
   const { forMs, isSyncing, runsKrill } = lag;
   if (forMs < (isSyncing ? maxLagWhileSyncingMs : lagAfterMs)) return null;
-  const ago = (what: string): number => attempts.catchUpAgoMs[what] ?? Number.POSITIVE_INFINITY;
-  const started = attempts.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
-  if (started < catchUpMs) return null;
-  const mayRenew = (what: string): boolean =>
-    ago(what) >= (ago(what) < forMs ? cooldownAfterFailureMs : cooldownMs);
-  if (mayRenew('krillsync')) return { do: 'catchUp', what: 'krillsync' };
-  // Krill works on the volume that is mounted here, and would end with the mount.
-  return !runsKrill && mayRenew('mount') ? { do: 'catchUp', what: 'mount' } : null;
+  const krillsyncUptimeMs = attempts.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
+  if (krillsyncUptimeMs < catchUpMs) return null;
+  const mayTry = (remedy: 'krillsync' | 'mount'): boolean => {
+    const triedAgoMs = attempts.catchUpAgoMs[remedy] ?? Number.POSITIVE_INFINITY;
+    const wasTriedDuringLag = triedAgoMs < forMs;
+    return triedAgoMs >= (wasTriedDuringLag ? cooldownAfterFailureMs : cooldownMs);
+  };
+  if (mayTry('krillsync')) return { do: 'catchUp', what: 'krillsync' };
+  // A remount would kill a Krill that runs on this node.
+  return !runsKrill && mayTry('mount') ? { do: 'catchUp', what: 'mount' } : null;
 }

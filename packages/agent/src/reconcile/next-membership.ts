@@ -1,3 +1,17 @@
+/**
+ * Chooses the next step that makes this server a full member of the cluster. The conditions are
+ * checked in order, and the first unmet one gives the action: configure glusterd and /etc/hosts,
+ * mount the shared volume, cache its settings, join the Swarm, record the Swarm node ID, and adopt
+ * the serving specification.
+ * - `volume` has the records on the shared volume, and `memory` their cache on the local disk.
+ * - `pool` is GlusterFS's storage pool. The master is the server that runs `init`.
+ * - The join terms limit who may add this server: one master's address, a join secret, or both. The
+ *   seal is the master's proof that it knows the secret.
+ *
+ * Invariant: a node never takes the settings of another cluster, or of a master that fails the join
+ * terms.
+ */
+
 import {
   familyOf,
   type Ip,
@@ -12,7 +26,6 @@ import { selfOf } from '@krillmanager/tasks';
 import type { Action } from './action.ts';
 import type { View, VolumeView } from './view.ts';
 
-/** The table of joining, from the volume's creation to the member's record. */
 export function nextMembership(view: View): Action {
   const { mount, volume, memory, pool } = view;
   if (view.role === 'mirror') return nextAsMirror(view);
@@ -23,7 +36,8 @@ export function nextMembership(view: View): Action {
   if (view.storageTls?.isDue) return { do: 'changeToTls' };
   const hostsEntries = changedHostsEntries(view);
   if (hostsEntries.length > 0) return { do: 'assignNames', nodes: hostsEntries };
-  if (!mount.mounted || !mount.answering || mount.holds !== undefined) {
+  const blocksKilledProcess = mount.holds !== undefined;
+  if (!mount.mounted || !mount.answering || blocksKilledProcess) {
     if (pool === null) return { do: 'wait', for: 'glusterd to answer' };
     if (!pool.volumeExists) return { do: 'wait', for: 'the master to create the volume' };
     if (!pool.volumeStarted) return { do: 'wait', for: 'the master to start the volume' };
@@ -42,6 +56,7 @@ export function nextMembership(view: View): Action {
   return checkJoinTerms(view) ?? nextInCluster(view);
 }
 
+/** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
 function nextAsMirror({ volume, memory }: View): Action {
   const { cluster, settings, wanted } = volume ?? {};
   if (!cluster || !settings)
@@ -52,6 +67,10 @@ function nextAsMirror({ volume, memory }: View): Action {
   return wanted && memory.serving?.hash !== wanted.hash ? { do: 'adopt', wanted } : { do: 'rest' };
 }
 
+/**
+ * Installs a newer list of trusted GlusterFS certificates, or offers a new key during a key
+ * renewal.
+ */
 function nextTrust({ storageTls, volume, addresses }: View): Action | null {
   if (storageTls === null || volume?.trust == null) return null;
   const { trust, offeredRenewal, settings } = volume;
@@ -125,7 +144,8 @@ function nextInCluster(view: View): Action {
   }
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   if (swarm.state === 'inactive' || swarm.state === 'error') {
-    // These images cannot be loaded, and Swarm may want to run Krill here at once.
+    // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at
+    // once.
     if (missingImages.length > 0) return { do: 'rest' };
     return nextSwarmJoin({ volume, swarm, nowMs }, self);
   }
@@ -138,7 +158,10 @@ function nextInCluster(view: View): Action {
   return { do: 'rest' };
 }
 
-/** A member uses its address's family; a server in no cluster that of the master's call. */
+/**
+ * The address family for glusterd. A member uses that of its own address. A standalone server uses
+ * the one over which the master contacted it. Null means no change.
+ */
 function wantedFamily({ memory, addresses, pool, recruitedOver }: View): IpFamily | null {
   const self = selfOf({ memory, addresses });
   if (self !== null) return familyOf(self);
@@ -147,9 +170,9 @@ function wantedFamily({ memory, addresses, pool, recruitedOver }: View): IpFamil
 }
 
 /**
- * The cluster's nodes, and those that are joining: glusterd refuses a copy on a node that a peer
- * cannot reach by name. Before the nodes are known, the pool's peers and this server's own
- * addresses.
+ * All addresses that need a name in /etc/hosts, or an empty list if none is missing. Joining nodes
+ * are included, because glusterd refuses a brick on a node that a peer cannot resolve. Until the
+ * settings list this server, the pool's peers and its own addresses are included, too.
  */
 function changedHostsEntries({
   pool,
@@ -188,10 +211,11 @@ const nextSwarmJoin = (view: SwarmJoinView, self: Ip): Action =>
 function prepareRejoin({ volume, swarm, nowMs }: SwarmJoinView, self: Ip): Action | null {
   const { member, joinRequestedAtMs } = volume;
   if (member === null) return null;
-  // The node must ask, because no `init` adds it. Even if a token is open for other nodes, only a
-  // request removes its old entry.
+  // No `init` is running for this node, so it must ask a manager. A join token for other nodes is
+  // not enough, because only the request removes its old entry from the Swarm.
   if (joinRequestedAtMs === null) return { do: 'askToJoin', as: self };
-  // Joining again means leaving first. A manager would then take its vote away from the quorum.
+  // Give dockerd time to reconnect. To rejoin, a node must leave first, and a manager that leaves
+  // weakens the quorum.
   const mayReconnect =
     swarm.state === 'error' && isFresh(nowMs - joinRequestedAtMs, returnTimeoutMs);
   return mayReconnect ? { do: 'wait', for: 'Docker to get back into the Swarm' } : null;

@@ -1,3 +1,16 @@
+/**
+ * Chooses the next action that keeps the serving stack running: this node's NGINX, rsyncd and
+ * krillsync. It compares containers and files with the specification on the local disk
+ * (`memory.serving`).
+ *
+ * While a container is replaced, the new one is called the successor until it takes over. The old
+ * one is then retired: it finishes its open requests and exits. The follower is a krillsync that
+ * copies from the other nodes instead of the shared volume.
+ *
+ * Invariant: an action that has just failed is skipped, so one broken service does not block the
+ * others.
+ */
+
 import {
   type ContainerSpec,
   type ContainerState,
@@ -12,7 +25,7 @@ import { hasFailed } from './attempts.ts';
 import { findFollowerContainer, wantedContainers } from './follow-peers.ts';
 import type { View } from './view.ts';
 
-/** The first action for serving that has not failed in this round; null if there is none. */
+/** Null if nothing is to do, or if dockerd does not answer. */
 export function nextServing(view: View): Action | null {
   const { containers, missingImages, attempts } = view;
   if (containers === null) return null;
@@ -23,7 +36,7 @@ export function nextServing(view: View): Action | null {
   return [...servingActions(view)].find((action) => !hasFailed(action, attempts)) ?? null;
 }
 
-/** All actions for serving, in this order. A service that cannot run does not delay the others. */
+/** All actions that are due, the most urgent first. */
 function* servingActions(view: View): Generator<Action> {
   const { memory, files } = view;
   if (memory.serving === null) return;
@@ -37,8 +50,8 @@ function* containerActions(view: View, wantedSpecs: readonly ContainerSpec[]): G
   const { memory, files, mount, missingImages } = view;
   const containers = view.containers ?? [];
   for (const container of wantedSpecs) {
-    // Its source is on the volume. If the volume does not answer, e.g. because its client died,
-    // Docker refuses the bind mount. The table mounts the volume again later.
+    // Docker refuses krillsync's bind mount while the volume does not answer, e.g. after its client
+    // has crashed. A later action of the loop remounts the volume.
     const needsVolume =
       container.name === 'krillsync' && container !== memory.serving?.spec.follower;
     if (needsVolume && !(mount.mounted && mount.answering)) continue;
@@ -68,7 +81,8 @@ function* containerActions(view: View, wantedSpecs: readonly ContainerSpec[]): G
     ({ name }) =>
       isServingContainer(name) && !wantedSpecs.some((container) => container.name === name),
   );
-  // A successor whose agent died before it took over. If still needed, `serve` continues with it.
+  // The agent crashed while it replaced a container. `startContainer` reuses a successor that is
+  // still needed.
   const orphanedSuccessors = containers.filter(
     ({ name }) => isSuccessor(name) && !neededSuccessors.includes(name),
   );
@@ -92,21 +106,29 @@ const startupGraceMs = 120_000;
 /** If a restart does not help, another one right after it does not help either. */
 const unhealthyCooldownMs = 600_000;
 
-/** Docker restarts a container that ends. If it only stops working, it becomes unhealthy. */
+/**
+ * Why a running container needs a restart, or null. Docker itself restarts only those that exit.
+ */
 function reasonToRestart(actual: ContainerState, view: View): string | null {
   const { mount, attempts, nowMs } = view;
   const { name, health, illness, startedAtMs } = actual;
-  const since = (agoMs: Readonly<Record<string, number>>) =>
-    agoMs[name] ?? Number.POSITIVE_INFINITY;
-  const old = since(attempts.startedAgoMs) >= remountCooldownMs;
-  if (name === 'krillsync' && startedAtMs < mount.sinceMs && old && !findFollowerContainer(view)) {
+  const startedAgoMs = attempts.startedAgoMs[name] ?? Number.POSITIVE_INFINITY;
+  const restartedAgoMs = attempts.restartedAgoMs[name] ?? Number.POSITIVE_INFINITY;
+  // A bind mount keeps pointing at the mount that existed when the container started.
+  const hasStaleMount =
+    name === 'krillsync' && startedAtMs < mount.sinceMs && !findFollowerContainer(view);
+  if (hasStaleMount && startedAgoMs >= remountCooldownMs) {
     return 'the volume was mounted after its start';
   }
-  // If the start is in the future, the clock was set back, and the age is unknown. isFresh does not
-  // fit: its limit is exclusive, and here a service is young for the whole two minutes.
-  const young = startedAtMs <= nowMs && nowMs - startedAtMs <= startupGraceMs;
-  const tended = since(attempts.restartedAgoMs) < unhealthyCooldownMs;
-  if (health !== 'unhealthy' || young || tended || view.paused?.includes('service-restart'))
+  // A start in the future means that the clock was set back. Such a container gets no grace period.
+  const isStarting = startedAtMs <= nowMs && nowMs - startedAtMs <= startupGraceMs;
+  const isInCooldown = restartedAgoMs < unhealthyCooldownMs;
+  if (
+    health !== 'unhealthy' ||
+    isStarting ||
+    isInCooldown ||
+    view.paused?.includes('service-restart')
+  )
     return null;
   return illness === null ? 'it is unhealthy' : `it is unhealthy: ${illness}`;
 }

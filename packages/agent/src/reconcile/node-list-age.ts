@@ -2,16 +2,19 @@ import type { NodeStatus } from '@krillmanager/core';
 import type { View } from './view.ts';
 
 /**
- * The age of this node's list of nodes. Another node that cannot see the volume needs it to decide
- * whether it is still a member. Absent if the volume did not confirm the list at the last look.
+ * How long ago the shared volume confirmed this node's cached list of nodes. A peer that cannot
+ * read the volume uses this age to decide whether the list proves its removal. The result is empty
+ * if the last observation did not confirm the list.
  */
 export function nodeListAge(
   { memory, volume }: Pick<View, 'memory' | 'volume'>,
   nowMs: number,
 ): Pick<NodeStatus, 'nodesReadAgoMs'> {
-  const [read, told] = [volume?.settings?.nodes, memory.settings?.nodes];
-  if (volume === null || read === undefined || read.join() !== told?.join()) return {};
+  const nodesOnVolume = volume?.settings?.nodes;
+  const cachedNodes = memory.settings?.nodes;
+  const isConfirmed = nodesOnVolume !== undefined && nodesOnVolume.join() === cachedNodes?.join();
+  if (volume === null || !isConfirmed) return {};
   const nodesReadAgoMs = nowMs - volume.readAtMs;
-  // If the clock was set back meanwhile, an old answer looks recent.
+  // A negative age means that the clock was set back, so the real age is unknown.
   return nodesReadAgoMs < 0 ? {} : { nodesReadAgoMs };
 }

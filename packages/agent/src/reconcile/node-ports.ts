@@ -4,10 +4,11 @@ import type { Lag } from './lag.ts';
 import type { MembershipWatch } from './membership-watch.ts';
 import type { ImageReload } from './view.ts';
 
-/** Everything that the agent's actions use. */
+/** The adapters ("ports") through which the reconcile loop observes and changes its node. */
 export interface NodePorts
   extends Pick<Machine, 'swarm' | 'containers' | 'pool' | 'glusterd' | 'mount' | 'brick' | 'names'>,
     Pick<Machine, 'role' | 'storageTls' | 'local' | 'clock' | 'seal' | 'addresses' | 'hasIpv6'> {
+  /** Records events, and knows which automatic actions the operator has paused. */
   readonly actions: Actions;
   readonly volume: VolumeFiles;
   readonly agents: Pick<Agents, 'status'>;
@@ -15,13 +16,15 @@ export interface NodePorts
   readonly nginxStatus: () => Promise<string>;
   /** Detects that the cluster removed this node while it was away. */
   readonly membership: MembershipWatch;
-  /** The nodes on which another program has Krill's port. */
+  /** The nodes on which another program listens on Krill's TCP port. */
   readonly withKrillPortTaken: () => readonly Ip[];
   /** How far this node is behind the others; null if it is not. */
   readonly lag: () => Lag | null;
   /** The address family over which a master called to add this server; null if none did. */
   readonly recruitedOver: () => IpFamily | null;
-  /** Where the task "images" asks for a reload. */
+  /**
+   * Shared with the task "images". It sets `reload` if an image is corrupt, and the loop clears it.
+   */
   readonly imageRepair: () => { reload: ImageReload | null };
   /** The image references of the installed package. */
   readonly images: readonly string[];

@@ -1,3 +1,12 @@
+/**
+ * Collects the view from which the reconcile loop chooses its next action: the agent's state on the
+ * local disk (`memory`), the records on the shared volume, GlusterFS, Docker, and the configuration
+ * files of NGINX and rsyncd.
+ *
+ * Invariant: observing changes nothing on the node. If the volume, glusterd or dockerd does not
+ * answer, its part of the view is null, so that the loop can still repair the rest.
+ */
+
 import { join } from 'node:path';
 import {
   addressesSchema,
@@ -35,10 +44,7 @@ import type { JoinTermsView, LagView, PoolView, TlsView, View, VolumeView } from
 /** The view without the agent's own attempts. */
 type NodeView = Omit<View, 'attempts'>;
 
-/**
- * Observes everything once. A null in the view means that a part did not answer.
- * @throws Error that names the part of this machine that could not be read
- */
+/** @throws Error if local state cannot be read. Its message names the part */
 export async function observeNode(ports: NodePorts, store: LocalStore): Promise<NodeView> {
   const memory = await withErrorContext('reading what is stored on this node', store.recall());
   const [mount, swarm] = await Promise.all([
@@ -94,6 +100,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     orNull(ports.containers.list()),
     orNull(imagesToLoad(ports.images, ports)),
     observeLag(ports),
+    // This matters only if krillsync can copy from the other nodes instead of the volume.
     baseSpec?.follower !== undefined &&
       volume === null &&
       (!isMountUsable || isRepositoryUnreadable(ports.volume)),
@@ -167,7 +174,11 @@ async function readVolumeRecords(
   };
 }
 
-/** The terms apply until this server is a member of the Swarm, which it joins by a token. */
+/**
+ * The join terms limit who may add this server: a master's address, a join secret, or both. They
+ * apply until it has joined the Swarm. `seal` says whether the master has proved that it knows the
+ * secret.
+ */
 async function observeJoinTerms(
   ports: NodePorts,
   volume: VolumeView | null,
@@ -182,8 +193,9 @@ async function observeJoinTerms(
 }
 
 /**
- * The volume's options are the sign to change to TLS, once this node has the list of certificates. A node
- * that has missed them cannot reach its peers' glusterd any more, so it also asks their agents.
+ * Finds out whether this node must switch GlusterFS to TLS. That is due once it has the list of
+ * trusted certificates (`serial`), and the volume has the TLS options. A node that missed the
+ * change of options can no longer reach its peers' glusterd, so it also asks their agents.
  */
 async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promise<TlsView | null> {
   const facts = await ports.storageTls.facts();
@@ -204,7 +216,7 @@ async function readJoinRequestTime(volume: VolumeFiles, ip: Ip): Promise<number 
   return request && (request.atMs ?? 0);
 }
 
-/** The settings may no longer list this node's former address, so all its addresses are checked. */
+/** Whether the volume has a marker that tells this node to leave, under any of these addresses. */
 async function isEvicted(volume: VolumeFiles, addresses: readonly Ip[]): Promise<boolean> {
   // A missing file is looked up on every brick. One listing replaces a question for each address.
   const nodeDirectories = await volume.list(onVolume.nodes);
@@ -215,8 +227,8 @@ async function isEvicted(volume: VolumeFiles, addresses: readonly Ip[]): Promise
 }
 
 /**
- * Files that the volume does not return stay unchanged here. The problem is reported, because a
- * certificate that is never renewed expires.
+ * If a file cannot be read on the volume, the local copies are used. The error is still reported,
+ * because a TLS certificate that is never updated will expire.
  */
 async function observeServingFiles(
   spec: ServingSpec | null,
@@ -251,7 +263,10 @@ const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> =>
 /** krillsync checks its source every second, but not while it processes an update. */
 const syncingAfterMs = 10_000;
 
-/** Reads further details only if this node is behind. */
+/**
+ * Null if this node does not lag, or if neither a restart nor a remount can help, as with a held
+ * update.
+ */
 export async function observeLag(
   { lag, containers }: Pick<NodePorts, 'lag' | 'containers'>,
   state: string = join(paths.publish, 'state'),
@@ -267,7 +282,7 @@ export async function observeLag(
   return {
     ...currentLag,
     isSyncing: error === null && sourceUncheckedMs > syncingAfterMs,
-    // If Docker does not answer, Krill may run.
+    // If Docker does not answer, assume that Krill runs here.
     runsKrill:
       swarmContainers?.some((container) => container.name === 'krill' && container.running) ?? true,
   };

@@ -1,6 +1,12 @@
+/**
+ * Reloads NGINX, and verifies the reload. If NGINX rejects its new files, it keeps the old ones and
+ * only logs that. So nginx.conf makes its status port return a hash of the files, which shows what
+ * is loaded.
+ */
+
 import { type Clock, type Containers, UserError, until } from '@krillmanager/core';
 
-/** Adds the hash of its files to what NGINX answers on its status port (templates/nginx.conf). */
+/** Inserts the hash into the status port's response (templates/nginx.conf). */
 export const withHash = (nginxConf: string, hash: string): string =>
   nginxConf.replace('return 200 "ok\\n"', `return 200 "ok ${hash}\\n"`);
 
@@ -11,13 +17,10 @@ interface ReloadPorts {
   readonly clock: Clock;
 }
 
-/** If another program has a port, NGINX tries for some seconds to get it. */
+/** If a port is in use, NGINX retries the bind for some seconds. */
 const loadTimeoutMs = 10_000;
 
-/**
- * If NGINX refuses its files, it ignores the signal and says so only in its log.
- * @throws UserError if it still answers as before
- */
+/** @throws UserError if NGINX does not return the new hash in time */
 export async function reloadNginx(hash: string, ports: ReloadPorts): Promise<void> {
   const { containers, nginxStatus, clock } = ports;
   await containers.signal('nginx', 'SIGHUP');

@@ -1,3 +1,12 @@
+/**
+ * Finds which local files of NGINX and rsyncd must be rewritten. The serving specification has two
+ * kinds: rendered configuration (`files`), and files to copy from the shared volume (`follows`),
+ * such as TLS keys.
+ *
+ * Invariants: a local copy stays if the volume lacks the file or is unavailable. A matching
+ * certificate and key are never replaced by two that do not match.
+ */
+
 import {
   contentHash,
   type FileEncoding,
@@ -24,10 +33,7 @@ interface ComparedFile extends Omit<WantedFile, 'content'> {
   readonly wantedContent: string | null;
 }
 
-/**
- * Compares the local copies with the rendered files and with the volume. If the volume cannot
- * return a file, the local copy stays, because serving never depends on the volume.
- */
+/** @param volume null if it is unavailable */
 export async function compareServingFiles(
   spec: ServingSpec | null,
   local: HostFiles,
@@ -47,9 +53,9 @@ export async function compareServingFiles(
     Object.fromEntries(availableFiles.map(({ path, wantedContent }) => [path, wantedContent])),
   );
   const changes = availableFiles.flatMap(
-    ({ path, mode, encoding, localContent, wantedContent }): FileChange[] => {
-      const content = path === 'nginx.conf' ? withHash(wantedContent, hash) : wantedContent;
-      return content === localContent ? [] : [{ path, mode, encoding, content: () => content }];
+    ({ localContent, wantedContent, ...file }): FileChange[] => {
+      const content = file.path === 'nginx.conf' ? withHash(wantedContent, hash) : wantedContent;
+      return content === localContent ? [] : [{ ...file, content: () => content }];
     },
   );
   const missing = files
@@ -69,8 +75,9 @@ function keepValidKeyPairs(files: readonly ComparedFile[]): readonly ComparedFil
     if (certificate === undefined || certificate === key) return [];
     const pair = [certificate, key];
     if (pair.every(({ wantedContent, localContent }) => wantedContent === localContent)) return [];
-    const was = isPair(certificate.localContent ?? '', key.localContent ?? '');
-    return was && !isPair(certificate.wantedContent ?? '', key.wantedContent ?? '') ? pair : [];
+    const isLocalPairValid = isPair(certificate.localContent ?? '', key.localContent ?? '');
+    if (!isLocalPairValid) return [];
+    return isPair(certificate.wantedContent ?? '', key.wantedContent ?? '') ? [] : pair;
   });
   return files.map((file) =>
     mismatchedFiles.includes(file) ? { ...file, wantedContent: file.localContent } : file,
@@ -99,6 +106,6 @@ async function readWantedFiles(
   return [...renderedFiles, ...volumeFiles];
 }
 
-/** Base64 in Node's form, so that equal bytes give equal text. */
+/** Trims base64, so that equal bytes give equal text. */
 const normalise = (text: string | null, encoding: FileEncoding): string | null =>
   text === null || encoding === 'utf8' ? text : text.trim();

@@ -1,9 +1,9 @@
 import { type Fault, fault, noSwarmLeader, type SwarmMembership } from '@krillmanager/core';
 
-/** A manager asks the leader for the Swarm's state. Without one, that fails in several ways. */
+/** The errors that a Swarm manager reports if the Swarm has no leader. */
 const noLeaderPattern = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
 
-/** What Docker's error about the Swarm means; null if there is none. */
+/** Translates Docker's Swarm error into a fault with a remedy. Null if there is no error. */
 export function swarmFault(swarm: SwarmMembership | null): Fault | null {
   if (swarm?.problem == null) return null;
   if (swarm.state === 'active' && swarm.manager && noLeaderPattern.test(swarm.problem)) {

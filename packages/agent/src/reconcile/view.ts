@@ -1,3 +1,9 @@
+/**
+ * The view is one observation of a node by its agent. The reconcile loop chooses its next action
+ * from the view alone. The volume is the shared GlusterFS file system, and the serving stack is the
+ * node's NGINX, rsyncd and krillsync.
+ */
+
 import type {
   ActionName,
   ClusterRecord,
@@ -15,11 +21,12 @@ import type { Seal } from '../machine/recruitment.ts';
 import type { Lag } from './lag.ts';
 import type { Standing } from './membership-watch.ts';
 
-/** A file of the serving stack whose local copy is missing or outdated. It may contain a key. */
+/** A file of the serving stack whose local copy is missing or outdated. */
 export interface FileChange {
   readonly path: string;
   readonly mode: number;
   readonly encoding: FileEncoding;
+  /** A function, so that printing the view never shows a private key. */
   readonly content: () => string;
 }
 
@@ -27,7 +34,7 @@ export interface ServingFiles {
   readonly changes: readonly FileChange[];
   /** Files that are neither on the volume nor on the local disk yet. */
   readonly missing: readonly string[];
-  /** The hash of all local copies. */
+  /** The hash of all files, as they will be after the changes. */
   readonly hash: string;
 }
 
@@ -35,25 +42,31 @@ export interface VolumeView extends VolumeRecords {
   /** When the agent began to read the volume, milliseconds since the epoch. */
   readonly readAtMs: number;
   readonly cluster: ClusterRecord | null;
+  /** The Swarm's join token and managers, while a node is being added. */
   readonly join: JoinMaterial | null;
   /** When this node requested to join the Swarm again. Not read while it is a member. */
   readonly joinRequestedAtMs: number | null;
+  /** The specification of the serving stack that is assigned to this node. */
   readonly wanted: WantedServing | null;
+  /** The certificates that GlusterFS should trust. */
   readonly trust: StorageTrust | null;
-  /** The renewal for which this node has offered a key. Read only while one is asked for. */
+  /**
+   * The ID of the GlusterFS key renewal for which this node has offered a key. Null outside a
+   * renewal.
+   */
   readonly offeredRenewal: string | null;
   /** The master removes this node from the cluster. */
   readonly evicted: boolean;
 }
 
-/** The join terms of a server that is not a member yet. */
+/** Who may add a server that is not a member yet. */
 export interface JoinTermsView {
   readonly master: Ip | null;
-  /** Whether the open offer is sealed with this server's secret; null if none is required. */
+  /** Whether the master has proved that it knows the join secret. Null if no secret is required. */
   readonly seal: Seal | null;
 }
 
-/** Decides whether a node that is behind gets a new krillsync or a new mount. */
+/** What decides whether a lagging node restarts krillsync or remounts the volume. */
 export interface LagView extends Lag {
   /** krillsync has been reading for a while without an error. */
   readonly isSyncing: boolean;
@@ -82,17 +95,17 @@ export interface FailedAction {
   readonly error: string;
 }
 
-/** The agent's earlier attempts, as the decision table sees them. */
+/** What the loop has tried before, for skipping failed actions and rate-limiting restarts. */
 export interface AttemptHistory {
-  /** The failures of this round. The other actions come first, then these again. */
+  /** These actions are skipped until all others have had their turn. */
   readonly failed: readonly FailedAction[];
   /** Milliseconds since the last attempt to start or restart each service. */
   readonly startedAgoMs: Readonly<Record<string, number>>;
   /** Milliseconds since the last attempt to restart each service. */
   readonly restartedAgoMs: Readonly<Record<string, number>>;
-  /** Milliseconds since krillsync or the mount was renewed because this node was behind. */
+  /** Milliseconds since each remedy for lag was last tried: "krillsync" (restart) and "mount". */
   readonly catchUpAgoMs: Readonly<Record<string, number>>;
-  /** For how long each look has found `lacksRepository`; absent if the last one has not. */
+  /** How long `lacksRepository` has been true without a break. Absent while it is false. */
   readonly repositoryLostMs?: number;
 }
 
@@ -100,9 +113,11 @@ export interface AttemptHistory {
 export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
+  /** The addresses to which the agent has given a name in /etc/hosts. */
   readonly hostsFileIps: readonly Ip[];
   /** What the other nodes say of this node's membership. */
   readonly standing: Standing;
+  /** The peer whose claim that this node was removed keeps Krill from starting here. */
   readonly krillBlockedBy: string | null;
   /** The address family of the local glusterd. */
   readonly family: IpFamily;
@@ -117,15 +132,17 @@ export interface View extends NodeView {
   readonly volume: VolumeView | null;
   /** Why a file on the volume could not be read although the volume answers. */
   readonly volumeProblem: string | null;
-  /** Krill's RRDP files cannot be read on the volume. Not checked if the node cannot follow. */
+  /**
+   * Krill's RRDP files cannot be read on the volume. Checked only if the node can copy from its
+   * peers.
+   */
   readonly lacksRepository?: boolean;
   readonly missingImages: readonly string[];
   readonly imageReload?: ImageReload | null;
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */
   readonly lag: LagView | null;
-  /** The actions that have to wait. */
+  /** The automatic actions that are paused. */
   readonly paused?: readonly ActionName[];
-  /** The results of the agent's earlier attempts. */
   readonly attempts: AttemptHistory;
 }

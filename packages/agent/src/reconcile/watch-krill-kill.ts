@@ -2,13 +2,13 @@ import { unwatchFile, watchFile } from 'node:fs';
 import { join } from 'node:path';
 import { paths, supervisorReports } from '@krillmanager/core';
 
-/** One system call each time. inotify would need one of the machine's few instances. */
+/** A poll costs one stat(2). inotify would use up one of the machine's few instances. */
 const pollEveryMs = 500;
 
 /**
- * Calls back when the supervisor on this node has killed Krill, because it may have lost the
- * volume. The agent's own next look at the volume may be 10 s away.
- * @returns a function that ends the watch
+ * Calls `onKill` when Krill's supervisor on this node reports that it has killed Krill after losing
+ * its locks on the volume. Without this, the agent could take 10 s to notice the volume's failure.
+ * @returns a function that stops the watch
  */
 export function watchKrillKill(onKill: () => void, directory: string = paths.supervisor) {
   const file = join(directory, supervisorReports.killed);

@@ -24,7 +24,11 @@ export interface NginxAnswer {
 
 export type PresentedCertificate = ReturnType<typeof describeCertificate>;
 
-/** Requests as a client does. A certificate fault is an error, unless it is the validity period. */
+/**
+ * Sends an HTTPS request to the local NGINX, as a client would.
+ * @throws Error for an invalid certificate. One that is only outside its validity period is
+ *   reported instead
+ */
 export async function askNginx(
   { name, trust, port }: HttpsEndpoint,
   { method, path }: { readonly method: 'GET' | 'HEAD'; readonly path: string },
@@ -44,7 +48,7 @@ export async function askNginx(
     rejectUnauthorized: false,
     inspect: (answer) => {
       const socket = answer.socket as TLSSocket;
-      // Node gives it only once.
+      // Node returns the certificate only at the first call.
       const peerCertificate = socket.getPeerX509Certificate();
       certificateInfo = {
         certificateProblem: certificateProblem(socket, peerCertificate, Date.now()),

@@ -1,3 +1,5 @@
+/** Shared by the probes that fetch from a repository server as a client does. */
+
 import { printable } from '@krillmanager/core';
 
 export const rsyncSeconds = 10;
@@ -8,5 +10,5 @@ export const rsyncOptions = [
   '--max-size=20m',
 ];
 
-/** Text from a server, for a terminal. */
+/** Makes untrusted text from a server safe and short enough for a terminal. */
 export const sanitiseText = (text: string): string => printable(text).slice(0, 300);

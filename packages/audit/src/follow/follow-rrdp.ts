@@ -1,3 +1,15 @@
+/**
+ * Tests a node's RRDP service with a real relying party (ADR 32). rpki-client keeps its cache
+ * between runs, so it follows the repository by deltas, as validators on the Internet do. Its log
+ * gives the result.
+ *
+ * A throw-away trust anchor points rpki-client at this repository only. The relay, a proxy on
+ * loopback, sends its requests to this node, whatever DNS says. No object is validated.
+ *
+ * Invariant: a failure of the probe itself, such as a full disk, is thrown. It is never returned as
+ * a problem of the server.
+ */
+
 import { isDeepStrictEqual } from 'node:util';
 import { printable, type RepositoryVersion } from '@krillmanager/core';
 import { isPlainUri } from '../published-files.ts';
@@ -12,22 +24,26 @@ export interface RrdpTarget {
   readonly server: WebServer;
   /** What the server has on its disk. */
   readonly served: () => Promise<RepositoryVersion | null>;
-  /** It has rpki-client, and reaches loopback. Its directory keeps the cache between runs. */
+  /** It can run rpki-client and reach loopback. Its directory keeps the cache between runs. */
   readonly shell: Shell;
 }
 
 export interface RrdpResult {
-  /** Why rpki-client does not have what is served, or null. */
+  /** Why rpki-client did not get the served version, or null. */
   readonly problem: string | null;
-  /** Why it needed the snapshot after it had tried deltas. Null: they fitted. Absent: it tried none. */
+  /**
+   * Why it fell back from deltas to the snapshot. Null if the deltas worked; absent if it tried
+   * none.
+   */
   readonly deltaProblem?: string | null;
-  /** The URIs of some objects that it has. */
+  /** The URIs of some objects that it has fetched. */
   readonly objects: readonly string[];
 }
 
 /**
- * Without rsync, a failure of RRDP cannot hide behind it. If rpki-client cannot store a file, it does
- * nothing for 15 minutes, so it is stopped then.
+ * Runs rpki-client, and prints its log, its RRDP state and up to 20 object URIs. rsync is disabled,
+ * so that a fallback cannot hide a failure of RRDP. If rpki-client cannot store a file, it would
+ * hang for 15 minutes, so the script kills it.
  */
 const script = (proxy: string, certificate: string) => `PATH=$PATH:/usr/sbin
 rm -rf cache/ta cache/.ta
@@ -44,10 +60,6 @@ cd cache/.rrdp/* 2>/dev/null || exit 0
 [ ! -e .state ] || echo state $(head -3 .state)
 find . -mindepth 3 -type f -size +0 2>/dev/null | head -20 | sed 's|^\\./|object rsync://|'`;
 
-/**
- * Lets rpki-client update its cache over RRDP, as a validator in the world would (ADR 32).
- * @throws Error if it comes to no verdict, such as on a full disk
- */
 export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
   const { notification, rsync, server, served, shell } = target;
   const anchor = await makeAnchor(notification, rsync);
@@ -63,13 +75,14 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
   const localError = log.find((line) => localErrorPattern.test(line));
   const [, unstorablePath, why] =
     /^rpki-client: (?:open|write|mkpath) \.rrdp\/\w+\/(\S+): (.*)/m.exec(output) ?? [];
+  // If the disk is healthy, the object's name is the reason why it cannot be stored.
   if (localError === undefined && unstorablePath !== undefined)
     return {
       problem: sanitiseText(`rpki-client refuses it: ${why}: rsync://${unstorablePath}`),
       objects: [],
     };
   if (resultIndex < 0 || localError !== undefined) {
-    // It takes the snapshot next time. Until then, the space is free.
+    // This frees the disk space. The next run starts from the snapshot.
     await shell.run('rm -rf cache || true', '');
     throw new Error(
       `rpki-client fails: ${sanitiseText(localError ?? (extractErrors(log) || output))}`,
@@ -110,14 +123,19 @@ const linesWithPrefix = (prefix: string, output: string): readonly string[] =>
     .filter((line) => line.startsWith(`${prefix} `))
     .map((line) => line.slice(prefix.length + 1));
 
-/** Its own words, without the name of its cache. */
+/**
+ * The log without progress lines, the expected error about the anchor's manifest, and cache paths.
+ */
 const extractErrors = (log: readonly string[]): string =>
   log
     .filter((line) => !progressPattern.test(line) && !line.includes(absentManifest))
     .map((line) => line.replaceAll(/\.rrdp\/\w+(: |\/)/g, ''))
     .join('; ');
 
-/** It takes itself for up to date after a stale answer, or if the serial has gone back a little. */
+/**
+ * rpki-client reports success after a stale response or a small rollback, so its serial is
+ * compared.
+ */
 function describeLag(output: string, served: RepositoryVersion): string | null {
   const [, session, serial] = /^state .*?([\da-f-]{36}) (\d+)/im.exec(output) ?? [];
   if (session === undefined) throw new Error('rpki-client has not recorded its serial');

@@ -13,13 +13,14 @@ export interface WebServer {
 export const anchorPath = '/throw-away-anchor.cer';
 
 /**
- * A proxy on loopback that takes every request to one web server, whatever DNS says. It ends TLS with a
- * certificate of its own, because the server's may be from a TLS CA that this machine does not know.
- * @param anchor it answers with this at `anchorPath`
+ * Opens an HTTP CONNECT proxy on loopback, through which rpki-client probes one web server,
+ * whatever DNS says. The proxy terminates TLS with a throw-away certificate, because the server's
+ * own may be from a TLS CA that this machine does not trust.
+ * @param anchor an RPKI trust anchor certificate, which the proxy itself serves at `anchorPath`
  */
 export async function openRelay(notification: URL, { address, port }: WebServer, anchor: Buffer) {
   const pair = await makeTlsPair(notification.hostname);
-  /** What the server did not deliver. */
+  /** The web server's HTTP errors and connection errors. */
   const failures: string[] = [];
 
   const forward = (

@@ -5,15 +5,15 @@ import { followRrdp, type RrdpResult, type RrdpTarget } from './follow-rrdp.ts';
 
 interface ProbedNode extends Pick<RrdpTarget, 'served'> {
   readonly address: string;
-  /** It has rpki-client, and keeps its cache. */
+  /** A shell that can run rpki-client, and keeps its cache between runs. */
   readonly validator: Shell;
-  /** Runs a script that has rsync. */
+  /** Runs a shell script where rsync is installed. */
   readonly rsync: Shell['run'];
 }
 
 /**
- * Asks this node's NGINX and rsyncd by the published names and paths. Other tasks judge the TLS
- * certificate, and how new the content is.
+ * Fetches from this node as a relying party does: first the repository over RRDP, then one of its
+ * objects over rsync. Other tasks check the TLS certificate and the age of the content.
  */
 export async function probeSelf(
   settings: ClusterSettings,
@@ -26,7 +26,7 @@ export async function probeSelf(
     served,
     shell: validator,
   });
-  // One of them is enough, because rsync may not have the newest objects yet.
+  // The rsync tree may lack the newest objects, so one success out of three is enough.
   const uris = objects.slice(0, 3);
   if (rrdpResult.problem !== null || uris.length === 0) return rrdpResult;
   const localUris = uris.map(

@@ -1,3 +1,7 @@
+/**
+ * Makes short-lived certificates for the probe in which rpki-client fetches this node's repository.
+ */
+
 import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';

@@ -13,11 +13,15 @@ import { makeDirectory } from '../shell.ts';
 import { auditHere } from './audit-here.ts';
 import { rrdpProbeContainer, rsyncContainer } from './containers.ts';
 
-/** What the audit's jobs read on a real server. */
+/**
+ * Connects three checks to this server's real paths and containers: the audit of Krill's CAs, the
+ * review of a held update, and the probe of this node's RRDP and rsync. Simulated clusters replace
+ * them.
+ */
 export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
   auditCas: auditHere(containers),
 
-  /** Compares what this server serves with what Krill has published last. */
+  /** Finds what routers would lose by an update that this node holds back for removing too much. */
   reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
     withWorkDirectory(paths.state, async (workDirectory) => {
       const data = join(await viewWithoutLinks(paths.volume), onVolume.krillData);

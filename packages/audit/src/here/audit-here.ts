@@ -25,15 +25,24 @@ import { awaitTree } from './await-tree.ts';
 import { rsyncContainer, validatorContainer } from './containers.ts';
 
 interface AuditOptions extends Pick<AuditInput, 'progress' | 'restoredAtMs'> {
-  /** This server's brick is good. It is much faster than the volume. */
+  /**
+   * Read Krill's data from this server's GlusterFS brick, which is much faster than the mounted
+   * volume.
+   */
   readonly fromOwnBrick: boolean;
-  /** What other repositories have answered since this time is not fetched again. */
+  /** Files that were fetched from other repositories since this time are taken from the cache. */
   readonly cachedSinceMs: number;
-  /** Another data directory. It is audited against the rsync tree that Krill has written there. */
+  /**
+   * Audit this copy of Krill's data directory instead, against the rsync tree that Krill wrote into
+   * it.
+   */
   readonly copy?: string;
 }
 
-/** Audits Krill's data against what this server serves, and what other repositories publish. */
+/**
+ * Sets up an audit with this server's paths and containers. The audit compares the ROAs, ASPAs and
+ * router keys in Krill's data with what this server serves and other repositories publish.
+ */
 export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
   (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...options }: AuditOptions) =>
@@ -69,9 +78,10 @@ async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInpu
     served.rsync,
     systemClock,
   );
-  // The tree of one serial stays for some minutes, whatever is published meanwhile.
+  // Resolve the link once. Its target stays unchanged for some minutes, even if a new serial
+  // arrives.
   const linkTarget = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
-  // Only its name counts, because krillsync can point the link anywhere.
+  // Use only the base name, because a compromised krillsync could point the link anywhere.
   const treePath =
     linkTarget && join(await viewWithoutLinks(paths.publish), 'rsync', basename(linkTarget));
   const anchor = {

@@ -6,8 +6,9 @@ type Version = RepositoryVersion | null;
 const timeoutMs = 45_000;
 
 /**
- * The audit reads the rsync tree, and most clients use RRDP. So it waits until the tree has caught up.
- * @returns why it is outdated, or null
+ * Waits until this node's rsync tree has caught up with its RRDP version. The audit reads the tree,
+ * but must report on what RRDP clients get.
+ * @returns why the tree is still outdated, or null
  */
 export async function awaitTree(
   rrdp: Version,

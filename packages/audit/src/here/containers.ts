@@ -5,8 +5,9 @@ import type { Shell } from '../shell.ts';
 const nobodyUid = 65_534;
 
 /**
- * A server need not have rsync or rpki-client, so these are the images' own. They read what others
- * have made. So they run without privileges, in one directory.
+ * Runs the audit's shell scripts in one-off containers, because the host may lack rsync and
+ * rpki-client. The image "krillsync" includes rpki-client. Both programs parse untrusted data, so
+ * they run without privileges, and only one directory is mounted.
  */
 const containerShell =
   (image: 'rsyncd' | 'krillsync', network: 'online' | 'offline') =>

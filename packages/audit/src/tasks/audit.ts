@@ -1,3 +1,13 @@
+/**
+ * The agent's background tasks for the audit, which checks that relying parties get what Krill has
+ * configured.
+ * - Every node reads the last result from the shared volume, and reports it in `status`.
+ * - One node runs the next audit. It does so sooner after a new serial, a problem or a pending
+ *   change.
+ * - That node also makes a CA contact its parents, if the audit finds that its resources have
+ *   changed.
+ */
+
 import {
   auditEveryMs,
   auditRestMs,
@@ -23,7 +33,6 @@ type AuditPorts = Pick<
   'files' | 'clock' | 'jobs' | 'served' | 'release' | 'shared' | 'refreshParents' | 'say'
 >;
 
-/** Every agent reads the last audit from the volume. One of them starts the next. */
 export function auditTasks(ports: AuditPorts): readonly Task[] {
   const { files, clock, jobs, served, release, shared } = ports;
   let record = noAudit;
@@ -35,7 +44,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     everyMs: 1000,
     timeoutMs: 5 * minuteMs,
     run: async ({ volume }) => {
-      // While the volume is away, the last result stays, and shows its age.
+      // While the volume is unavailable, the last result is reported, with its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
       hasInputChanged = record.state !== (await auditFingerprint(release(), served));
@@ -48,6 +57,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   const everyMs = (): number => {
     const isInconclusive = record.failure !== null || record.summary?.pending !== 0;
     const usualMs = isInconclusive || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
+    // `auditRestMs` is the minimum pause. It grows with the CPU time of the last audit.
     return Math.max(auditRestMs(record), hasInputChanged ? 0 : usualMs);
   };
 
@@ -64,11 +74,14 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     firstAfterMs: 20_000,
     doneAtMs: () => record.triedAtMs,
     retryMs: () => auditRestMs(record),
-    // `report` shows the result, and also a failure.
+    // The job stores its result or failure on the volume, where `reportTask` reads it.
     run: async () => void (await jobs.run(auditJob, undefined)),
   };
 
-  /** An older result may be of other data, with other keys. */
+  /**
+   * Only a recent, successful audit counts. An older one may describe the keys from before a
+   * restore.
+   */
   const casWithChangedResources = (): readonly string[] =>
     record.failure === null && isFresh(clock.now() - record.triedAtMs, auditEveryMs)
       ? (record.summary?.resourcesChanged ?? [])
@@ -92,7 +105,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       }
       return {};
     },
-    // Other faults tell of a Krill that is away, and of the ROAs.
+    // This is only a note, because other faults already report an unreachable Krill and invalid
+    // ROAs.
     explain: ({ error }) => ({
       notes: [`Krill cannot be told that a parent has changed its resources: ${messageOf(error)}`],
     }),

@@ -1,7 +1,12 @@
 import { describeHeldUpdate, type HeldUpdate } from '@krillmanager/core';
 import type { AuditTaskPorts } from './ports.ts';
 
-/** krillsync knows nothing of events. @returns a function that derives them from each state of its hold */
+/**
+ * Records events for the operator's timeline when krillsync holds back an update that removes too
+ * much: the hold begins, an interim session publishes the CAs that cannot wait, or the hold
+ * expires. krillsync records no events itself, so they are derived from the changes of its state.
+ * @returns a function to call regularly with the held update, or with null if there is none
+ */
 export function holdEventRecorder({
   actions,
   served,
@@ -20,7 +25,7 @@ export function holdEventRecorder({
       return;
     }
     const session = (await served.rrdp())?.session;
-    // An older hold has its event from the former agent.
+    // A hold that began before this agent started was recorded by the previous agent process.
     if (previous === null && Date.parse(held.since ?? '') >= startedAtMs)
       actions.record('hold', `serial ${held.serial} is held: ${describeHeldUpdate(held)}`);
     if (previous !== null && session !== previous.session && session !== held.session)

@@ -1,3 +1,16 @@
+/**
+ * krillsync holds back an update that removes many ROAs. This task of the agent reports such a hold
+ * in `status`, and accepts the update automatically in three cases (ADR 34):
+ * 1. Most other nodes already serve it.
+ * 2. A review finds it harmless, because it removes little that routers still use.
+ * 3. New or repaired payloads (VRPs, ASPAs, keys) have waited behind it for `hold.maxDelayMinutes`.
+ *   A running `restore` postpones this deadline with a lease.
+ *
+ * Every node checks case 1. One elected node, the decider, handles the others.
+ *
+ * Invariant: once the waiting time has started, no new serial, session or decider resets it.
+ */
+
 import { join } from 'node:path';
 import { backupBefore } from '@krillmanager/backup/retention/kept-backup';
 import {
@@ -33,7 +46,10 @@ type HoldPorts = Pick<
   'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'shared' | 'actions'
 >;
 
-/** On the volume, so that another agent goes on with the same deadline. It names the reviewed version. */
+/**
+ * The last review and its version. It is on the shared volume, so that a new decider keeps the
+ * deadline.
+ */
 interface HoldRecord extends RepositoryVersion {
   readonly review: HoldReview;
   readonly atMs: number;
@@ -52,7 +68,7 @@ const holdSchema = recordOf<HoldRecord>(() => ({
 /** A new certificate may come without a new serial. */
 const reviewEveryMs = minuteMs;
 const askParentsEveryMs = 2 * minuteMs;
-/** The agent's next look and krillsync's update have to fit before the announced end. */
+/** Accept this much before the deadline, so that the update is served by the announced time. */
 const leadMs = 30_000;
 
 const servesAtLeast = (
@@ -60,7 +76,6 @@ const servesAtLeast = (
   version: RepositoryVersion,
 ) => node?.session === version.session && (node.serial ?? 0) >= version.serial;
 
-/** Ends a hold that does more harm than the update would (ADR 34), and explains any other. */
 export function watchHold(ports: HoldPorts): Task {
   const { files, clock, served, shared, actions } = ports;
   let notes: readonly string[] = [];
@@ -71,11 +86,13 @@ export function watchHold(ports: HoldPorts): Task {
   let lastReview = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
   let lastAcceptance = { serial: 0, atMs: -Infinity };
 
+  /** Infinity if no payload waits, or if the delay is unlimited (0). */
   const deadlineAtMs = (): number =>
     Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (maxDelayMs || Infinity));
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
-    // A stopped krillsync leaves its note. Other acceptances must get their turn in the file.
+    // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
+    // repeating this acceptance too often would overwrite theirs.
     if (
       lastAcceptance.serial === held.serial &&
       isFresh(clock.now() - lastAcceptance.atMs, minuteMs)
@@ -101,7 +118,8 @@ export function watchHold(ports: HoldPorts): Task {
     });
     notes = [];
     if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
-    // The payload came after the last review. But time without reviews gave the operator no warning.
+    // A waiting payload arrived after the previous review. It is backdated by two intervals at
+    // most, because the operator got no warning while no reviews ran.
     const previousReviewAtMs = record?.atMs ?? (held.since ? Date.parse(held.since) : atMs);
     const payloadArrivedAtMs =
       review.waiting > 0 ? Math.max(previousReviewAtMs, atMs - 2 * reviewEveryMs) : null;
@@ -152,7 +170,7 @@ export function watchHold(ports: HoldPorts): Task {
           ...(backup && { backup: join(settings.backup.directory, backup) }),
         };
       };
-      // Also before the review, which may take minutes.
+      // Update the status before the review, too, because that may take minutes.
       updateStatus();
       await decide(held, settings, self).catch((error: unknown) => {
         notes = [
@@ -165,7 +183,10 @@ export function watchHold(ports: HoldPorts): Task {
   };
 }
 
-/** A hold outlasts a new session, but serials of two sessions cannot be compared. */
+/**
+ * Whether the record is of this hold, and not left over from an earlier one. A hold can span a new
+ * session. Serials of two sessions cannot be compared, so the record's time decides then.
+ */
 const belongsToHold = (
   storedRecord: HoldRecord,
   held: HeldUpdate,
@@ -178,8 +199,8 @@ const belongsToHold = (
 const toleranceMs = 5000;
 
 /**
- * A node that was down sees many small removals as one. A node that has joined during the hold had
- * nothing to compare with, so it has no vote.
+ * A node that was down sees many small removals as one large one, and holds what the others have
+ * published. A node that joined during the hold publishes without comparing, so it has no vote.
  */
 function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Answers): boolean {
   const joinedDuringHold = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
@@ -189,8 +210,9 @@ function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Answers): 
 }
 
 /**
- * The first holding node that serves the newest serial, has the volume, and runs this code. `runsOn`
- * cannot choose it, because heartbeats carry no serials.
+ * Candidates hold the update, can read the volume (they report `copies`), and run this node's
+ * release. The one that serves the highest serial wins, and the order of `nodes` breaks a tie. The
+ * scheduler's own election (`runsOn`) does not know serials.
  */
 function electDecider(nodes: readonly Ip[], self: Ip, statusByNode: Answers): Ip | undefined {
   const canDecide = (ip: Ip): boolean => {

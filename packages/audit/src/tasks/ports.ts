@@ -1,6 +1,6 @@
 import type { TaskPorts } from '@krillmanager/tasks';
 
 export interface AuditTaskPorts extends TaskPorts {
-  /** Lets this CA ask its parents for its resources. */
+  /** Makes this CA in Krill contact its parents now, to learn its current resources. */
   readonly refreshParents: (ca: string) => Promise<void>;
 }

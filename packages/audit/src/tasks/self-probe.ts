@@ -3,21 +3,33 @@ import { failsAfter, isRunning, type Task } from '@krillmanager/tasks';
 import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
-/** The probe would only repeat these, and its fault would outlast them. */
+/**
+ * The probe is skipped during these faults. It would only duplicate them, and clear later than they
+ * do.
+ */
 const rootCauseCodes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
 
-/** Longer than a restart of a service, or than rsync needs to follow RRDP. */
+/**
+ * A shorter failure is not reported: a service may be restarting, or rsync catching up with RRDP.
+ */
 const graceMs = 2 * minuteMs;
 
 class NotServed extends Error {}
 
-/** Fetches from this node as a client does. `/ready` ignores it, because all nodes would fail at once. */
+/**
+ * The agent's task that fetches from its own node over RRDP and rsync, as a relying party does. The
+ * load balancers' check `/ready` ignores the result, because one cause would take out all nodes at
+ * once.
+ */
 export function checkServing({
   jobs,
   served,
   shared,
 }: Pick<AuditTaskPorts, 'jobs' | 'served' | 'shared'>): Task {
-  /** The last two updates whose deltas have failed in a row. A reboot can explain a single one. */
+  /**
+   * Up to two consecutive failures of deltas. Only the second is reported, as a reboot can cause
+   * one.
+   */
   let deltaProblems: readonly string[] = [];
   return {
     name: 'self-probe',

@@ -1,3 +1,16 @@
+/**
+ * Decides whether an update is published or held. It is held if it removes too much and nobody has
+ * accepted it. Clients then keep the served version (`change.before`) instead of the offered one
+ * (`change.after`).
+ *
+ * A hold must not let served manifests expire. The margin is how long before their expiry it acts:
+ * - Without `passesRenewals`, the whole hold ends one margin before the first manifest expires.
+ * - With it, the CAs that cannot wait are published in an interim version, and the others stay
+ *   held.
+ *
+ * A rule without a margin holds until the update is accepted.
+ */
+
 import { refuse } from '../krillsync-error.ts';
 import { firstExpiry } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
@@ -17,19 +30,16 @@ import { InterimReady, interimDirectory, writeInterim } from './interim-version.
 import { type Change, findRemoval, tryReadServed } from './removal.ts';
 import { comparePoints, planRenewals } from './renewals.ts';
 
-/** How a hold goes on: the changes of its note, and whether it is over. */
+/** The fields to update in the stored hold record, and whether the hold is over. */
 type HoldDecision = Pick<HeldVersion, 'expiresAt' | 'endsAt' | 'interim'> & {
   readonly isOver?: boolean;
 };
 
 /**
- * Lets an update pass if it removes little or was accepted. It can be accepted for this node, or
- * for all nodes that share a barrier. Until clients get an accepted version, later versions also
- * pass. They must not remove so much more that this alone would be held.
- *
- * @returns a warning if the update passes only because the served content would expire.
- * @throws KrillsyncError (source) after it has written the note for `accept`. It is an InterimReady
- * if some CAs cannot wait.
+ * Returns if the update may be published, and throws if it is held.
+ * @returns a warning if it is published only because the served content would become invalid.
+ * @throws KrillsyncError (source) after it has stored the hold record for `--accept`. The error is
+ *   an InterimReady if the caller should serve an interim version.
  */
 export async function enforceHold(
   setup: Setup,
@@ -108,6 +118,7 @@ async function holdExceptRenewals(
     { ...setup, rrdpDir: interimDirectory(setup.stateDir) },
     interimVersion,
   );
+  // The interim version may already contain the large removal. Then nothing is left to hold.
   const isRestHeld = requiresHold(
     await findRemoval(setup, { ...change, before: interimFiles }, rule),
     rule,
@@ -116,6 +127,9 @@ async function holdExceptRenewals(
     const base = interim?.base ?? { session, serial };
     return { ...holdTimes, interim: { session: interimVersion.session, at: isoTime(now), base } };
   }
+  // The same session means the same content, so clients already get this interim version.
   if (isRestHeld) return holdTimes;
-  return { ...((plan.expiry ?? Infinity) - margin <= now && holdTimes), isOver: true };
+  // Without an expiry, the hold ends because the update removes objects that validators refuse.
+  const endsByExpiry = (plan.expiry ?? Infinity) - margin <= now;
+  return { ...(endsByExpiry && holdTimes), isOver: true };
 }

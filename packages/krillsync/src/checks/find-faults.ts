@@ -1,3 +1,9 @@
+/**
+ * Finds corruption in what krillsync serves, and changes nothing. The RRDP files are compared with
+ * the hashes in the served notification. The tree, which is the directory that rsync clients get,
+ * is compared with an RRDP snapshot. A fault is a message for the operator.
+ */
+
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, lstatSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -40,7 +46,7 @@ export async function findRrdpFaults(
   return faults;
 }
 
-/** The fault of a file or compressed copy, for people. Undefined if there is none. */
+/** @returns the fault of an RRDP file or its gzip copy, or undefined if it is intact */
 async function checkHash({ rrdpDir, stop: signal, progress }: Setup, path: string, hash: string) {
   const fullPath = join(rrdpDir, path);
   const isGzip = path.endsWith(compressedSuffix);
@@ -112,6 +118,8 @@ async function findSourceSnapshot(setup: Setup, name: string): Promise<string | 
 async function compareWithSnapshot(setup: Setup, tree: NewTree, version: Version, path: string) {
   const faults = await compareEntries(setup, tree, version, path, noneRepeated);
   if (faults.length === 0) return faults;
+  // A snapshot may list a URI twice, and then only its last entry counts. Finding those costs
+  // another pass, so it is done only after a mismatch.
   const repeatedUris = await findRepeated(join(setup.rrdpDir, path), path, setup.stop);
   return repeatedUris.size > 0 ? compareEntries(setup, tree, version, path, repeatedUris) : faults;
 }
@@ -160,7 +168,7 @@ async function compareEntries(
       }
     }
   }
-  // The tree was made without these, and a repair would give the same one.
+  // Objects that were skipped when the tree was built are no fault: a repair would skip them again.
   if (faults.length <= skippedCount && fileCount === objectCount - skippedCount)
     return specialFileFaults;
   if (fileCount !== objectCount) {

@@ -1,3 +1,18 @@
+/**
+ * The rules and the stored state of a hold. A large removal of RPKI objects may be an accident. So
+ * krillsync holds such an update: it keeps serving the old version until the update is accepted or
+ * the hold expires.
+ * - The served version is what clients get now. The offered version is the source's newest.
+ * - A point is a publication point: the directory of one CA.
+ * - An interim version is served during a hold. It has the old objects, except for CAs that cannot
+ *   wait.
+ * - The hold record (held.json) describes the held version. An acceptance is a copy of it: in
+ *   accepted.json for this node, or in the barrier directory that all nodes share.
+ *
+ * Invariant: an acceptance is used once, and does not cover a much larger removal than it
+ * describes.
+ */
+
 import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../durable.ts';
@@ -17,8 +32,9 @@ export interface RemovalRule {
 }
 
 export interface Removal {
+  /** The number of served objects. */
   readonly of: number;
-  /** How many of their names disappear. Their content may still exist under other names. */
+  /** How many of their URIs disappear. Their content may still exist under other URIs. */
   readonly removed: number;
   /** Publication points (URI) that lose all their objects, i.e. a whole CA's. */
   readonly points: readonly string[];
@@ -31,6 +47,7 @@ export interface Loss {
   /** For messages, e.g. "ROA payloads". */
   readonly what: string;
   readonly lost: number;
+  /** How many of this kind are served. */
   readonly of: number;
 }
 
@@ -77,7 +94,7 @@ function readHoldRecord(path: string): HeldVersion | undefined {
   }
 }
 
-/** @returns undefined if the text is not a note. @throws SyntaxError if it is not JSON. */
+/** @returns undefined if the JSON is not a hold record. @throws SyntaxError if it is not JSON. */
 export function parseHoldRecord(text: string): HeldVersion | undefined {
   const record: Partial<HeldVersion> = JSON.parse(text) ?? {};
   const { session, serial, of, removed, points, losses } = record;
@@ -121,9 +138,12 @@ const isCount = (value: unknown): value is number =>
 const writeHoldRecord = (path: string, record: HeldVersion): void =>
   replaceFile(path, `${JSON.stringify(record)}\n`);
 
-type Versions = readonly [Version, Version];
+type Versions = readonly [served: Version, offered: Version];
 
-/** The note for a held version. It continues the hold that an earlier serial began. */
+/**
+ * If an earlier serial is already held, the new record keeps its start time and its interim
+ * version.
+ */
 export function buildHoldRecord(
   { session, serial }: Version,
   { of, removed, points, losses }: Removal,
@@ -149,9 +169,9 @@ export const writeHeld = (stateDir: string, record: HeldVersion) =>
   writeHoldRecord(heldPath(stateDir), record);
 
 /**
- * A node that follows its peers holds nothing, so it has no note for `accept`. It parks that of its
- * peer, and resumes the hold from it. Without the base of an interim session, an old acceptance
- * would count again.
+ * A node that copies from a peer holds nothing itself, so `accept` must find no held.json there. It
+ * parks the peer's hold record in this file, and resumes the hold when it returns to its own
+ * source. Otherwise `interim.base` would be lost, and a used acceptance would count again.
  */
 const parkedPath = (stateDir: string): string => join(stateDir, 'parked-hold.json');
 
@@ -173,6 +193,7 @@ export function writeParkedHold(stateDir: string, record: HeldVersion | undefine
 export const isHoldExpired = ({ endsAt }: Pick<HeldVersion, 'endsAt'>, { now }: Setup): boolean =>
   endsAt !== undefined && Date.parse(endsAt) <= now();
 
+/** Whether a whole CA disappears, or too large a share of the repository. */
 export const requiresHold = (removal: Removal, rule: RemovalRule): boolean =>
   (removal.points.length > 0 && removal.removed > 0) || exceedsShare(removal, rule);
 
@@ -183,7 +204,8 @@ export function mayPublish(
   removal: Removal,
 ): boolean {
   if (!requiresHold(removal, rule)) return true;
-  // An interim version must not make an acceptance count again that was used up before it.
+  // An interim version has a session of its own, which would hide that an acceptance is used up. So
+  // compare with the last served version of the source.
   const versions = [readHeld(stateDir)?.interim?.base ?? served, offered] as const;
   const acceptances = [readHoldRecord(acceptedPath(stateDir)), barrier.accepted?.()];
   return acceptances.some(
@@ -206,6 +228,7 @@ export function whyHeld(setup: Setup, versions: Versions): string | undefined {
   return isReleased ? undefined : describeHeld(record, rule);
 }
 
+/** An acceptance also covers later serials, unless they remove another CA, or lose `least` more. */
 function acceptanceCovers(
   acceptance: HeldVersion,
   { least }: RemovalRule,
@@ -215,7 +238,7 @@ function acceptanceCovers(
   if (acceptance.session !== offered.session || acceptance.serial > offered.serial) return false;
   // An acceptance counts once: after clients get the version, the next one may be held again.
   if (served.session === acceptance.session && served.serial >= acceptance.serial) return false;
-  // A note without losses counts names.
+  // Compare like with like: an acceptance without losses has counted only URIs.
   const { lost } = measureRemoval(acceptance.losses ? removal : { ...removal, losses: undefined });
   const removesMuchMore = lost >= measureRemoval(acceptance).lost + least;
   const listedPoints = removal.points.slice(0, pointsMaxCount);
@@ -243,7 +266,7 @@ export function accept(stateDir: string): Version | undefined {
   return { session: held.session, serial: held.serial };
 }
 
-/** Removes the notes once clients get the offered version. */
+/** Removes the hold record and the acceptance, once clients get the offered version. */
 export function clearHeld(stateDir: string): void {
   for (const path of [heldPath(stateDir), acceptedPath(stateDir)]) rmSync(path, { force: true });
 }

@@ -1,3 +1,15 @@
+/**
+ * Builds an interim version. While an update is held because it removes too much, some CAs cannot
+ * wait, e.g. because their manifests would expire. The interim version is an RRDP repository with
+ * the new (offered) objects of those CAs, and the old (served) objects of all others (ADR 37).
+ *
+ * It needs an RRDP session of its own, because only the source may assign serials in the source's
+ * session.
+ *
+ * Invariant: the session ID depends only on the content. So all nodes produce identical files
+ * without coordination.
+ */
+
 import { createHash } from 'node:crypto';
 import { mkdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
@@ -20,27 +32,26 @@ export const removeInterim = (stateDir: string): void =>
 const namespace = 'xmlns="http://www.ripe.net/rpki/rrdp" version="1"';
 
 /**
- * Writes a repository with the served objects, but with the offered ones in some directories
- * (ADR 37). The source owns the serials of its session, so this is a session of its own. Its name
- * follows from the content, so that servers with the same content agree without asking each other.
- *
- * @param snapshots the paths of the served and of the offered one
+ * @param snapshots the paths of the two snapshot files
+ * @param releasedPoints the directory URIs whose objects are taken from the offered snapshot
  */
 export async function writeInterim(
   { stateDir, notification, stop }: Setup,
-  snapshots: readonly [string, string],
+  snapshots: readonly [served: string, offered: string],
   releasedPoints: ReadonlySet<string>,
 ): Promise<Notification> {
   const directory = interimDirectory(stateDir);
   removeInterim(stateDir);
   mkdirSync(directory);
-  // Krill's order of objects differs between serials, so they are sorted, by way of a file.
+  // Krill's order of objects differs between serials, so they are sorted by URI. Their content is
+  // spooled to a file, and only the index is kept in memory.
   await using spoolFile = await open(join(directory, 'unsorted'), 'w+');
   const elements: { uri: string; offset: number; size: number }[] = [];
   let spoolSize = 0;
-  for (const [isOffered, path] of snapshots.entries()) {
+  for (const [index, path] of snapshots.entries()) {
+    const isOffered = index === 1;
     await eachObject(path, path, stop, (uri, body) => {
-      if (releasedPoints.has(directoryOf(uri)) !== Boolean(isOffered)) return;
+      if (releasedPoints.has(directoryOf(uri)) !== isOffered) return;
       const text = `<publish uri="${escapeXml(uri)}">${body.toString('latin1')}</publish>\n`;
       writeFileSync(spoolFile.fd, text, 'latin1');
       elements.push({ uri, offset: spoolSize, size: text.length });
@@ -60,6 +71,7 @@ export async function writeInterim(
   const contentHash = createHash('sha256');
   await forEachElement((element) => contentHash.update(element));
   const digest = contentHash.digest('hex');
+  // RRDP requires the form of a version 4 UUID.
   const session = digest.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
   const rootAttributes = `${namespace} session_id="${session}" serial="1"`;
   const path = `${session}/1/${digest.slice(-16)}/snapshot.xml`;

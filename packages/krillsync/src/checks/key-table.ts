@@ -1,17 +1,22 @@
 import { hash } from 'node:crypto';
 
 const minSlots = 1024;
-/** Of half a million keys, a new key shares the 48 bits of one with a chance of about 10^-9. */
+/**
+ * With half a million keys, a new key collides with one of them with a probability of about 10^-9.
+ */
 const fingerprintBytes = 6;
 
-/** Stores keys, each with a number. Half a million names take 13 MB, and 70 MB as text. */
+/**
+ * A compact map from strings to 32-bit numbers: a hash table with linear probing that stores only a
+ * 48-bit fingerprint of each key. Half a million URIs take 13 MB, instead of 70 MB as strings.
+ */
 export class KeyTable {
-  /** The hash of a key plus 1, or 0 for a free place. */
+  /** The fingerprints, which are never 0. A free slot has 0. */
   #keys = new Float64Array(minSlots);
   #values = new Uint32Array(minSlots);
   size = 0;
 
-  /** @returns false if the key was already there. It then has the new number. */
+  /** @returns whether the key is new. An existing key's value is overwritten. */
   set(key: string, value = 0): boolean {
     if (2 * this.size >= this.#keys.length) this.#grow();
     return this.#put(fingerprintOf(key), value);
@@ -36,7 +41,7 @@ export class KeyTable {
     return isNew;
   }
 
-  /** The place of the key, or the free place for it. */
+  /** The slot that has this fingerprint, or else the free slot where it belongs. */
   #slotOf(fingerprint: number): number {
     const slots = this.#keys.length;
     let slot = fingerprint % slots;

@@ -1,3 +1,9 @@
+/**
+ * Runs the checks that can refuse a new RRDP version before clients get it. First comes the removal
+ * check, which holds an update that removes too much (`--max-removal`). Then come the gates: the
+ * operator's optional checks, such as validation by rpki-client. A check refuses by throwing.
+ */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Offer } from '../rrdp/notification.ts';
@@ -10,13 +16,14 @@ import { enforceHold } from './enforce-hold.ts';
 import { describeHeld, exceedsShare, type RemovalRule } from './hold.ts';
 import { type Change, findRemoval, tryReadServed } from './removal.ts';
 
+/** Without `--max-removal` nothing is held, but a removal of this size is logged. */
 const moreThanHalf: RemovalRule = { percent: 50, least: 1 };
 
 /**
- * Runs all checks that can refuse a new version: first the share of removed objects, then the
- * gates. If it is refused, its tree is removed at once, because no later run would know of it.
- *
- * @param bytes the content of the notification file.
+ * @param served what clients get now; undefined before the first update.
+ * @param files the RRDP files of the new version. Those that were just fetched are `staged`.
+ * @param bytes the content of its notification file.
+ * @param newTree its rsync tree, which is not served yet.
  */
 export async function passGates(
   setup: Setup,
@@ -36,6 +43,7 @@ export async function passGates(
     }
     if (warning !== undefined) setup.log.warn(warning);
   } catch (error) {
+    // No later run would know of a tree that this run has built. One that it has found stays.
     if (rsync && newTree && newTree.from !== 'found') await removeTree(rsync.dir, newTree.name);
     throw error;
   }
@@ -48,6 +56,7 @@ export async function passGates(
 async function checkRemoval(setup: Setup, change: Change): Promise<string | undefined> {
   const { maxRemoval } = setup;
   const [served, offered] = [change.before.notification, change.after.notification];
+  // An interim version is the part of a held update that this check has already released.
   if (setup.isInterim || served.snapshot.hash === offered.snapshot.hash) return undefined;
   const path = change.before.pathOf(served.snapshot);
   if (!existsSync(path)) {

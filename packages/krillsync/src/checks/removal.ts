@@ -1,3 +1,19 @@
+/**
+ * Measures what an update removes, so that krillsync can hold one that removes too much.
+ * - `before` is the served version, and `after` is the version that the source offers.
+ * - A payload is what relying parties get from an object: a VRP, an ASPA, a router key or a CA
+ *   certificate.
+ * - A point is a publication point: the directory of one CA.
+ * - A removal is large if it loses at least `least` items, and these are more than `percent` of
+ *   all, or a whole point.
+ *
+ * There are three stages, each more expensive than the last: read the deltas, compare the URIs of
+ * both snapshots, and compare their payloads. The first two stop early if the removal is small.
+ *
+ * Invariant: only the comparison of payloads reports a large removal. So objects that merely move
+ * to other URIs, as in a key rollover, are not lost.
+ */
+
 import { statSync } from 'node:fs';
 import { KrillsyncError } from '../krillsync-error.ts';
 import { sourceLimits } from '../limits.ts';
@@ -17,12 +33,6 @@ export interface Change {
   readonly state: State;
 }
 
-/**
- * Finds what an update removes. Reading the names in large snapshots takes time, and deltas usually
- * show at once that it is little. Deltas can be wrong, so they count only if they explain the
- * change in the number of objects. If many names disappear, the objects are read, because they may
- * only have new names.
- */
 export async function findRemoval(
   setup: Setup,
   change: Change,
@@ -30,6 +40,7 @@ export async function findRemoval(
 ): Promise<Removal> {
   const { before } = change;
   const { namesFreeBytes } = { ...sourceLimits, ...setup.limits };
+  // Below this size, comparing the snapshots is cheap, so the deltas are not used.
   const isSmallSnapshot =
     statSync(before.pathOf(before.notification.snapshot)).size < namesFreeBytes;
   const smallRemoval = isSmallSnapshot
@@ -38,7 +49,7 @@ export async function findRemoval(
   return smallRemoval ?? compareSnapshots(setup, change, rule, isSmallSnapshot);
 }
 
-/** Undefined if the deltas do not show that the update removes little. */
+/** Stage 1. Returns undefined unless the deltas prove that the removal is small. */
 async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: RemovalRule) {
   const { before, after } = change;
   const [served, offered] = [before.notification, after.notification];
@@ -59,8 +70,10 @@ async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: Remo
       },
     });
   }
+  // A withdrawn manifest may mean that a whole CA disappears.
   if ([...withdrawnUris].some(isManifest)) return undefined;
   const totalObjects = await countObjects(setup, change, before);
+  // Deltas can be wrong, so they count only if they explain the change in the number of objects.
   if (totalObjects + netGrowth !== (await countObjects(setup, change, after))) return undefined;
   const removal = { of: totalObjects, removed: withdrawnUris.size, points: [] };
   return exceedsShare(removal, rule) ? undefined : removal;
@@ -84,12 +97,10 @@ const isManifest = (uri: string): boolean => uri.endsWith('.mft');
 const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 
 /**
- * Finds what the served snapshot has and the offered one lacks. Only if relying parties may lose
- * many objects, it reads their content. A removed object counts as many times as it has payloads.
- * If a ROA is replaced by a shorter one, the payloads that may be missing count.
- *
- * @param countsPayloads whether payloads count for the total share. Otherwise only names count, as in
- * deltas.
+ * Stage 2. Estimates the loss from the URIs that disappear and the ROAs that shrink. If the
+ * estimate is large, it continues with stage 3.
+ * @param countsPayloads whether the estimated share counts payloads. Otherwise it counts URIs, as
+ *   stage 1 does.
  * @throws KrillsyncError if the offered snapshot is invalid.
  */
 async function compareSnapshots(
@@ -105,50 +116,59 @@ async function compareSnapshots(
     offeredSizes.set(uri, body.length);
   });
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
-  let [totalObjects, removed, weight] = [0, 0, 0];
-  const look = (uri: string, body: Buffer) => {
-    const size = offeredSizes.get(uri);
+  let totalObjects = 0;
+  let removedObjects = 0;
+  let lostPayloads = 0;
+  const countServedObject = (uri: string, body: Buffer) => {
+    const offeredSize = offeredSizes.get(uri);
     const point = points.get(pointOf(uri)) ?? emptyPoint();
-    // Once the weight is large, more objects need not be read.
-    const weighs = size === undefined && weight <= offeredSizes.size ? countPayloads(uri, body) : 1;
     totalObjects += 1;
     point.objects += 1;
     point.hasManifest ||= isManifest(uri);
-    if (size === undefined) {
-      removed += 1;
-      point.weight += weighs;
-      weight += weighs;
+    if (offeredSize === undefined) {
+      // Parsing is slow, and a loss that is already large needs no exact estimate.
+      const payloads = lostPayloads <= offeredSizes.size ? countPayloads(uri, body) : 1;
+      removedObjects += 1;
+      point.lostPayloads += payloads;
+      lostPayloads += payloads;
     } else {
-      point.kept += 1;
-      if (uri.endsWith('.roa')) weight += estimateLostPayloads(body.length - size);
+      point.keptObjects += 1;
+      if (uri.endsWith('.roa')) lostPayloads += estimateLostPayloads(body.length - offeredSize);
     }
     points.set(pointOf(uri), point);
   };
-  const served = before.pathOf(before.notification.snapshot);
-  await tryReadServed(setup, () => eachObject(served, served, setup.stop, look));
-  const vanishedPoints = [...points].filter(([, point]) => point.hasManifest && point.kept === 0);
-  const isWhole = vanishedPoints.some(([, point]) => point.weight >= least);
-  const lost = countsPayloads ? weight : removed;
-  const isLarge = isWhole || (lost >= least && lost * 100 > totalObjects * percent);
-  if (!isLarge) return { of: totalObjects, removed, points: [] };
-  const sizes = new Map(vanishedPoints.map(([uri, { objects }]) => [uri, objects]));
+  const servedPath = before.pathOf(before.notification.snapshot);
+  await tryReadServed(setup, () =>
+    eachObject(servedPath, servedPath, setup.stop, countServedObject),
+  );
+
+  const vanishedPoints = [...points].filter(
+    ([, point]) => point.hasManifest && point.keptObjects === 0,
+  );
+  const losesWholeCa = vanishedPoints.some(([, point]) => point.lostPayloads >= least);
+  const loss = countsPayloads ? lostPayloads : removedObjects;
+  const losesLargeShare = loss >= least && loss * 100 > totalObjects * percent;
+  const counts = { of: totalObjects, removed: removedObjects };
+  if (!losesWholeCa && !losesLargeShare) return { ...counts, points: [] };
+  const objectsByPoint = new Map(vanishedPoints.map(([uri, { objects }]) => [uri, objects]));
   return {
-    of: totalObjects,
-    removed,
-    ...(await comparePayloads(setup, change, offeredSizes, sizes, least)),
+    ...counts,
+    ...(await comparePayloads(setup, change, offeredSizes, objectsByPoint, least)),
   };
 }
 
-/** Counts of the objects in one directory. */
-const emptyPoint = () => ({ objects: 0, kept: 0, weight: 0, hasManifest: false });
+const emptyPoint = () => ({ objects: 0, keptObjects: 0, lostPayloads: 0, hasManifest: false });
 
 const countPayloads = (uri: string, body: Buffer): number =>
   readPayloads(uri, Buffer.from(body.toString('latin1'), 'base64'))?.keys.length ?? 1;
 
+/** The most payloads that a ROA can have lost, if its base64 has shrunk by this many characters. */
 const estimateLostPayloads = (fewerChars: number): number =>
   fewerChars <= roaSlackChars ? 0 : Math.ceil(fewerChars / minPayloadChars);
 
-/** Reads the served files. Their faults must not prevent an update that may repair them. */
+/**
+ * Only logs an error in the served files, because it must not block an update that may repair them.
+ */
 export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
   try {
     return await read();
@@ -160,11 +180,10 @@ export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
 }
 
 /**
- * Finds what relying parties lose, whatever the names and places of the objects are. ROA payloads
- * are compared one by one. Any other object is lost if no other object has the same content.
- *
- * @param vanishedPoints publication points that lose all their names, with their number of objects.
- * @param least publication points with fewer objects and payloads are not reported.
+ * Stage 3. Finds the served payloads that no offered object has. A ROA's payloads are compared one
+ * by one. Any other object is lost only if both its URI and its payload disappear.
+ * @param vanishedPoints the points that lose all their URIs, with their number of objects.
+ * @param least points with fewer objects and fewer payloads than this are not reported.
  */
 async function comparePayloads(
   setup: Setup,
@@ -190,7 +209,8 @@ async function comparePayloads(
     for (const key of payloads?.keys ?? [uri]) {
       const isKept = isReplaced || offeredPayloads.has(key);
       if (point) point[isKept ? 'kept' : 'lost'] += 1;
-      if (!countedPayloads.set(key)) continue;
+      const isFirstOccurrence = countedPayloads.set(key);
+      if (!isFirstOccurrence) continue;
       loss.of += 1;
       loss.lost += Number(!isKept);
     }

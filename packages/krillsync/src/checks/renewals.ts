@@ -1,21 +1,35 @@
+/**
+ * Plans which CAs are published during a hold, and when the hold ends. A hold keeps the old
+ * (served) version because the new (offered) one removes too much. Meanwhile, the served manifests
+ * approach their expiry.
+ * - A point is a publication point: the directory of one CA. A renewal is a new manifest for it.
+ * - A renewal is due from one margin before the point's served manifest expires.
+ * - To release a point is to publish its offered objects in an interim version, while the others
+ *   stay held.
+ *
+ * Invariant: a short-lived manifest of one CA does not end the hold for all. The hold lasts at
+ * least one margin, unless even the last manifest would be due by then.
+ *
+ * All times are in seconds since 1970.
+ */
+
 import { hash } from 'node:crypto';
 import { clashTest, directoryOf, whyRefused } from '@krillmanager/core/validator-limits';
 import { manifestNextUpdate } from '../objects/next-update.ts';
 import { eachObject } from '../rrdp/scan-file.ts';
 
-/** What an update does to one served directory. Times are seconds since 1970. */
+/** What the update does to one served point. */
 export interface PointChange {
   readonly point: string;
   /** When its served manifests expire. */
   readonly expiries: readonly number[];
   /** The update has other manifests for it. */
   readonly isRenewed: boolean;
-  /** The update has fewer objects in it for which validators refuse the whole snapshot. */
+  /** The update removes objects from it that make validators refuse the whole snapshot. */
   readonly isRepaired: boolean;
   readonly lostBytes: number;
 }
 
-/** @param servedSnapshotPath the path of a snapshot, as `offered` */
 export async function comparePoints(
   servedSnapshotPath: string,
   offeredSnapshotPath: string,
@@ -67,14 +81,14 @@ async function readPoints(snapshot: string, stop: AbortSignal) {
   await eachObject(snapshot, snapshot, stop, addObject, () => {
     pointOf('').refused += 1;
   });
+  // Validators also refuse a file that has the same name as a directory.
   for (const uri of uris.filter(clashTest(points.keys()))) pointOf(uri).refused += 1;
   return points;
 }
 
-/** In seconds since 1970. */
 interface Times {
   readonly now: number;
-  /** When the hold began, and when it last let renewals through. */
+  /** When the hold began. */
   readonly since: number;
   readonly lastInterimAt: number | undefined;
 }
@@ -83,30 +97,37 @@ interface Times {
 const minPauseSeconds = 60;
 
 /**
- * Decides how long a hold lasts, and which points do not wait for that. A short manifest shortens it
- * to `margin` at most. Each point is held until `margin` before its own manifest expires.
+ * Example with a margin of 4 h: a hold begins at 00:00. CA A's manifest expires at 02:00, and all
+ * others at 20:00. A's renewal is released at once, and the hold does not end before 04:00.
  */
 export function planRenewals(points: readonly PointChange[], margin: number, times: Times) {
   const { now, since, lastInterimAt = -Infinity } = times;
-  const all = points.flatMap(({ expiries }) => expiries);
-  const first = earliest(all.filter((expiry) => expiry > since));
-  const last = all.reduce((a, b) => Math.max(a, b), -Infinity);
-  const end = Math.min(Math.max(first, since + 2 * margin), last);
+  const allExpiries = points.flatMap(({ expiries }) => expiries);
+  const hasManifests = allExpiries.length > 0;
+  const firstExpiry = earliest(allExpiries.filter((expiry) => expiry > since));
+  const lastExpiry = allExpiries.reduce((a, b) => Math.max(a, b), -Infinity);
+  // The hold ends one margin before this time.
+  const limitingExpiry = Math.min(Math.max(firstExpiry, since + 2 * margin), lastExpiry);
+
   const dueAt = ({ expiries, isRenewed }: PointChange): number =>
     isRenewed ? earliest(expiries) - margin : Infinity;
+  const duePoints = points.filter((point) => point.isRepaired || dueAt(point) <= now);
+  // The point that shrinks most is taken as the cause of the hold. Its release publishes the
+  // removal.
+  const [cause] = points.toSorted((a, b) => b.lostBytes - a.lostBytes);
+  const causeDueAt = cause && cause.lostBytes > 0 ? dueAt(cause) : Infinity;
+  const isUrgent = causeDueAt <= now || duePoints.some(({ isRepaired }) => isRepaired);
 
-  const passing = points.filter((each) => each.isRepaired || dueAt(each) <= now);
-  const [loser] = points.toSorted((a, b) => b.lostBytes - a.lostBytes);
-  const loserDueAt = loser && loser.lostBytes > 0 ? dueAt(loser) : Infinity;
-  const isUrgent = loserDueAt <= now || passing.some(({ isRepaired }) => isRepaired);
-  // Renewals are collected for half of the time that the most urgent one had at the last passing.
-  const halfway = (lastInterimAt + earliest(passing.flatMap(({ expiries }) => expiries))) / 2;
-  const isTime = Math.abs(now - lastInterimAt) >= minPauseSeconds && (isUrgent || now >= halfway);
+  // Other renewals are batched. If the last interim version was at 10:00, and the first due
+  // manifest expires at 12:00, the next one is made halfway, at 11:00.
+  const batchAt = (lastInterimAt + earliest(duePoints.flatMap(({ expiries }) => expiries))) / 2;
+  const isGapOver = Math.abs(now - lastInterimAt) >= minPauseSeconds;
+  const isInterimDue = isGapOver && (isUrgent || now >= batchAt);
   return {
-    isOver: all.length > 0 && now >= end - margin,
-    /** The expiry for which the removal will be published. Undefined without any manifest. */
-    expiry: all.length > 0 ? Math.min(end, loserDueAt + margin) : undefined,
-    releasedPoints: new Set(isTime ? passing.map(({ point }) => point) : []),
+    isOver: hasManifests && now >= limitingExpiry - margin,
+    /** The removal will be published one margin before this time. */
+    expiry: hasManifests ? Math.min(limitingExpiry, causeDueAt + margin) : undefined,
+    releasedPoints: new Set(isInterimDue ? duePoints.map(({ point }) => point) : []),
   };
 }
 

@@ -1,3 +1,12 @@
+/**
+ * Validates a new RRDP version (the candidate) before clients get it. Its objects are written to a
+ * temporary cache, and rpki-client validates that offline with the operator's trust anchors.
+ *
+ * Only errors about this repository count, because no other is in the cache. Expired objects of
+ * single publishers only cause a warning. An invalid version is refused only with
+ * `--tal-reject-invalid`.
+ */
+
 import { type ExecFileException, execFile } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -11,16 +20,14 @@ import { treePath, treeWriter } from '../tree/tree-writer.ts';
 import { type Candidate, childEnv, type Gate } from '../update/gate.ts';
 import { findAnchorErrors, placeAnchors, readTal } from './trust-anchors.ts';
 
-/** The result for a version. A `fault` refuses it, a `note` is only logged. */
+/** A `fault` can refuse the version. A `note` is only logged. */
 interface ValidationResult {
   readonly fault?: string;
   readonly note?: string;
 }
 
 /**
- * Validates a candidate with rpki-client, offline, with the given trust anchors. Only reports about
- * objects of this repository count, because other repositories are not in the cache.
- *
+ * @returns a check that throws to refuse a candidate.
  * @throws KrillsyncError (usage) if a file is not a TAL.
  */
 export function rpkiClientGate(options: Options): Gate {
@@ -114,7 +121,8 @@ function createCacheWriter(root: string) {
       const outdated: string[] = [];
       for (const [path, [first, ...more]] of faultsByPath) {
         const isDirectoryEmpty = !directories.has(posix.dirname(path));
-        if (!first || (isDirectoryEmpty && !modules.has(moduleOf(path)))) continue;
+        const isOfOtherRepository = isDirectoryEmpty && !modules.has(moduleOf(path));
+        if (!first || isOfOtherRepository) continue;
         const hasExpired = [first, ...more].some(({ what }) => /\bexpired\b/i.test(what));
         (isDirectoryEmpty || hasExpired ? outdated : invalid).push(`${path}: ${first.what}`);
       }
@@ -136,7 +144,7 @@ interface ObjectFault {
 
 export interface ValidatorRun {
   readonly faults: readonly ObjectFault[];
-  /** The number of valid ones. */
+  /** The numbers of valid certificates and of valid manifests. */
   readonly certificates: number;
   readonly manifests: number;
 }

@@ -1,3 +1,9 @@
+/**
+ * Prepares trust anchors for an offline run of rpki-client. It parses each trust anchor locator
+ * (TAL, RFC 8630), finds the certificate with the TAL's key, and writes both to rpki-client's work
+ * directory.
+ */
+
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +16,7 @@ import { httpsFetcher, wholeBody } from '../source/https-fetch.ts';
 import type { ValidatorRun } from './rpki-client.ts';
 
 interface PlacedAnchor {
+  /** The path of the operator's TAL, for messages. */
   readonly tal: string;
   /** The copy of the TAL for rpki-client. */
   readonly file: string;
@@ -22,7 +29,7 @@ interface PlacedAnchor {
  * `cache/ta/NAME/`. If a TAL does not end in .tal, rpki-client expects it elsewhere and validates
  * nothing.
  *
- * @param errors gets the reason for each anchor that has no certificate.
+ * @param errors receives a message for each anchor whose certificate is not found.
  */
 export async function placeAnchors(
   dir: string,

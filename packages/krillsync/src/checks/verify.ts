@@ -1,3 +1,7 @@
+/**
+ * Verifies that the served RRDP files and the rsync tree are intact ("sound"), and repairs them.
+ */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { textLog } from '../command/log.ts';
@@ -15,7 +19,7 @@ export interface VerifyResult {
   readonly result: 'sound' | 'not sound';
   readonly session: string | null;
   readonly serial: number | null;
-  /** The faults, for people. At most the first hundred. */
+  /** Messages for the operator, at most the first hundred. */
   readonly faults: readonly string[];
   /** Faulty files, by their paths below the RRDP directory. */
   readonly files: readonly string[];
@@ -66,7 +70,10 @@ async function verifyOnce(setup: Setup): Promise<VerifyResult> {
   };
 }
 
-/** Replaces the faulty files and trees that `verify` found, then updates. */
+/**
+ * Drops the faulty files and the faulty tree from the stored state, so that an update makes them
+ * again.
+ */
 export async function repair(
   setup: Setup,
   { files: faultyPaths, isTreeSound }: Pick<VerifyResult, 'files' | 'isTreeSound'>,

@@ -1,3 +1,9 @@
+/**
+ * Orders the cluster's TLS certificate from an ACME server, and stores it on the shared volume for
+ * all nodes. A pair is a certificate with its key. The open order and its key are on the volume,
+ * too, so any node can resume an interrupted order.
+ */
+
 import type { AcmeFailure } from '@krillmanager/core';
 import {
   hourMs,
@@ -39,7 +45,9 @@ export interface OrderOptions {
   readonly waitedMs?: number;
 }
 
-/** Chooses a time in the suggested window once, and again only if the window has changed. */
+/**
+ * Asks for the renewal window (ARI). It picks a random time in it only if the window has changed.
+ */
 export async function fetchRenewalSuggestion(
   acme: AcmeContext,
   served: ServedCertificate,
@@ -135,9 +143,10 @@ export const describeFailure = ({ because, againMs }: AcmeFailure): string =>
   `${because}. The next try is at ${new Date(againMs).toISOString()}`;
 
 /**
- * Names a node that would fail the validation before the ACME server's limits are used up. A node that
- * is down does not delay the others, because it may be out of the DNS and the balancer already.
- * @returns what may be why the ACME server refuses
+ * Sends a test HTTP challenge to every node, so that a misconfigured one does not use up the ACME
+ * server's rate limits. A node that is down does not delay the order: it may already be out of DNS
+ * and the load balancer.
+ * @returns the problems, which may explain a later refusal
  */
 async function testChallenges(
   { settings, names, account }: AcmeContext,
@@ -182,7 +191,7 @@ async function fetchPair(acme: AcmeContext, ports: AcmePorts, say: OrderOptions[
   return { certificate, key };
 }
 
-/** Keeps the old pair. All nodes take the new one from the volume. */
+/** Saves the old pair as the previous one, publishes the new one, and schedules its renewal. */
 async function installPair(pair: KeyPair, acme: AcmeContext, ports: AcmePorts): Promise<void> {
   const { files } = ports;
   // The operator may have chosen another mode meanwhile.

@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/tasks/testing/settled-view';
 import type { View } from '../view.ts';
 
-/** A slave that has joined and serves. Each row of a table changes something. */
+/** The view of a healthy slave with nothing to do. Each test case overrides a part of it. */
 export const settled: View = {
   ...settledView,
   nowMs: 200_000,
