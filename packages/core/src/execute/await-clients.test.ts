@@ -33,7 +33,7 @@ function scene(
   return { ports: { files, krillData, clock, agents }, barrier, written };
 }
 
-test('Krill has published when the task that follows a change is done, too', async () => {
+test('the wait for publication includes the follow-up task of a change', async () => {
   const { ports } = scene((ms) => {
     if (ms < 1000) return ['0-sync_repo_ca'];
     return ms < 3000 ? ['900-update_rrdp_if_needed'] : [];
@@ -41,12 +41,12 @@ test('Krill has published when the task that follows a change is done, too', asy
   expect(await awaitPublished(ports, ignore)).toEqual({ session, serial: 3000 });
 });
 
-test('changes that come all the time are not waited for', async () => {
+test('the wait for publication ends although new changes keep arriving', async () => {
   const { ports } = scene((ms) => [`${ms}-sync_repo_ca`]);
   expect(await awaitPublished(ports, ignore)).toEqual({ session, serial: 1500 });
 });
 
-test('a task that stays ends the wait with an error', async () => {
+test('a stuck task makes the wait time out', async () => {
   const { ports } = scene(() => ['0-sync_repo_ca']);
   await expect(awaitPublished(ports, ignore)).rejects.toMatchObject({ exitCode: 5 });
 });
@@ -55,7 +55,7 @@ const wanted = { session, serial: 7 };
 const served = { ...wanted, rsync: wanted, copies: [] };
 const awaiting = { nodes, hint: '', progress: ignore };
 
-test('clients have a version when rsync has it on all nodes, and krillsync is told', async () => {
+test('asks krillsync to switch rsync, and waits until all nodes serve the version', async () => {
   const late = { ...served, rsync: { session, serial: 6 } };
   const { ports, barrier, written } = scene(
     () => [],

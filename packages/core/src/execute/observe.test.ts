@@ -79,12 +79,12 @@ function lookAtSwarm(memberships: SwarmMembership[], services: () => Promise<rea
   return observe({ ports, self: h1, nodes: [h1], ownFacts: async () => factsOf(h1) });
 }
 
-test('a leader that the Swarm elects during the look is seen', async () => {
+test('notices a Swarm leader that is elected during the observation', async () => {
   const seen = await lookAtSwarm([leaderless, formed.swarm], async () => []);
   expect(seen).toMatchObject({ swarm: formed.swarm, swarmNodes: formed.swarmNodes });
 });
 
-test('without a leader the operator learns of recover', async () => {
+test('suggests recover if the Swarm has no leader', async () => {
   const looked = lookAtSwarm([leaderless], () => Promise.reject(new Error('no answer')));
   await expect(looked).rejects.toMatchObject({
     message: 'the Docker Swarm does not answer: no leader',

@@ -27,7 +27,7 @@ describe('waiting', () => {
     expect(asked).toEqual([0]);
   });
 
-  test('asks four times a second, or as often as told', async () => {
+  test('polls four times a second, or at the given interval', async () => {
     const quarter = scene(700);
     await until(quarter.ask, { clock: quarter.clock, timeoutMs: 1000, what: 'it' });
     expect(quarter.asked).toEqual([0, 250, 500, 750]);
@@ -36,7 +36,7 @@ describe('waiting', () => {
     expect(told.asked).toEqual([0, 100, 200]);
   });
 
-  test('asks once more at the deadline, then reports the time and the condition', async () => {
+  test('polls once more at the deadline, then reports the timeout and the condition', async () => {
     const { asked, ask, clock } = scene(Number.POSITIVE_INFINITY);
     const waiting = until(ask, { clock, timeoutMs: 60_000, what: 'the tide', everyMs: 30_000 });
     await expect(waiting).rejects.toMatchObject({
@@ -86,7 +86,7 @@ describe('waiting', () => {
       expect(told).toEqual(['gone', 'going']);
     });
 
-    test('names the error with which it ended', async () => {
+    test('reports the last error at the timeout', async () => {
       const error = await waiting('gone', false, 'no answer').ended;
       expect(error).toMatchObject({
         message: 'waited 1 s for it, without success: no answer',
@@ -95,20 +95,20 @@ describe('waiting', () => {
       });
     });
 
-    test('does not name an error that has passed', async () => {
+    test('does not report an error that has cleared', async () => {
       const error = await waiting('gone', false, false).ended;
       expect(error).toMatchObject({ message: 'waited 1 s for it, without success' });
     });
   });
 
-  test('ends if the question itself fails', async () => {
+  test('fails if the condition throws', async () => {
     const { clock } = scene(0);
     const ask = () => Promise.reject(new Error('gone'));
     await expect(until(ask, { clock, timeoutMs: 1000, what: 'it' })).rejects.toThrow('gone');
   });
 });
 
-test('a long wait asks less often, and ends soon all the same', async () => {
+test('a long wait polls less often, and still ends promptly', async () => {
   let [nowMs, questions] = [0, 0];
   const sleep = async (ms: number) => {
     nowMs += ms;

@@ -68,7 +68,7 @@ test.each<readonly [string, number, Scene]>([
     1,
     { changes: { 1: { ...notReady, stopped: true }, 2: notReady, 3: notReady } },
   ],
-])('can spare %s', (_what, node, scene) => {
+])('can safely drain %s', (_what, node, scene) => {
   expect(check(node, scene)).toEqual([]);
 });
 
@@ -95,7 +95,7 @@ test.each<readonly [string, number, Scene, readonly string[]]>([
     { changes: { 2: { copies: undefined }, 3: { copies: undefined } } } as unknown as Scene,
     ['no other server can run Krill'],
   ],
-])('cannot spare a node %s', (_what, node, scene, problems) => {
+])('cannot safely drain a node %s', (_what, node, scene, problems) => {
   expect(check(node, scene)).toEqual(problems);
 });
 
@@ -111,11 +111,11 @@ test.each<readonly [string, number, Scene, readonly string[]]>([
     { count: 2, changes: { 2: null } },
     ['10.55.0.2 does not answer', 'loss: Krill does not run'],
   ],
-])('says what stops without %s', (_what, node, scene, losses) => {
+])('reports the unavoidable outage without %s', (_what, node, scene, losses) => {
   expect(check(node, scene)).toEqual(losses);
 });
 
-test('does not guess the state of the copies', () => {
+test('does not guess the state of the bricks', () => {
   const nodes = [1, 2, 3].map(ipOf);
   const status = new Map(nodes.map((ip) => [ip, statusOf(ip)]));
   const { problems } = checkDrainSafety(ipOf(1), {
@@ -137,7 +137,7 @@ test.each<readonly [string, Changes, string | null]>([
   ['Krill has moved', { 2: withKrill }, null],
   ['the cluster is stopped', { 1: { stopped: true } }, null],
   ['it is off', { 1: null }, null],
-])('a drained server, if %s', (_what, changes, expected) => {
+])('whether a drained server may be switched off if %s', (_what, changes, expected) => {
   expect(findDrainBlocker(ipOf(1), viewOf({ changes, drained: [1] }))).toBe(expected);
 });
 
@@ -146,7 +146,7 @@ test('a drained server is not off if only its agent is silent', () => {
   expect(findDrainBlocker(ipOf(1), seen)).toBe('the agent on 10.55.0.1 does not answer');
 });
 
-test('a node that is shut out can be spared with all that it lacks, and no other one', () => {
+test('during a shut-out only that node can be drained, even with pending heals', () => {
   const shutOut = { kind: 'node', nodes: [ipOf(3)] } as const;
   const scene = { changes: { 1: { shutOut, ...withKrill } }, healPending: 40 };
   expect(check(3, scene)).toEqual([]);

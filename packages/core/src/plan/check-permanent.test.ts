@@ -27,7 +27,7 @@ function found({ is = own, state = 'initialised', krill = is, domains }: Case) {
   return preflight(observed, { ...desired, settings: wanted });
 }
 
-describe('what Krill was initialised with', () => {
+describe('a setting of an initialised Krill', () => {
   test.each<readonly [string, Case, readonly string[]]>([
     ['its mode', { krill: thirdParty }, ['krill.mode']],
     ['the mode of a test bed', { is: testbed, krill: own }, ['krill.mode']],

@@ -10,7 +10,7 @@ test.each<[StorageSettings['replicas'], Readonly<Record<number, number>>]>([
   [3, { 1: 1, 2: 2, 3: 3, 4: 3, 5: 3, 9: 3 }],
   [5, { 2: 2, 3: 3, 4: 3, 5: 5, 6: 5, 9: 5 }],
   ['all', { 2: 2, 3: 3, 4: 3, 5: 5, 6: 5, 8: 7, 9: 9 }],
-])('with storage.replicas %p, the numbers of copies by nodes are %p', (replicas, copies) => {
+])('storage.replicas %p gives these replica counts by cluster size: %p', (replicas, copies) => {
   const found = Object.keys(copies).map((count) => [
     count,
     replicaCountFor({ replicas }, Number(count)),
@@ -22,7 +22,7 @@ test.each<[ServiceSettings['managers'] | null, Readonly<Record<number, number>>]
   [null, { 2: 1, 3: 3, 5: 3, 6: 3, 7: 5, 9: 5 }],
   [1, { 3: 1, 9: 1 }],
   [5, { 2: 1, 5: 5, 9: 5 }],
-])('with managers %p, the numbers of managers by nodes are %p', (told, wanted) => {
+])('managers %p gives these manager counts by cluster size: %p', (told, wanted) => {
   const asked = told == null ? {} : { managers: told };
   const found = Object.keys(wanted).map((count) => [count, managerCountFor(asked, Number(count))]);
   expect(Object.fromEntries(found)).toEqual(wanted);
@@ -32,7 +32,7 @@ describe('the volume', () => {
   const hosts = (count: number, storage: Parameters<typeof volumeFor>[1]) =>
     volumeFor(nodes(count), storage).bricks.map(({ host }) => host);
 
-  test('has its copies on the first nodes', () => {
+  test('has its bricks on the first nodes', () => {
     expect(hosts(5, { replicas: 3 })).toEqual(nodes(3).map(hostName));
     expect(volumeFor(nodes(5), { replicas: 3 })).not.toHaveProperty('arbiter');
   });

@@ -30,7 +30,7 @@ const planned = (observed: Observed): readonly string[] =>
 
 const [second, third] = [hostName(h2), hostName(h3)];
 
-describe('a copy that does not run on a server that is up', () => {
+describe('a brick that does not run on a server that is up', () => {
   test.each<readonly [string, Holds, readonly string[]]>([
     ['is started', [[h3, 'used']], [`start ${third}`]],
     [
@@ -74,7 +74,7 @@ describe('a copy that does not run on a server that is up', () => {
   });
 });
 
-describe('a volume without a majority of its copies', () => {
+describe('a volume without a majority of its bricks', () => {
   const blind = { mounted: false, contents: null };
 
   test('is mounted once they run', () => {
@@ -85,7 +85,7 @@ describe('a volume without a majority of its copies', () => {
     expect(planned({ ...both, ...blind })).toEqual([`start ${second},${third}`, 'volume.mount']);
   });
 
-  test('is not started with an empty copy among them', () => {
+  test('is not started with an empty brick among them', () => {
     const both = idle([
       [h2, 'used'],
       [h3, 'empty'],
@@ -94,6 +94,6 @@ describe('a volume without a majority of its copies', () => {
   });
 });
 
-test('a copy on a server without power needs no step', () => {
+test('a brick on a server without power needs no step', () => {
   expect(planned({ ...formed, ...three.thirdIsDead })).toEqual([]);
 });

@@ -209,7 +209,7 @@ about('a formed cluster', () => {
     expect(steps({ ...blind, volume: stopped })).toEqual(['volume.start', 'volume.mount']);
   });
 
-  test('whose volume cannot be read here keeps all copies, because no consent was given yet', () => {
+  test('whose volume cannot be read here keeps all bricks, because no consent was given yet', () => {
     const nodes = [h1, h2];
     const smaller = { nodes, volume: { ...desired.volume, replica: 2 } };
     const blind = { mounted: false, contents: null };

@@ -140,7 +140,7 @@ about('a certificate of the operator', () => {
     expect(steps(present, own)).toEqual([]);
   });
 
-  test("is replaced by a certificate of the cluster's authority", () => {
+  test("is replaced by a certificate from the cluster's TLS CA", () => {
     expect(steps(present)).toEqual(['certificate.issue', 'settings.publish']);
   });
 });
@@ -196,7 +196,7 @@ about('a certificate of a public authority', () => {
     ]);
   });
 
-  test("stays, whatever its end and the operator's wildcard", () => {
+  test('is kept even if it expires soon or is a wildcard', () => {
     expect(steps(present, account)).toEqual([]);
     const near = { ...contents.certificate, names: ['*.lab'], notAfterMs: three.nowMs + 1 };
     const change = { certificate: near as typeof contents.certificate };
@@ -208,7 +208,7 @@ about('a certificate of a public authority', () => {
     expect(steps(present, other)).toEqual(['acme.prepare']);
   });
 
-  test("is replaced by one of the cluster's authority", () => {
+  test("is replaced by one from the cluster's TLS CA", () => {
     expect(steps(present)).toEqual(['certificate.issue', 'settings.publish']);
   });
 });

@@ -18,7 +18,7 @@ test.each<[string, Partial<Observed>, typeof desired, readonly string[]]>([
   ],
   ['who has only one beside it', { swarm: inNoSwarm, swarmNodes: [] }, two, ['ok', 'ok']],
   ['all have their labels', {}, desired, []],
-])('where Krill may run, as "init" begins it: %s', (_what, change, wanted, values) => {
+])('init sets the initial Krill labels: %s', (_what, change, wanted, values) => {
   const steps = planMembers({ ...formed, ...change }, wanted);
   expect(steps.flatMap((step) => (step.kind === 'swarm.label' ? [step.value] : []))).toEqual(
     values,

@@ -25,7 +25,7 @@ const readable: Observed = { ...alone, mounted: true, contents: formed.contents 
 const kinds = (observed: Observed) => scope.plan(observed, wanted).steps.map(({ kind }) => kind);
 
 describe('a cluster that lost two of three servers', () => {
-  test('first needs the lost copies no more', () => {
+  test('first removes the lost bricks', () => {
     expect(scope.plan(alone, wanted).steps).toMatchObject([
       { kind: 'volume.removeBrick', brick: bricks[2], replica: 2 },
       { kind: 'volume.removeBrick', brick: bricks[1], replica: 1 },
@@ -39,7 +39,7 @@ describe('a cluster that lost two of three servers', () => {
     expect(plan).toEqual(expect.arrayContaining(['swarm.init', 'pool.detach']));
   });
 
-  test('has its epoch only once this server follows it', () => {
+  test('repeats the new epoch until the local agent has adopted it', () => {
     const cluster = { id: 'c1', epoch: 2 };
     const contents = formed.contents && { ...formed.contents, cluster };
     expect(kinds({ ...readable, contents })).toContain('cluster.renew');
@@ -87,7 +87,7 @@ test.each<[string, Observed, string]>([
     { ...alone, facts: new Map([[h1, { ...formed.facts.get(h1), docker: null } as never]]) },
     'Docker does not answer on 10.55.0.1',
   ],
-])('recover is refused, or not, when %s', (_what, observed, message) => {
+])('the checks of recover when %s', (_what, observed, message) => {
   if (message === '') expect(refusal(observed)).toBe('');
   else expect(refusal(observed)).toContain(message);
 });

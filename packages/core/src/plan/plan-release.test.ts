@@ -47,7 +47,7 @@ describe('the plan of an upgrade', () => {
     ]);
   });
 
-  test('goes on with a server that still tries the release', () => {
+  test('resumes with a server that is still testing the release', () => {
     const installation = { ...byArchive, change: trying };
     const observed = second({ release: wanted.to, installation });
     expect(steps(observed)).toContainEqual([h2, old]);
@@ -71,7 +71,7 @@ describe('before the first change, an upgrade refuses', () => {
       `${h2} has the Debian package, and apt owns its files`,
     ],
     [
-      'a server that is not well',
+      'an unhealthy server',
       second({ storage: 'down', problems: ['its brick is down'] }),
       `${h2} is unhealthy: its brick is down`,
     ],

@@ -51,7 +51,7 @@ describe('the plan of start, stop and restart', () => {
     expect(steps(settings)).toEqual([]);
   });
 
-  test('of stop records it, removes Krill and stops the services of every node', () => {
+  test('stop stores the setting, removes Krill and stops the services of every node', () => {
     expect(steps(stopped)).toEqual(['settings.publish', 'service.remove', ...rolled]);
   });
 
@@ -59,7 +59,7 @@ describe('the plan of start, stop and restart', () => {
     ['that is down', thirdIsDead, rolled.slice(0, 2)],
     ['without Docker', facts(h2, { docker: null }), butSecond],
     ['without the volume', { status: except(formed.status, h2, unmounted) }, butSecond],
-  ])('of stop records the change for a node %s, and does not wait for it', (_what, seen, rest) => {
+  ])('stop records the change for a node %s, and does not wait for it', (_what, seen, rest) => {
     const expected = ['settings.publish', 'service.remove', 'serving.leaveWord', ...rest];
     expect(steps(stopped, seen)).toEqual(expected);
   });
@@ -85,7 +85,7 @@ describe('the plan of start, stop and restart', () => {
     expect(steps(settings, { agentEnabled: false })).toEqual(['agent.enable 10.55.0.1']);
   });
 
-  test('of start starts Krill before NGINX and rsyncd', () => {
+  test('start brings up Krill before NGINX and rsyncd', () => {
     const seen = { ...withContents({ settings: stopped }), services: [] };
     const [publish, apply, wait] = steps(settings, seen);
     expect([publish, apply, wait]).toEqual(['settings.publish', 'service.apply', 'krill.await']);
@@ -94,7 +94,7 @@ describe('the plan of start, stop and restart', () => {
   test.each([
     ['krill', ['settings.publish', 'service.apply', 'krill.await']],
     ['nginx', ['settings.publish', ...rolled]],
-  ] as const)('of restart %s touches nothing else', (part, expected) => {
+  ] as const)('restart %s touches no other service', (part, expected) => {
     const touched = { krill: part === 'krill' };
     expect(steps(withRestarted(settings, [part]), {}, touched)).toEqual(expected);
   });
@@ -154,7 +154,7 @@ describe('start, stop and restart are blocked by', () => {
     expect(findings(wanted, seen)).toEqual(expected);
   });
 
-  test('no interrupted initialisation if another service is restarted', () => {
+  test('an interrupted initialisation only if they affect Krill', () => {
     expect(findings(settings, dead, { krill: false })).toEqual([]);
   });
 });

@@ -54,7 +54,7 @@ describe('a node that leaves', () => {
   });
 });
 
-describe('a copy that moves', () => {
+describe('a brick that moves', () => {
   test('is created and healed before the old one is removed', () => {
     expect(copies({})).toEqual([
       `add ${hostName(h4)} for 4`,
@@ -92,7 +92,7 @@ describe('a copy that moves', () => {
   });
 });
 
-describe("a new copy's host", () => {
+describe("a new brick's host", () => {
   const met = (third: Partial<Observed['peers'][number]>): readonly string[] => {
     const nodes = [h1, h2, h4];
     const volume = { ...desired.volume, bricks: nodes.map(brick) };

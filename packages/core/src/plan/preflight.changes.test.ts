@@ -37,7 +37,7 @@ describe('a volume with an arbiter', () => {
     expect(said(formed, wanted)).toEqual(['the volume has no arbiter, but storage.arbiter is set']);
   });
 
-  test('keeps the nodes that have its copies', () => {
+  test('keeps the nodes that have its bricks', () => {
     const two = {
       ...desired,
       nodes: [h1, h2],
@@ -50,9 +50,9 @@ describe('a volume with an arbiter', () => {
 
   test.each([
     ['a lost arbiter, by the one that is named now', h3, [h1, h2, h4], []],
-    ['a lost copy', h2, [h1, h4, h3], []],
-    ['a lost copy, but not by an arbiter', h2, [h1, h3, h4], [h2]],
-  ])('has another server instead of %s', (_what, lost, [...nodes], refused) => {
+    ['a lost brick', h2, [h1, h4, h3], []],
+    ['a lost brick, but not by an arbiter', h2, [h1, h3, h4], [h2]],
+  ])('checks the replacement of %s', (_what, lost, [...nodes], refused) => {
     const facts = except(except(formed.facts, lost, null), h4, factsOf(h4));
     const online = volume.bricks.filter(({ host }) => host !== hostName(lost));
     const bricks = nodes.map((ip) => ({ host: hostName(ip), path: paths.brick }));
@@ -91,11 +91,11 @@ describe('a removal', () => {
       'without 10.55.0.3 only 1 of 2 bricks would answer, which is no majority',
     ],
     ['glusterd does not say what runs', null, 'glusterd does not say which bricks run'],
-  ])('that would lose a good copy is refused: %s', (_what, online, refusal) => {
+  ])('that would lose a good brick is refused: %s', (_what, online, refusal) => {
     expect(said({ ...formed, online }, two)).toEqual([refusal]);
   });
 
-  test('that moves a copy while another one does not run is refused', () => {
+  test('that moves a brick while another one does not run is refused', () => {
     const wanted = without(h1, h3, h4);
     const facts = except(formed.facts, h4, factsOf(h4));
     const met = { peers: [...formed.peers, peer(h4)], facts };
@@ -109,7 +109,7 @@ describe('a removal', () => {
     expect(said(down, wanted)).toEqual([]);
   });
 
-  test('that needs a new copy on a silent node is refused; a node that answers gets the copy', () => {
+  test('that needs a new brick on a silent node is refused; a node that answers gets the brick', () => {
     const h5 = parseIp('10.55.0.5');
     const known = [...desired.nodes, h4, h5];
     const settings = { ...desired.settings, nodes: known };
@@ -123,7 +123,7 @@ describe('a removal', () => {
     expect(said(seen, without(h1, h2, h4, h5))).toEqual([]);
   });
 
-  test('down to two nodes must run on the node with the first copy, which becomes the only manager', () => {
+  test('down to two nodes must run on the node with the first brick, which becomes the only manager', () => {
     const from = (self: Ip) =>
       said({ ...formed, self, peers: [h1, h2, h3].map(peer) }, { ...two, self, managers: 1 });
     expect(from(h1)).toEqual([]);
@@ -142,7 +142,7 @@ describe('a removal', () => {
     expect(said({ ...formed, ...change }, without(h1, h2))).toEqual([]);
   });
 
-  test('of a copy alone is checked in the same way', () => {
+  test('of a brick alone is checked in the same way', () => {
     const fewer = { ...desired, volume: { ...desired.volume, replica: 1 } };
     expect(said({ ...formed, online: copies.slice(1) }, fewer)).toEqual([
       'with fewer replicas only 0 of 1 bricks would answer, which is no majority',
@@ -151,7 +151,7 @@ describe('a removal', () => {
   });
 });
 
-describe('the directory of a new copy must be empty', () => {
+describe('the directory of a new brick must be empty', () => {
   const replaced = { ...desired, nodes: [h1, h2, h4] };
   const added = { ...desired, nodes: [h1, h2, h3, h4] };
   const volume = { ...desired.volume, replica: 2, bricks: desired.volume.bricks.slice(0, 2) };
@@ -218,7 +218,7 @@ describe('a member that is listed by another of its addresses', () => {
     ['as it says', h3, [h3, other], {}],
     ['as the member says, where the address is translated', h3, [h3], {}],
     ['and is this server', h1, [h1, other], { self: other }],
-  ])('%s: its copy is not mentioned, and no node is evicted', (_what, ip, addresses, change) => {
+  ])('%s: its brick is not mentioned, and no node is evicted', (_what, ip, addresses, change) => {
     const nodes = [...desired.nodes.filter((each) => each !== ip), other];
     const facts = met(ip, addresses);
     const member = { ...(facts.get(ip) ?? factsOf(ip)), addresses: [ip, other] };

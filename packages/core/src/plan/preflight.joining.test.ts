@@ -67,7 +67,7 @@ describe('a new cluster is refused if', () => {
   });
 });
 
-test('if a new server is a copy of a member, the new server has to change its identity', () => {
+test('a new server that is a clone of a member has to change its identity', () => {
   const changes: Changes = [
     [h2, identity('a')],
     [h3, { ...formed.facts.get(h3), ...identity('a'), cluster }],
@@ -76,7 +76,7 @@ test('if a new server is a copy of a member, the new server has to change its id
   expect(found?.message).toContain(`${h2} and ${h3} have the same identity`);
 });
 
-test('members that have one machine ID stay as they are', () => {
+test('existing members may share a machine ID', () => {
   const changes: Changes = nodes.map((ip) => [ip, { ...formed.facts.get(ip), machineId: 'a' }]);
   expect(told(withFacts(formed, changes))).toBe('');
 });

@@ -25,7 +25,7 @@ const renewed: Observed = {
 describe('a new server with the address of a lost one', () => {
   const { steps } = planInit(renewed, desired);
 
-  test('takes its place in the Swarm, the pool and among the copies', () => {
+  test('takes its place in the Swarm, the pool and among the bricks', () => {
     expect(preflight(renewed, desired)).toEqual([]);
     expect(steps.map(brief)).toEqual([
       'node.replace 3',
@@ -43,7 +43,7 @@ describe('a new server with the address of a lost one', () => {
     ]);
   });
 
-  test('is readmitted first if the lost one is shut out, which a member is not', () => {
+  test('ends the shut-out of its address, while a degraded member stays shut out', () => {
     const shutOut = { kind: 'node', nodes: [h3] } as const;
     const stepsFor = (observed: Observed) => {
       const status = new Map([...observed.status].map(([ip, each]) => [ip, { ...each, shutOut }]));
@@ -59,12 +59,12 @@ describe('a new server with the address of a lost one', () => {
     expect(steps[1]).toMatchObject({ pool: { opVersion: identity.opVersion, members } });
   });
 
-  test('is one question', () => {
+  test('needs only one confirmation', () => {
     const asked = steps.filter((step) => 'destructive' in step);
     expect(questionsOf(asked)).toEqual([{ title: `Replacing ${h3}`, word: `replace ${h3}` }]);
   });
 
-  test('goes on where an earlier run ended', () => {
+  test('is completed after an interrupted run', () => {
     const joined = { ...renewed, peers: formed.peers, swarmNodes: formed.swarmNodes.slice(0, 2) };
     const members = except(three.contents.members, h3, null);
     const seen = { ...joined, contents: { ...three.contents, members } };

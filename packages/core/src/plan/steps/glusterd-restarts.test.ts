@@ -40,7 +40,7 @@ about('a glusterd that starts again', () => {
   test.each<readonly [string, Step]>([
     ['peer', { kind: 'pool.probe', peer: h2 }],
     ['brick', { kind: 'volume.start', volume: 'v', bricks: 3 }],
-    ['whole copy', { kind: 'volume.heal', volume: 'v', bricks: 3, nodes: [] }],
+    ['healed brick', { kind: 'volume.heal', volume: 'v', bricks: 3, nodes: [] }],
   ])(
     'does not end the wait for a %s, and is reported if it does not come back',
     async (_what, step) => {

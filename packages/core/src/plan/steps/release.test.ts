@@ -55,7 +55,7 @@ async function apply(says: Says) {
 }
 
 about('a server that gets another release', () => {
-  test('has its turn when no copy heals, and is awaited until it has tried the release', async () => {
+  test('is upgraded once no brick heals, and is awaited until it has tested the release', async () => {
     const says: Says = (ip, seconds) => {
       if (ip !== h2 || seconds < healedAfter + 5) return { release: '1' };
       if (seconds < healedAfter + 7) return null;
@@ -64,7 +64,7 @@ about('a server that gets another release', () => {
     expect(await apply(says)).toEqual({ error: null, seconds: 40, stored: new Map() });
   });
 
-  test('ends the upgrade if it goes back, and says why', async () => {
+  test('fails the upgrade with the reason if it rolls back', async () => {
     const says: Says = (_ip, seconds) => ({
       release: '1',
       ...(seconds > 25 && change('returned', 'no agent')),

@@ -77,7 +77,7 @@ about('before an old brick goes', () => {
       (ip) => (ip === h1 ? null : all),
       `the agent on ${h1} does not answer`,
     ],
-  ])('%s: no copy is removed', async (_what, says, because) => {
+  ])('%s: no brick is removed', async (_what, says, because) => {
     const { error, healAsked } = await wait(says);
     expect(error).toMatchObject({ exitCode: 5, message: expect.stringContaining(because) });
     expect(healAsked).toBe(false);

@@ -20,10 +20,10 @@ function refusedReset(online: readonly Brick[]): Promise<unknown> {
   return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
 }
 
-test('an empty copy that has started since the plan needs no reset', async () => {
+test('an empty brick that has started since the plan needs no reset', async () => {
   await expect(refusedReset([brick])).resolves.toBeUndefined();
 });
 
-test('a refused reset fails if the copy does not run', async () => {
+test('a refused reset fails if the brick does not run', async () => {
   await expect(refusedReset([])).rejects.toThrow('refused');
 });
