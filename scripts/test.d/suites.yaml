@@ -430,7 +430,7 @@ nodes:
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
     - packages/core/src/execute/observe
-    - packages/core/src/plan/{plan-members,plan-storage,check-removal,copies,layout,steps/join,steps/leave}
+    - packages/core/src/plan/{plan-members,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{next-membership,membership-watch}
 own-settings:
   needs: [hosts, routinator, pebble]
@@ -477,7 +477,7 @@ replace:
     - packages/core/src/plan/steps/seed-brick
     - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
     - packages/{cli/src/run,core/src/policy,peers/src/agents-client}
-    - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,copies,steps/volume}
+    - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,bricks,steps/volume}
 restore:
   needs: [hosts, routinator]
   minutes: 10

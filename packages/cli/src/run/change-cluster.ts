@@ -83,7 +83,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     const { done, left } = await converge({
       scope,
       desired,
-      look,
+      observe: look,
       check: (observed) => check(observed, desired),
       run: async (plan) => {
         if (!options.json) machine.stderr.write(planText(plan, machine.stderr));

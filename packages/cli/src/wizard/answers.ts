@@ -24,7 +24,7 @@ export interface Answers {
   readonly clients: readonly string[];
 }
 
-/** Before the questions about it. */
+/** Initial TLS answers for each mode. */
 export const emptyTls = {
   private: { mode: 'private' },
   own: { mode: 'own', certificate: '', key: '' },

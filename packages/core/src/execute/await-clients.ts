@@ -1,3 +1,10 @@
+/**
+ * Waits until a change in Krill has reached relying parties. That has two stages:
+ * - Published: Krill has written the change to its RRDP files on the shared volume.
+ * - Served: krillsync has copied that version (RRDP session and serial) to each node's own disk,
+ *   from which NGINX and rsyncd answer.
+ */
+
 import { type Answers, statusOfAll } from '../model/cluster-status.ts';
 import type { HeldUpdate } from '../model/held-update.ts';
 import type { Ip } from '../model/ip.ts';
@@ -17,32 +24,37 @@ interface ClientPorts {
 
 type Progress = (what: string) => void;
 
-/** A change passes two tasks. Each has one name while it waits, and another one while it runs. */
+/**
+ * A change passes through two of Krill's tasks, and each task is renamed when it starts to run. So
+ * a change needs four rounds. The rest is margin.
+ */
 const maxRounds = 6;
 
 /**
- * Waits until Krill has published what it has accepted so far. A Krill that gets changes all the time
- * never rests, so later ones are not waited for.
- * @returns the version of its files on the volume
- * @throws UserError (exit 5) if Krill makes no progress
+ * Waits until Krill has published the changes that it has accepted so far.
+ *
+ * The task queue of a busy Krill is never empty. So this waits for a limited number of rounds. Each
+ * round notes the publishing tasks in the queue, and ends when these are gone.
+ * @returns the version of Krill's RRDP files on the volume
+ * @throws UserError (`notConverged`) if Krill makes no progress
  */
 export async function awaitPublished(
   { files, krillData, clock }: Pick<Ports, 'files' | 'krillData' | 'clock'>,
   progress: Progress,
 ): Promise<RepositoryVersion> {
-  let awaited: readonly string[] = [];
+  let awaitedTasks: readonly string[] = [];
   let rounds = 0;
   let version: RepositoryVersion | undefined;
   const isPublished = async (): Promise<boolean> => {
-    const present = new Set(await krillData.publishingTasks(clock.now()));
-    awaited = awaited.filter((name) => present.has(name));
-    if (awaited.length === 0 && rounds < maxRounds) {
-      awaited = [...present];
-      rounds += Number(awaited.length > 0);
+    const queuedTasks = new Set(await krillData.publishingTasks(clock.now()));
+    awaitedTasks = awaitedTasks.filter((name) => queuedTasks.has(name));
+    if (awaitedTasks.length === 0 && rounds < maxRounds) {
+      awaitedTasks = [...queuedTasks];
+      if (awaitedTasks.length > 0) rounds += 1;
     }
-    if (awaited.length > 0) progress('waiting until Krill has published its changes …');
-    const text = awaited.length > 0 ? null : await files.read(notification);
-    version = text === null ? undefined : sessionAndSerial(text);
+    if (awaitedTasks.length > 0) progress('waiting until Krill has published its changes …');
+    const notificationXml = awaitedTasks.length > 0 ? null : await files.read(notificationPath);
+    version = notificationXml === null ? undefined : sessionAndSerial(notificationXml);
     return version !== undefined;
   };
   await until(isPublished, {
@@ -50,41 +62,43 @@ export async function awaitPublished(
     timeoutMs: timeoutsMs.published,
     what: 'Krill to publish its changes',
     hint: 'see "krillmanager status" and "krillmanager logs krill"',
-    progress: () => `${rounds} ${awaited.length}`,
+    progress: () => `${rounds} ${awaitedTasks.length}`,
     // The volume may be slow while Krill publishes much.
     failing: progress,
   });
   return version as RepositoryVersion;
 }
 
-const notification = `${onVolume.krillData}/repo/rrdp/notification.xml`;
+const notificationPath = `${onVolume.krillData}/repo/rrdp/notification.xml`;
 
-interface Awaiting {
+interface AwaitServedOptions {
   readonly nodes: readonly Ip[];
   readonly hint: string;
   readonly progress: Progress;
-  /** Sees the answers of each look. If it throws, the wait ends. */
+  /** Called with the nodes' statuses after each poll. If it throws, the wait ends. */
   readonly onPoll?: (answers: Answers) => Promise<void> | void;
 }
 
 /**
- * Waits until clients get this version or a later one over RRDP and rsync. Nodes that do not answer,
- * or cannot read the volume, follow when they are back.
- * @throws UserError (exit 5) if that takes too long
+ * Waits until clients get this version or a later one over RRDP and rsync. It does not wait for
+ * nodes that do not answer or have no volume: they catch up when they are back.
+ * @throws UserError (`notConverged`) after the timeout
  */
 export async function awaitServed(
   version: RepositoryVersion,
   { files, agents, clock }: ClientPorts,
-  { nodes, hint, progress, onPoll }: Awaiting,
+  { nodes, hint, progress, onPoll }: AwaitServedOptions,
 ): Promise<void> {
-  let hurried: string | null = null;
+  let requestFile: string | null = null;
   const isServed = async (): Promise<boolean> => {
-    const answers = await statusOfAll(nodes, agents);
-    await onPoll?.(answers);
-    const behind = [...answers].filter(([, status]) => isBehind(status, version)).map(([ip]) => ip);
-    if (answers.size > 0 && behind.length === 0) return true;
+    const statusByNode = await statusOfAll(nodes, agents);
+    await onPoll?.(statusByNode);
+    const laggingNodes = [...statusByNode]
+      .filter(([, status]) => isBehind(status, version))
+      .map(([ip]) => ip);
+    if (statusByNode.size > 0 && laggingNodes.length === 0) return true;
     progress(`waiting until all nodes serve serial ${version.serial} over RRDP and rsync …`);
-    hurried ??= await hurryRsync(version, files);
+    requestFile ??= await requestRsyncSwitch(version, files);
     return false;
   };
   try {
@@ -96,26 +110,32 @@ export async function awaitServed(
       hint,
     });
   } finally {
-    if (hurried !== null) await files.remove(hurried).catch(() => undefined);
+    if (requestFile !== null) await files.remove(requestFile).catch(() => undefined);
   }
 }
 
-/** An agent of an earlier release does not report its rsync tree. */
 function isBehind({ session, serial, rsync, copies }: NodeStatus, wanted: RepositoryVersion) {
-  const has = (served: Pick<NodeStatus, 'session' | 'serial'> | null): boolean =>
+  const isUpToDate = (served: Pick<NodeStatus, 'session' | 'serial'> | null): boolean =>
     served?.session === wanted.session && (served.serial ?? 0) >= wanted.serial;
-  return copies !== undefined && !(has({ session, serial }) && (rsync === undefined || has(rsync)));
+  // A status lists the connected bricks in `copies` only if the node has the volume.
+  const hasVolume = copies !== undefined;
+  // An agent of an earlier release does not report its rsync tree.
+  const isRsyncUpToDate = rsync === undefined || isUpToDate(rsync);
+  return hasVolume && !(isUpToDate({ session, serial }) && isRsyncUpToDate);
 }
 
 /**
- * krillsync switches rsync twice a minute, unless this file names a version.
- * @returns its path; null if the volume does not take it now
+ * krillsync normally switches to a new rsync tree only twice a minute. This writes a marker file
+ * that asks it to switch to the given version at once.
+ * @returns the path of that file, or null if the volume cannot be written now
  */
-async function hurryRsync({ session, serial }: RepositoryVersion, files: VolumeFiles) {
+async function requestRsyncSwitch({ session, serial }: RepositoryVersion, files: VolumeFiles) {
   const path = `${onVolume.barrier}/awaited~${session}~${serial}`;
   try {
-    const others = (await files.list(onVolume.barrier)).filter((name) => /^awaited~/.test(name));
-    for (const name of others) await files.remove(`${onVolume.barrier}/${name}`);
+    const oldRequests = (await files.list(onVolume.barrier)).filter((name) =>
+      /^awaited~/.test(name),
+    );
+    for (const name of oldRequests) await files.remove(`${onVolume.barrier}/${name}`);
     await files.write(path, '', readableToAll);
     return path;
   } catch {
@@ -123,6 +143,11 @@ async function hurryRsync({ session, serial }: RepositoryVersion, files: VolumeF
   }
 }
 
-/** Ends the hold of this update on all nodes. Their krillsync reads the file once a second. */
-export const acceptUpdate = (files: Pick<VolumeFiles, 'write'>, held: HeldUpdate): Promise<void> =>
-  files.write(onVolume.accepted, JSON.stringify(held), readableToAll);
+/**
+ * The nodes hold back an update that removes many objects. This releases such an update, through a
+ * file that krillsync reads once a second on each node.
+ */
+export const acceptUpdate = (
+  files: Pick<VolumeFiles, 'write'>,
+  update: HeldUpdate,
+): Promise<void> => files.write(onVolume.accepted, JSON.stringify(update), readableToAll);

@@ -23,7 +23,7 @@ async function run(seen: readonly Observed[], check = (): void => undefined) {
   const converged = await converge({
     scope: everything,
     desired,
-    look,
+    observe: look,
     check,
     run: async (plan) => void plans.push(plan),
   });
@@ -51,7 +51,7 @@ describe('convergence', () => {
     expect(left.steps).toMatchObject([{ kind: 'names.assign' }]);
   });
 
-  test('runs the steps that a server shows only after the first run', async () => {
+  test('runs steps that turn out to be needed after the first plan', async () => {
     const lost: Observed = { ...formed, agentEnabled: false };
     const { plans, left, done } = await run([unnamed, lost, formed]);
     expect(plans).toEqual([['names.assign'], ['agent.enable']]);
@@ -69,7 +69,7 @@ describe('convergence', () => {
     expect(left.steps).toMatchObject([{ kind: 'krill.await' }]);
   });
 
-  test('runs a new step, also if its plan waits for the same as the last one', async () => {
+  test('runs a new step even if its plan repeats a waiting step', async () => {
     const moving: Observed = { ...formed, services: [{ ...krillService, running: 0 }] };
     const { plans, left } = await run([moving, { ...moving, named: [] }, formed]);
     expect(plans).toEqual([['krill.await'], ['names.assign', 'krill.await']]);
@@ -99,7 +99,7 @@ describe('convergence', () => {
   test.each([
     ['Docker', { docker: null }],
     ['glusterd', { gluster: null }],
-  ])('makes no plan if %s stops answering during the look', async (daemon, change) => {
+  ])('makes no plan if %s stops answering during the observation', async (daemon, change) => {
     const facts = except(formed.facts, h1, factsOf(h1, change));
     const half = { ...formed, facts, peers: [], volume: null };
     await expect(run([unnamed, half])).rejects.toMatchObject({

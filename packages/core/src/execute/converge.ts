@@ -1,3 +1,14 @@
+/**
+ * The main loop of a command that changes the cluster: observe, plan, execute, and repeat.
+ *
+ * The cluster has converged when a fresh observation gives an empty plan. One plan is not always
+ * enough: the contents of an unmounted volume are unknown, a server whose daemons restart shows
+ * late what it needs, and Krill may fail over meanwhile.
+ *
+ * Invariant: a later plan never repeats a change. If an executed change is planned again, it has
+ * not helped, and the loop stops. Only waiting steps may be repeated.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { exitCodes, UserError } from '../model/user-error.ts';
 import type { CommandScope } from '../plan/command-scope.ts';
@@ -8,20 +19,21 @@ import { canonicalJson } from '../services/container-spec.ts';
 export interface Convergence {
   readonly scope: CommandScope;
   readonly desired: Desired;
-  readonly look: () => Promise<Observed>;
+  readonly observe: () => Promise<Observed>;
   /** Throws if a server is not ready. */
   readonly check: (observed: Observed) => void;
   readonly run: (plan: Plan) => Promise<void>;
 }
 
 export interface Converged {
+  /** The number of executed steps. */
   readonly done: number;
   /** The steps that remain after another observation; empty if the cluster is as desired. */
   readonly left: Plan;
 }
 
 /** Steps that only wait, or speed up what happens anyway, e.g. glusterd starting its bricks. */
-const waiting: readonly Step['kind'][] = [
+const waitingKinds: readonly Step['kind'][] = [
   'krill.await',
   'member.await',
   'peers.await',
@@ -29,56 +41,53 @@ const waiting: readonly Step['kind'][] = [
   'volume.restartBricks',
 ];
 
-/** A wait may be needed again, although it has helped. */
+/** The steps that change something, as strings that can be compared between plans. */
 const changesOf = ({ steps }: Plan): readonly string[] =>
-  steps.filter(({ kind }) => !waiting.includes(kind)).map(canonicalJson);
+  steps.filter(({ kind }) => !waitingKinds.includes(kind)).map(canonicalJson);
 
-/** An ACME server limits failed orders. After one attempt, the agents go on. */
-const withoutRepeatedOrder = (plan: Plan, tried: ReadonlySet<string>): Plan => ({
+/** ACME servers rate-limit failed orders. So a command orders once, and the agents retry later. */
+const withoutRepeatedAcmeOrder = (plan: Plan, executedChanges: ReadonlySet<string>): Plan => ({
   ...plan,
-  steps: plan.steps.filter((step) => step.kind !== 'acme.order' || !tried.has(canonicalJson(step))),
+  steps: plan.steps.filter(
+    (step) => step.kind !== 'acme.order' || !executedChanges.has(canonicalJson(step)),
+  ),
 });
 
-/** More plans than a cluster needs. It ends a run whose steps change each time. */
+/** More plans than any cluster needs. It ends a run that gets different steps each time. */
 const maxPlans = 5;
 
-/**
- * Observes, plans, executes and observes again, until no steps are left or some did not help. Steps
- * may be new after a run: the contents of an unmounted volume are unknown, and a server whose
- * daemons restart shows its needs late. Waits come back if Swarm moves Krill at that moment, or if a node
- * has just booted.
- */
 export async function converge(convergence: Convergence): Promise<Converged> {
-  const { desired, look, check, run, scope } = convergence;
-  const tried = new Set<string>();
-  let done = 0;
-  let observed = await look();
+  const { desired, observe, check, run, scope } = convergence;
+  const executedChanges = new Set<string>();
+  let stepCount = 0;
+  let observed = await observe();
   check(observed);
   let plan = scope.plan(observed, desired);
-  for (let plans = 1; plan.steps.length > 0 && plans <= maxPlans; plans += 1) {
+  for (let round = 1; plan.steps.length > 0 && round <= maxPlans; round += 1) {
     await run(plan);
-    for (const change of changesOf(plan)) tried.add(change);
-    done += plan.steps.length;
+    for (const change of changesOf(plan)) executedChanges.add(change);
+    stepCount += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);
-    observed = requireAnswers(await look(), scope);
+    observed = requireDaemons(await observe(), scope);
     if (scope.asksAgents) requireAgents(observed, desired);
+    // The earlier check could not see the contents of the volume.
     if (wasUnreadable) check(observed);
-    plan = withoutRepeatedOrder(scope.plan(observed, desired), tried);
-    if (changesOf(plan).some((change) => tried.has(change))) break;
+    plan = withoutRepeatedAcmeOrder(scope.plan(observed, desired), executedChanges);
+    if (changesOf(plan).some((change) => executedChanges.has(change))) break;
   }
-  return { done, left: plan };
+  return { done: stepCount, left: plan };
 }
 
 /**
  * If Docker or glusterd does not answer, a plan would create again what exists.
  * @throws UserError that names the silent daemons
  */
-function requireAnswers(observed: Observed, { asks }: CommandScope): Observed {
+function requireDaemons(observed: Observed, { asks: requiredDaemons }: CommandScope): Observed {
   const { self, facts } = observed;
-  const silent = asks.filter((daemon) => facts.get(self)?.[daemon] === null);
-  if (silent.length === 0) return observed;
-  const who = silent.map((daemon) => daemonNames[daemon]).join(' and ');
-  throw new UserError(`${who} does not answer on ${self}, so the remaining steps are unknown`, {
+  const silentDaemons = requiredDaemons.filter((daemon) => facts.get(self)?.[daemon] === null);
+  if (silentDaemons.length === 0) return observed;
+  const names = silentDaemons.map((daemon) => daemonNames[daemon]).join(' and ');
+  throw new UserError(`${names} does not answer on ${self}, so the remaining steps are unknown`, {
     hint: `see "systemctl status docker glusterd" here, then run the same command again`,
     exitCode: exitCodes.notConverged,
   });
@@ -86,10 +95,10 @@ function requireAnswers(observed: Observed, { asks }: CommandScope): Observed {
 
 /** @throws UserError that names the nodes whose state is unknown */
 function requireAgents({ status }: Observed, { nodes }: Desired): void {
-  const silent = nodes.filter((ip) => !status.has(ip)).join(', ');
-  if (silent === '') return;
+  const silentNodes = nodes.filter((ip) => !status.has(ip)).join(', ');
+  if (silentNodes === '') return;
   throw new UserError(
-    `the agent does not answer on ${silent}, so the remaining steps are unknown`,
+    `the agent does not answer on ${silentNodes}, so the remaining steps are unknown`,
     {
       hint: `see "systemctl status ${agentUnit}" there, then run the same command again`,
       exitCode: exitCodes.notConverged,

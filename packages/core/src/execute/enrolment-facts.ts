@@ -3,8 +3,12 @@ import type { NodeFacts } from '../model/node-facts.ts';
 import type { Agents } from '../ports/ports.ts';
 
 /**
- * The facts of a server that is joining or leaving. Outside a cluster it has no certificate, so its
- * plain answer has to do. A plain answer that claims a cluster counts as none.
+ * Fetches the facts (the agent's report about its server) of a server that is joining or leaving.
+ *
+ * Members answer over mutual TLS. A server outside a cluster has no certificate, so this falls back
+ * to plain HTTP. Anybody could forge that answer. It is therefore accepted only if it says that the
+ * server is in no cluster.
+ * @returns null if there is no acceptable answer
  */
 export async function fetchEnrolmentFacts(
   agents: Pick<Agents, 'facts' | 'plainFacts'>,
@@ -12,6 +16,6 @@ export async function fetchEnrolmentFacts(
 ): Promise<NodeFacts | null> {
   const facts = await agents.facts(ip);
   if (facts !== null) return facts;
-  const claim = (await agents.plainFacts(ip))?.unverified;
-  return claim?.cluster === null ? claim : null;
+  const unverifiedFacts = (await agents.plainFacts(ip))?.unverified;
+  return unverifiedFacts?.cluster === null ? unverifiedFacts : null;
 }

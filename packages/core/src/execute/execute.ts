@@ -1,3 +1,8 @@
+/**
+ * Executes the steps of a plan, and reports their progress as events. Nothing is rolled back after
+ * a failure: the next run of the command observes what was done, and plans the rest.
+ */
+
 import type { Desired } from '../model/cluster.ts';
 import { exitCodes, messageOf, UserError } from '../model/user-error.ts';
 import type { Plan, Step } from '../plan/step.ts';
@@ -5,19 +10,23 @@ import { describe, handlerOf } from '../plan/steps/handlers.ts';
 import type { StepPorts } from '../ports/ports.ts';
 import { onChange } from './until.ts';
 
-interface StepNumber {
+interface NumberedStep {
   readonly step: Step;
   readonly title: string;
-  /** From 1. */
+  /** The position in the plan, from 1: step `number` of `of`. */
   readonly number: number;
   readonly of: number;
 }
 
 export type StepEvent =
-  | ({ readonly event: 'started' } & StepNumber)
-  | ({ readonly event: 'progress'; readonly what: string } & StepNumber)
-  | ({ readonly event: 'done'; readonly tookMs: number } & StepNumber)
-  | ({ readonly event: 'failed'; readonly message: string; readonly tookMs: number } & StepNumber);
+  | ({ readonly event: 'started' } & NumberedStep)
+  | ({ readonly event: 'progress'; readonly what: string } & NumberedStep)
+  | ({ readonly event: 'done'; readonly tookMs: number } & NumberedStep)
+  | ({
+      readonly event: 'failed';
+      readonly message: string;
+      readonly tookMs: number;
+    } & NumberedStep);
 
 export interface Execution {
   readonly ports: StepPorts;
@@ -30,79 +39,86 @@ export interface Execution {
   readonly ready?: () => Promise<void>;
 }
 
-/** Runs the steps in order. The first failure ends the run. Running the command again repairs. */
+/** Runs the steps in order. A failure ends the run, once the concurrent steps have finished. */
 export async function execute({ steps }: Plan, execution: Execution): Promise<void> {
-  const numbered = steps.map((step, index): StepNumber => {
+  const entries = steps.map((step, index): NumberedStep => {
     return { step, title: describe(step), number: index + 1, of: steps.length };
   });
-  for (const group of groupsOf(numbered)) {
-    await mayGoOn(group, execution);
-    const ends = await Promise.allSettled(group.map((at) => perform(at, execution)));
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  for (const group of groupConcurrentSteps(entries)) {
+    await throwIfInterrupted(group, execution);
+    const results = await Promise.allSettled(group.map((entry) => executeStep(entry, execution)));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 }
 
-const goOn = 'run the same command again: it goes on from here';
+const retryHint = 'run the same command again: it goes on from here';
 
-async function mayGoOn([next]: readonly StepNumber[], { interrupted, ready }: Execution) {
-  const before = `interrupted before step ${next?.number} of ${next?.of}`;
-  if (interrupted()) throw new UserError(before, { hint: goOn });
+async function throwIfInterrupted(
+  [nextStep]: readonly NumberedStep[],
+  { interrupted, ready }: Execution,
+) {
+  const message = `interrupted before step ${nextStep?.number} of ${nextStep?.of}`;
+  if (interrupted()) throw new UserError(message, { hint: retryHint });
   await ready?.().catch((cause: unknown) => {
-    throw new UserError(`${before}: ${messageOf(cause)}`, { hint: goOn, cause });
+    throw new UserError(`${message}: ${messageOf(cause)}`, { hint: retryHint, cause });
   });
 }
 
 /** Groups of steps that run at the same time. Most groups have one step. */
-function groupsOf(steps: readonly StepNumber[]): readonly (readonly StepNumber[])[] {
-  const groups: StepNumber[][] = [];
-  for (const at of steps) {
-    const last = groups.at(-1);
-    const [first] = last ?? [];
-    if (first && handlerOf(at.step).beside?.includes(first.step.kind)) last?.push(at);
-    else groups.push([at]);
+function groupConcurrentSteps(
+  steps: readonly NumberedStep[],
+): readonly (readonly NumberedStep[])[] {
+  const groups: NumberedStep[][] = [];
+  for (const entry of steps) {
+    const lastGroup = groups.at(-1);
+    const [groupHead] = lastGroup ?? [];
+    if (groupHead && handlerOf(entry.step).concurrentWith?.includes(groupHead.step.kind))
+      lastGroup?.push(entry);
+    else groups.push([entry]);
   }
   return groups;
 }
 
-async function perform(at: StepNumber, execution: Execution): Promise<void> {
+async function executeStep(entry: NumberedStep, execution: Execution): Promise<void> {
   const { ports, desired, emit, interrupted } = execution;
   const startedMs = ports.clock.now();
   const tookMs = (): number => ports.clock.now() - startedMs;
+  // Ctrl-C takes effect inside a step only when the step sleeps or reports progress.
   const endIfInterrupted = (): void => {
     if (!interrupted()) return;
-    throw new UserError(`interrupted in step ${at.number} of ${at.of}`, { hint: goOn });
+    throw new UserError(`interrupted in step ${entry.number} of ${entry.of}`, { hint: retryHint });
   };
   const sleep = async (ms: number): Promise<void> => {
     endIfInterrupted();
     await ports.clock.sleep(ms);
   };
-  const tell = onChange((what) => emit({ event: 'progress', what, ...at }));
-  emit({ event: 'started', ...at });
+  const reportProgress = onChange((what) => emit({ event: 'progress', what, ...entry }));
+  emit({ event: 'started', ...entry });
   try {
-    await handlerOf(at.step).apply(at.step, {
+    await handlerOf(entry.step).apply(entry.step, {
       ports: { ...ports, clock: { now: () => ports.clock.now(), sleep } },
       desired,
-      warn: (what) => execution.warn?.(at.step, what),
+      warn: (what) => execution.warn?.(entry.step, what),
       progress: (what) => {
         endIfInterrupted();
-        tell(what);
+        reportProgress(what);
       },
     });
   } catch (cause) {
     const message = messageOf(cause);
-    emit({ event: 'failed', message, tookMs: tookMs(), ...at });
-    throw withRemedy(at.title, cause);
+    emit({ event: 'failed', message, tookMs: tookMs(), ...entry });
+    throw withRemedy(entry.title, cause);
   }
-  emit({ event: 'done', tookMs: tookMs(), ...at });
+  emit({ event: 'done', tookMs: tookMs(), ...entry });
 }
 
-/** Adds the failed step and a remedy. The error of a program or daemon has only the cause. */
+/** Adds the name of the failed step and a hint to an error that has no hint yet. */
 function withRemedy(title: string, cause: unknown): UserError {
-  const told = cause instanceof UserError ? cause : null;
-  if (told?.hint !== undefined) return told;
+  const userError = cause instanceof UserError ? cause : null;
+  if (userError?.hint !== undefined) return userError;
   return new UserError(`could not ${title}: ${messageOf(cause)}`, {
-    hint: `remove the cause, then ${goOn}`,
+    hint: `remove the cause, then ${retryHint}`,
     cause,
-    exitCode: told?.exitCode ?? exitCodes.failed,
+    exitCode: userError?.exitCode ?? exitCodes.failed,
   });
 }

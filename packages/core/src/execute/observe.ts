@@ -1,3 +1,19 @@
+/**
+ * Reads the current state of the cluster, as the input of the planner. It changes nothing.
+ *
+ * Terms:
+ * - Facts: an agent's report about its server (addresses, daemons, disks, cluster id).
+ * - Status: an agent's report about the health of its node and its services.
+ * - Contents: the cluster's records on the shared GlusterFS volume.
+ * - Recorded node: a node that those records list.
+ * - Leaving node: a node that is recorded or in the storage pool, but no longer configured.
+ *
+ * Invariant: what cannot be read is marked as unknown, so that no plan takes it for missing. A
+ * local daemon that does not answer is null in this server's facts, an unreadable volume has null
+ * contents, and an unreachable node has no facts. Unauthenticated facts are accepted only from
+ * servers that are outside this cluster.
+ */
+
 import { answersOf } from '../model/answers-of.ts';
 import type { Observed, ObservedFinish, VolumeContents } from '../model/cluster.ts';
 import { type Ip, isIp, parseIp } from '../model/ip.ts';
@@ -25,8 +41,8 @@ import {
 } from '../records/stored-records.ts';
 import { lacksQuorum } from './readable-volume.ts';
 
-const askAgainMs = 1000;
-const askGlusterdAgainMs = 5000;
+const agentRetryMs = 1000;
+const glusterdRetryMs = 5000;
 
 export interface Observation {
   readonly ports: Ports;
@@ -35,100 +51,118 @@ export interface Observation {
   readonly joinSecret?: Secret;
   /** Servers that are gone for good. Neither they nor a leader of the Swarm are waited for. */
   readonly lost?: readonly Ip[];
+  /** Also observe what the last steps of `init` need. */
   readonly finishes?: true;
-  /** A node's agent that does not answer is asked again for a while. */
+  /** Retry until the agent of each configured node answers, or the timeout passes. */
   readonly asksAgents?: true;
   /** This machine's facts, read without its agent. */
   readonly ownFacts: () => Promise<NodeFacts>;
 }
 
-/** A manager that has just lost its quorum is silent for about 20 s. */
-const leaderlessMs = 30_000;
+/** Docker does not answer for about 20 s on a manager that has just lost its quorum. */
+const leaderlessTimeoutMs = 30_000;
 
-/** Observes everything that the planner needs; changes nothing. */
 export async function observe(observation: Observation): Promise<Observed> {
-  const { ports, self, nodes, joinSecret, lost, ownFacts } = observation;
+  const { ports, self, nodes, joinSecret, lost, ownFacts: readOwnFacts } = observation;
   const { swarm, pool, units, names, clock } = ports;
+  const isRecovery = lost !== undefined;
   // If Docker or glusterd is down, the other findings are still reported in the same run.
-  const [belonging, stored, seen, found, agentEnabled, named] = await Promise.all([
-    swarm.membership(lost && leaderlessMs).catch(() => null),
-    Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
-    // A copy that is not complete may leave some files without a quorum.
-    lookIfMounted(ports, nodes).catch((error: unknown) => {
-      if (lost === undefined && !lacksQuorum(error)) throw error;
-      return { mounted: false, contents: null };
-    }),
-    ownFacts(),
-    units.isActive(agentUnit),
-    names.named(),
-  ]);
-  const before = belonging ?? unknownMembership;
-  const [peers, volume] = stored ?? [[], null];
-  // A daemon may recover between two questions. The plan must not rely on half an answer.
+  const [swarmMembership, glusterState, volumeState, ownFacts, agentEnabled, namedNodes] =
+    await Promise.all([
+      swarm.membership(lost && leaderlessTimeoutMs).catch(() => null),
+      Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
+      // The volume counts as not mounted if a read fails during a recovery, or for lack of quorum. An
+      // incomplete brick may leave single files without a quorum.
+      readVolumeIfMounted(ports, nodes).catch((error: unknown) => {
+        if (!isRecovery && !lacksQuorum(error)) throw error;
+        return { mounted: false, contents: null };
+      }),
+      readOwnFacts(),
+      units.isActive(agentUnit),
+      names.named(),
+    ]);
+  const initialMembership = swarmMembership ?? unknownMembership;
+  const [peers, volume] = glusterState ?? [[], null];
+  // A daemon that failed a query above counts as down, even if it answered for `ownFacts`.
+  // Otherwise the plan would take the empty defaults for its real state.
   const facts: NodeFacts = {
-    ...found,
-    ...(belonging === null && { docker: null }),
-    ...(stored === null && { gluster: null }),
+    ...ownFacts,
+    ...(swarmMembership === null && { docker: null }),
+    ...(glusterState === null && { gluster: null }),
   };
-  const isLed = lost === undefined || before.problem === null;
-  const manager = before.state === 'active' && before.manager && isLed;
-  const known = presentNodes(seen.contents);
-  const leaving = leavingNodes({ contents: seen.contents, peers }, { nodes });
-  const everybody = [...new Set([...nodes, ...known, ...leaving])];
-  const others = everybody.filter((ip) => ip !== self);
-  const clusterId = (seen.contents?.cluster ?? facts.cluster)?.id;
-  const answers = answersOf(everybody, (ip) => statusOf(ip, observation));
-  // An agent that answers late would have a status but no facts, and escape their checks.
-  if (observation.asksAgents) await answers;
-  const [met, status, online, services] = await Promise.all([
-    meet(others, { known, leaving: leaving.filter((ip) => !lost?.includes(ip)) }, clusterId, ports),
-    answers,
-    // A removal is refused without this answer.
-    onlineBricks(volume, ports, leaving.length > 0 && lost === undefined ? 3 : 1),
-    manager ? swarm.services().catch(explainWithout(before)) : [],
+  const isManager = initialMembership.state === 'active' && initialMembership.manager;
+  // Queries wait for a Swarm leader. During a recovery, there may never be one.
+  const canQuerySwarm = isManager && (!isRecovery || initialMembership.problem === null);
+  const recordedNodes = listRecordedNodes(volumeState.contents);
+  const leaving = leavingNodes({ contents: volumeState.contents, peers }, { nodes });
+  const allNodes = [...new Set([...nodes, ...recordedNodes, ...leaving])];
+  const otherNodes = allNodes.filter((ip) => ip !== self);
+  const clusterId = (volumeState.contents?.cluster ?? facts.cluster)?.id;
+  const statusRequests = answersOf(allNodes, (ip) => fetchStatus(ip, observation));
+  // Wait for slow agents before fetching the facts. Otherwise such a node would have a status but
+  // no facts, and the checks of its facts would be skipped.
+  if (observation.asksAgents) await statusRequests;
+  const survivingLeavers = leaving.filter((ip) => !lost?.includes(ip));
+  // The removal of a node is refused if the running bricks are unknown, so it is worth retrying.
+  const brickAttempts = leaving.length > 0 && !isRecovery ? 3 : 1;
+  const [replies, status, runningBricks, services] = await Promise.all([
+    fetchPeerFacts(otherNodes, { recordedNodes, leaving: survivingLeavers }, clusterId, ports),
+    statusRequests,
+    fetchOnlineBricks(volume, ports, brickAttempts),
+    canQuerySwarm ? swarm.services().catch(explainSwarmFailure(initialMembership)) : [],
   ]);
-  const strangers = leaving.filter((ip) => isAnothers(ip, met, { nodes, known }));
+  const reusedAddresses = leaving.filter((ip) =>
+    isAddressReused(ip, replies, { nodes, recordedNodes }),
+  );
   // Read after the facts, or a node that joins in between seems to belong to another Swarm.
-  const swarmNodes = manager ? await swarm.nodes() : [];
-  // The Swarm authenticates its nodes. While it hears the old server, no new one has that address.
-  const isImpostor = ({ ip, isPlain }: (typeof met)[number]): boolean =>
-    isPlain &&
-    !seen.contents?.evicted.includes(ip) &&
-    swarmNodes.some(({ id, ready }) => ready && id === seen.contents?.members.get(ip)?.swarmNodeId);
-  const present = met.filter((each) => !strangers.includes(each.ip) && !isImpostor(each));
+  const swarmNodes = canQuerySwarm ? await swarm.nodes() : [];
+  // An unauthenticated reply claims that a new server has this address. That must be false while
+  // the Swarm, which authenticates its nodes, still sees the recorded member as ready.
+  const isImpostor = ({ ip, isUnverified }: (typeof replies)[number]): boolean =>
+    isUnverified &&
+    !volumeState.contents?.evicted.includes(ip) &&
+    swarmNodes.some(
+      ({ id, ready }) => ready && id === volumeState.contents?.members.get(ip)?.swarmNodeId,
+    );
+  const validReplies = replies.filter(
+    (reply) => !reusedAddresses.includes(reply.ip) && !isImpostor(reply),
+  );
   // Listing the nodes waits for a leader. Once there is one, the first membership is outdated.
-  const hasLeaderNow = manager && before.problem !== null;
-  const membership = hasLeaderNow ? await swarm.membership() : before;
+  const hasLeaderNow = canQuerySwarm && initialMembership.problem !== null;
+  const membership = hasLeaderNow ? await swarm.membership() : initialMembership;
   return {
     self,
     nowMs: clock.now(),
-    facts: new Map([[self, facts], ...present.map((each) => [each.ip, each.facts] as const)]),
-    skewMs: new Map(present.map(({ ip, skewMs }) => [ip, skewMs])),
-    status: new Map([...status].filter(([ip]) => !strangers.includes(ip))),
-    wrongSecret: present
-      .filter((each) => !isTrusted(each.facts, joinSecret, ports))
+    facts: new Map([
+      [self, facts],
+      ...validReplies.map((reply) => [reply.ip, reply.facts] as const),
+    ]),
+    skewMs: new Map(validReplies.map(({ ip, skewMs }) => [ip, skewMs])),
+    status: new Map([...status].filter(([ip]) => !reusedAddresses.includes(ip))),
+    wrongSecret: validReplies
+      .filter((reply) => !matchesJoinSecret(reply.facts, joinSecret, ports))
       .map(({ ip }) => ip),
     agentEnabled,
-    named,
+    named: namedNodes,
     swarm: membership,
     swarmNodes,
     services,
     trust: await ports.storageTls.trust(),
     peers,
     volume,
-    online,
-    ...seen,
-    ...(observation.finishes && seen.contents && { finish: await observeFinish(ports) }),
+    online: runningBricks,
+    ...volumeState,
+    ...(observation.finishes && volumeState.contents && { finish: await observeFinish(ports) }),
   };
 }
 
-async function statusOf(ip: Ip, { ports: { agents, clock }, nodes, asksAgents }: Observation) {
-  const isNeeded = asksAgents && nodes.includes(ip);
-  const endMs = clock.now() + timeoutsMs.agentAnswer;
+async function fetchStatus(ip: Ip, { ports: { agents, clock }, nodes, asksAgents }: Observation) {
+  const isRequired = asksAgents && nodes.includes(ip);
+  const deadline = clock.now() + timeoutsMs.agentAnswer;
   for (;;) {
     const status = await agents.status(ip);
-    if (status !== null || !isNeeded || clock.now() >= endMs) return status;
-    await clock.sleep(askAgainMs);
+    if (status !== null || !isRequired || clock.now() >= deadline) return status;
+    await clock.sleep(agentRetryMs);
   }
 }
 
@@ -138,19 +172,19 @@ async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<Observ
     configuration: text === null ? null : new Secret(text),
     replaced: await readReplaced(files),
     isRecovering: (await local.read(paths.recovery)) !== null,
-    // The order then reports what is wrong, without failing `init`.
+    // If this cannot be read, plan an ACME order. It reports the cause without failing `init`.
     isAcmeDue: await isAcmeDue().catch(() => true),
   };
 }
 
-/** Whether the server accepts this secret, or needs none. */
-function isTrusted(facts: NodeFacts, secret: Secret | undefined, { seal }: Ports): boolean {
+/** Whether the server has proved that it has the same join secret, or requires none. */
+function matchesJoinSecret(facts: NodeFacts, secret: Secret | undefined, { seal }: Ports): boolean {
   const proof = facts.recruit?.proof ?? null;
   return proof === null || (secret !== undefined && seal(secret, recruitText(facts)) === proof);
 }
 
-/** Docker has waited in vain for a leader. @throws UserError with the way out */
-const explainWithout =
+/** An error handler for Swarm queries. It adds a remedy if the Swarm is known to lack a leader. */
+const explainSwarmFailure =
   ({ problem }: SwarmMembership) =>
   (cause: unknown): never => {
     if (problem === null) throw cause;
@@ -162,97 +196,112 @@ const explainWithout =
 
 const unknownMembership: SwarmMembership = { ...inNoSwarm, problem: 'Docker does not answer' };
 
-async function lookIfMounted(
+async function readVolumeIfMounted(
   ports: Ports,
   nodes: readonly Ip[],
 ): Promise<Pick<Observed, 'mounted' | 'contents'>> {
   const { mounted, answering } = await ports.mount.state();
-  const readable = mounted && answering;
-  return { mounted: readable, contents: readable ? await look(ports, nodes) : null };
+  const isReadable = mounted && answering;
+  return {
+    mounted: isReadable,
+    contents: isReadable ? await readVolumeContents(ports, nodes) : null,
+  };
 }
 
 /** The nodes that the volume lists, whether they are still configured or not. */
-const presentNodes = (contents: VolumeContents | null): readonly Ip[] => [
+const listRecordedNodes = (contents: VolumeContents | null): readonly Ip[] => [
   ...(contents?.settings?.nodes ?? []),
   ...(contents?.members.keys() ?? []),
 ];
 
-/** Null if glusterd does not answer. Then no copy is removed; everything else continues. */
-async function onlineBricks(volume: VolumeState | null, { pool, clock }: Ports, attempts: number) {
+/** Returns null if glusterd does not answer. That blocks only the removal of bricks. */
+async function fetchOnlineBricks(
+  volume: VolumeState | null,
+  { pool, clock }: Ports,
+  attempts: number,
+) {
   if (volume?.status !== 'started') return null;
   for (let attempt = 1; ; attempt += 1) {
     const online = await pool.onlineBricks(volume.name).catch(() => null);
     if (online !== null || attempt >= attempts) return online;
-    await clock.sleep(askGlusterdAgainMs);
+    await clock.sleep(glusterdRetryMs);
   }
 }
 
-/** Each clock is compared when its own node answers, because another node may answer later. */
-async function meet(
+/**
+ * Fetches the facts of the other servers, and leaves out those that do not answer. The clock skew
+ * is measured when each reply arrives, so a slow node does not distort that of the others.
+ */
+async function fetchPeerFacts(
   nodes: readonly Ip[],
-  { known, leaving }: Record<'known' | 'leaving', readonly Ip[]>,
+  { recordedNodes, leaving }: Record<'recordedNodes' | 'leaving', readonly Ip[]>,
   clusterId: string | undefined,
   { agents, clock }: Ports,
 ) {
   const fetchFacts = async (ip: Ip, timeoutMs: number | undefined) => {
     const facts = await agents.facts(ip, timeoutMs);
-    if (facts !== null) return { facts, isPlain: false };
-    // Only a server outside this cluster lacks a certificate. It is enrolled, or refused.
-    const claim = (await agents.plainFacts(ip, timeoutMs))?.unverified;
+    if (facts !== null) return { facts, isUnverified: false };
+    // Fall back to plain HTTP, but only for a server outside this cluster: it has no certificate.
+    const unverifiedFacts = (await agents.plainFacts(ip, timeoutMs))?.unverified;
     const isOutside =
-      claim !== undefined && (claim.cluster === null || claim.cluster.id !== clusterId);
-    return isOutside ? { facts: claim, isPlain: true } : null;
+      unverifiedFacts !== undefined &&
+      (unverifiedFacts.cluster === null || unverifiedFacts.cluster.id !== clusterId);
+    return isOutside ? { facts: unverifiedFacts, isUnverified: true } : null;
   };
-  const asked = nodes.map(async (ip) => {
-    // A leaving node that does not answer is removed by force, and keeps all its cluster data.
-    const leaves = leaving.includes(ip);
-    const timeoutMs = leaves ? timeoutsMs.lastWord : undefined;
+  const requests = nodes.map(async (ip) => {
+    // A leaving node gets its own timeout, and retries. If it does not answer, it is removed by
+    // force, and the cluster's data stays on its disk.
+    const isLeaving = leaving.includes(ip);
+    const timeoutMs = isLeaving ? timeoutsMs.lastWord : undefined;
     let answer = await fetchFacts(ip, timeoutMs);
     // A member may be down. A new server must be observed, even if it is slow.
-    const matters = leaves || !known.includes(ip);
-    for (let again = 2; again > 0 && answer === null && matters; again -= 1) {
+    const shouldRetry = isLeaving || !recordedNodes.includes(ip);
+    for (let retries = 2; retries > 0 && answer === null && shouldRetry; retries -= 1) {
       // The agent may be starting.
-      if (leaves) await clock.sleep(askAgainMs);
+      if (isLeaving) await clock.sleep(agentRetryMs);
       answer = await fetchFacts(ip, timeoutMs);
     }
     return answer === null ? [] : [{ ip, ...answer, skewMs: answer.facts.clockMs - clock.now() }];
   });
-  return (await Promise.all(asked)).flat();
+  return (await Promise.all(requests)).flat();
 }
 
-/** Whether another server now has the leaving node's address. It must not be told to leave. */
-function isAnothers(
+/**
+ * Whether another configured server, a member or a new one, has taken over the address of a leaving
+ * node. That server must not be evicted in its place.
+ */
+function isAddressReused(
   ip: Ip,
-  met: Awaited<ReturnType<typeof meet>>,
-  { nodes, known }: Record<'nodes' | 'known', readonly Ip[]>,
+  replies: Awaited<ReturnType<typeof fetchPeerFacts>>,
+  { nodes, recordedNodes }: Record<'nodes' | 'recordedNodes', readonly Ip[]>,
 ): boolean {
-  const found = met.find((each) => each.ip === ip)?.facts;
-  if (found === undefined) return false;
-  const own = nodes.filter((node) => found.addresses.includes(node));
-  return own.some((node) => known.includes(node) || found.cluster === null);
+  const facts = replies.find((reply) => reply.ip === ip)?.facts;
+  if (facts === undefined) return false;
+  const configuredAddresses = nodes.filter((node) => facts.addresses.includes(node));
+  return configuredAddresses.some((node) => recordedNodes.includes(node) || facts.cluster === null);
 }
 
-async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents> {
+async function readVolumeContents(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents> {
   const { files, certificates } = ports;
   const settings = await readSettings(files);
   const certificate = await files.read(onVolume.certificate);
   // Includes nodes that are no longer configured, because a removal may have been interrupted.
-  const listed = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
-  const recorded = [...new Set([...nodes, ...listed])];
+  const nodesWithRecords = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
+  const allNodes = [...new Set([...nodes, ...nodesWithRecords])];
   const token = await files.read(onVolume.krillToken);
   const secrets = await files.read(onVolume.krillSecrets);
   const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
-  const wanted = await answersOf(nodes, (ip) =>
+  const servingSpecs = await answersOf(nodes, (ip) =>
     readRecord(files, onVolume.wanted(ip), servingSchema),
   );
   return {
     cluster: await readRecord(files, onVolume.cluster, clusterSchema),
     settings,
-    members: await answersOf(recorded, (ip) =>
+    members: await answersOf(allNodes, (ip) =>
       readRecord(files, onVolume.member(ip), memberSchema),
     ),
-    wanted: new Map([...wanted].map(([ip, { hash }]) => [ip, hash])),
-    evicted: [...(await answersOf(recorded, (ip) => files.read(onVolume.evicted(ip)))).keys()],
+    wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
+    evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // Includes the partial file of an interrupted write, because it may hold a token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
     trust: await readRecord(files, onVolume.storageTrust, trustSchema),
@@ -266,7 +315,8 @@ async function look(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents>
         : { pem: certificate, ...(await certificates.inspect(certificate)) },
     acmeFiles: account && { authority: account.authority, eabKey: account.eabKey },
     krill: {
-      // Read before the state, or a permit that is used in between looks as if never given.
+      // Krill's first start uses up this permit, and writes the state. If the state were read
+      // first, both could seem absent, and the plan would permit a second initialisation.
       permit: (await files.read(onVolume.krillPermit)) !== null,
       state: await readKrillState(ports),
       // Data restored from another cluster contains that cluster's certificate.

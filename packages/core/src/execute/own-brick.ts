@@ -4,7 +4,10 @@ import { copyState } from '../model/copy-state.ts';
 import { type Ip, ownAddress } from '../model/ip.ts';
 import type { Agents } from '../ports/ports.ts';
 
-/** Whether this server's brick has all data of the volume. Reading it is far quicker than the volume. */
+/**
+ * Whether this server's GlusterFS brick is complete and up to date. If so, the caller can read the
+ * brick directly, which is far quicker than the mounted volume. An arbiter has no file contents.
+ */
 export async function hasGoodBrick(
   { nodes, storage }: ClusterSettings,
   { agents, addresses }: { readonly agents: Agents; readonly addresses: () => readonly Ip[] },

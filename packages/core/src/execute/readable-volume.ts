@@ -3,11 +3,13 @@ import { onVolume } from '../paths.ts';
 import type { Ports } from '../ports/ports.ts';
 import { until } from './until.ts';
 
-const readableMs = 60_000;
+const readableTimeoutMs = 60_000;
 
 /**
- * A volume without its quorum still tells its free space, so its mount seems to answer. Here it
- * answers only if it can be read, and a mount waits for that.
+ * Returns the same ports (adapters) with a stricter `mount`.
+ *
+ * A GlusterFS volume without quorum still reports its free space, so the usual probe says that it
+ * answers. With these ports, `state` says so only if files can be read, and `mount` waits for that.
  */
 export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock'>>(ports: P): P {
   const { mount, files, clock } = ports;
@@ -28,7 +30,7 @@ export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock
         await mount.mount(volume);
         await until(isReadable, {
           clock,
-          timeoutMs: readableMs,
+          timeoutMs: readableTimeoutMs,
           what: 'the volume to be readable',
           hint: 'see "gluster volume status", then run this command again',
         });
@@ -37,5 +39,8 @@ export function requireReadable<P extends Pick<Ports, 'mount' | 'files' | 'clock
   };
 }
 
-/** Another process reads the volume, so only the words of the system's error arrive. */
+/**
+ * GlusterFS fails with ENOTCONN if too few bricks are up. A child process accesses the volume, so
+ * that code arrives only as a part of the message.
+ */
 export const lacksQuorum = (error: unknown): boolean => messageOf(error).includes('ENOTCONN');

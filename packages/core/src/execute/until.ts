@@ -1,3 +1,5 @@
+/** Polls a condition until it holds or a timeout passes. */
+
 import { exitCodes, messageOf, UserError } from '../model/user-error.ts';
 import type { Clock } from '../ports/ports.ts';
 
@@ -7,57 +9,64 @@ export interface WaitOptions {
   /** Completes "waited 60 s for …". */
   readonly what: string;
   readonly hint?: string;
-  /** Default: 250 ms at first, and up to 2 s in a long wait. */
+  /** The polling interval. Default: 250 ms at first, and up to 2 s in a long wait. */
   readonly everyMs?: number;
-  /** How far a given pause grows in a long wait. Default: not at all. */
+  /** Lets `everyMs` grow up to this value in a long wait. */
   readonly longestPauseMs?: number;
-  /** Receives errors of a daemon that may be restarting. Without it, an error ends the wait. */
+  /**
+   * If given, errors of the condition go here and count as "not yet". Otherwise they are thrown.
+   */
   readonly failing?: (why: string) => void;
-  /** A value that shows progress. The time limit starts again with each change. */
+  /** Returns a value that changes with progress. Each change restarts the timeout. */
   readonly progress?: () => unknown;
 }
 
 /**
- * Asks repeatedly until the answer is true.
- * @throws UserError with exit code 5 if the time limit passes; it contains the error of the last
- *   question, if that failed.
+ * Polls until the condition is true.
+ * @throws UserError (`notConverged`) after the timeout, with the error of the last poll, if any
  */
-export async function until(ask: () => Promise<boolean>, waitOptions: WaitOptions): Promise<void> {
-  const { clock, timeoutMs, progress } = waitOptions;
-  const beganMs = clock.now();
-  let movedAtMs = beganMs;
-  let last = progress?.();
+export async function until(
+  condition: () => Promise<boolean>,
+  options: WaitOptions,
+): Promise<void> {
+  const { clock, timeoutMs, progress } = options;
+  const startedAtMs = clock.now();
+  let progressAtMs = startedAtMs;
+  let lastProgress = progress?.();
   for (;;) {
-    const answer = await answerTo(ask, waitOptions);
-    if (answer === true) return;
-    const now = progress?.();
-    if (now !== last) movedAtMs = clock.now();
-    last = now;
-    if (clock.now() >= movedAtMs + timeoutMs) throw inVain(waitOptions, answer);
-    await clock.sleep(pauseMs(waitOptions, clock.now() - beganMs));
+    const result = await evaluate(condition, options);
+    if (result === true) return;
+    const currentProgress = progress?.();
+    if (currentProgress !== lastProgress) progressAtMs = clock.now();
+    lastProgress = currentProgress;
+    if (clock.now() >= progressAtMs + timeoutMs) throw timeoutError(options, result);
+    await clock.sleep(pollIntervalMs(options, clock.now() - startedAtMs));
   }
 }
 
 /**
- * Questions cost the servers CPU that the awaited work needs, a heal most of all. So they come less
- * often in a long wait, which then ends a tenth later at most.
+ * Polling takes CPU from the awaited work, above all from a GlusterFS heal. So the interval grows
+ * to a tenth of the time waited so far, in steps of 250 ms.
  */
-const pauseMs = ({ everyMs, longestPauseMs = everyMs ?? 2000 }: WaitOptions, waitedMs: number) =>
-  Math.max(everyMs ?? 250, Math.min(250 * Math.floor(waitedMs / 2500), longestPauseMs));
+const pollIntervalMs = (
+  { everyMs, longestPauseMs = everyMs ?? 2000 }: WaitOptions,
+  waitedMs: number,
+) => Math.max(everyMs ?? 250, Math.min(250 * Math.floor(waitedMs / 2500), longestPauseMs));
 
-/** Waits as `until` does, but the time limit is no error. If the time is too short, the next request reports it. */
+/** A best-effort wait: it ignores errors of the condition, and just returns after the timeout. */
 export async function waitAWhile(
-  ask: () => Promise<boolean>,
+  condition: () => Promise<boolean>,
   { clock, timeoutMs, everyMs = 1000 }: Pick<WaitOptions, 'clock' | 'timeoutMs' | 'everyMs'>,
 ): Promise<void> {
-  const endMs = clock.now() + timeoutMs;
-  while (!(await ask().catch(() => false)) && clock.now() < endMs) await clock.sleep(everyMs);
+  const deadline = clock.now() + timeoutMs;
+  while (!(await condition().catch(() => false)) && clock.now() < deadline)
+    await clock.sleep(everyMs);
 }
 
-/** The answer, or the error if errors count as "not yet". */
-async function answerTo(ask: () => Promise<boolean>, { failing }: WaitOptions) {
+/** Returns the result of the condition, or its error if `failing` is given. */
+async function evaluate(condition: () => Promise<boolean>, { failing }: WaitOptions) {
   try {
-    return await ask();
+    return await condition();
   } catch (cause) {
     if (failing === undefined) throw cause;
     failing(messageOf(cause));
@@ -65,23 +74,23 @@ async function answerTo(ask: () => Promise<boolean>, { failing }: WaitOptions) {
   }
 }
 
-function inVain(waitOptions: WaitOptions, last: false | { cause: unknown }): UserError {
-  const { timeoutMs, what, hint, progress } = waitOptions;
-  const end = progress === undefined ? 'without success' : 'without any progress';
-  const waited = `waited ${Math.round(timeoutMs / 1000)} s for ${what}, ${end}`;
-  const rest = {
+function timeoutError(options: WaitOptions, lastResult: false | { cause: unknown }): UserError {
+  const { timeoutMs, what, hint, progress } = options;
+  const outcome = progress === undefined ? 'without success' : 'without any progress';
+  const message = `waited ${Math.round(timeoutMs / 1000)} s for ${what}, ${outcome}`;
+  const details = {
     hint: hint ?? 'run the same command again: it goes on from here',
     exitCode: exitCodes.notConverged,
   } as const;
-  if (last === false) return new UserError(waited, rest);
-  return new UserError(`${waited}: ${messageOf(last.cause)}`, { ...rest, ...last });
+  if (lastResult === false) return new UserError(message, details);
+  return new UserError(`${message}: ${messageOf(lastResult.cause)}`, { ...details, ...lastResult });
 }
 
-/** Passes a line on only if it differs from the last one. */
-export function onChange(tell: (what: string) => void): (what: string | undefined) => void {
-  let last: string | undefined;
-  return (what) => {
-    if (what !== undefined && what !== last) tell(what);
-    last = what ?? last;
+/** Wraps `report`, so that it skips undefined and repetitions of the last line. */
+export function onChange(report: (line: string) => void): (line: string | undefined) => void {
+  let lastLine: string | undefined;
+  return (line) => {
+    if (line !== undefined && line !== lastLine) report(line);
+    lastLine = line ?? lastLine;
   };
 }

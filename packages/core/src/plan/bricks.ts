@@ -1,3 +1,17 @@
+/**
+ * Decides which servers hold the bricks of the GlusterFS volume, and repairs bricks that have
+ * stopped.
+ *
+ * Terms:
+ * - Brick: the directory with one server's replica of the volume.
+ * - Arbiter: a brick that votes, but stores no file contents. It is always the last brick.
+ * - Heal: GlusterFS copies to a brick what it lacks.
+ * - Reset: an empty directory is declared a new brick, so that it is healed from the others.
+ *
+ * Invariant: a brick whose directory is empty is reset, and never just restarted. GlusterFS would
+ * take it for a complete replica.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
@@ -5,23 +19,27 @@ import { type Brick, formatBrick, isMember, type VolumeState } from '../ports/st
 import { isReinstalledPeer } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 
-/** A brick stays as long as its node stays. Nodes that answer get new bricks first. */
+/** Chooses the bricks. Existing ones and the arbiter come first, then nodes whose agent answers. */
 export function wantedBricks(
-  { volume: found, facts }: Observed,
-  { nodes, volume }: Desired,
+  { volume: currentVolume, facts }: Observed,
+  { nodes, volume: desiredVolume }: Desired,
 ): readonly Brick[] {
-  const path = volume.bricks[0]?.path ?? '';
+  const path = desiredVolume.bricks[0]?.path ?? '';
   const brickOn = (ip: Ip): Brick => ({ host: hostName(ip), path });
-  const has = (brick: Brick): boolean => found?.bricks.some((b) => isSameBrick(b, brick)) ?? false;
+  const exists = (brick: Brick): boolean =>
+    currentVolume?.bricks.some((other) => isSameBrick(other, brick)) ?? false;
   // A lost arbiter is replaced by the one that the configuration names now.
-  const hasArbiter = found !== null && nodes.some((ip) => isArbiter(found, brickOn(ip)));
-  const votes = (ip: Ip): boolean => !hasArbiter && isArbiter(volume, brickOn(ip));
-  const rank = (ip: Ip): number => (has(brickOn(ip)) || votes(ip) ? 0 : facts.has(ip) ? 1 : 2);
-  const ordered = nodes.toSorted((a, b) => rank(a) - rank(b));
-  return ordered.slice(0, volume.replica).map(brickOn);
+  const keepsArbiter =
+    currentVolume !== null && nodes.some((ip) => isArbiter(currentVolume, brickOn(ip)));
+  const isNewArbiter = (ip: Ip): boolean => !keepsArbiter && isArbiter(desiredVolume, brickOn(ip));
+  const rank = (ip: Ip): number => {
+    if (exists(brickOn(ip)) || isNewArbiter(ip)) return 0;
+    return facts.has(ip) ? 1 : 2;
+  };
+  const rankedNodes = nodes.toSorted((a, b) => rank(a) - rank(b));
+  return rankedNodes.slice(0, desiredVolume.replica).map(brickOn);
 }
 
-/** The last brick of a volume with an arbiter. */
 export const isArbiter = (
   { arbiter, bricks }: Pick<VolumeState, 'arbiter' | 'bricks'>,
   brick: Brick,
@@ -29,37 +47,50 @@ export const isArbiter = (
 
 export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
 
-/** glusterd reports that the brick does not run. */
-export const isOffline = ({ online }: Observed, brick: Brick): boolean =>
-  online !== null && !online.some((each) => isSameBrick(each, brick));
+/** GlusterFS needs more than half of the bricks. With exactly half, the first brick breaks the tie. */
+export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Brick[]): boolean {
+  const half = allBricks.length / 2;
+  const hasFirstBrick = usableBricks.some((brick) => brick === allBricks[0]);
+  return usableBricks.length > half || (usableBricks.length === half && hasFirstBrick);
+}
 
-/** Which copies stay, are added, are lost already, or go once the others are complete. */
-export function diffBricks(found: VolumeState, observed: Observed, desired: Desired) {
-  const wanted = wantedBricks(observed, desired);
-  const isWanted = (brick: Brick): boolean => wanted.some((b) => isSameBrick(b, brick));
-  const dropped = found.bricks.filter((brick) => !isWanted(brick));
+/** Whether glusterd reports the brick as down. False if glusterd does not answer. */
+export const isOffline = ({ online }: Observed, brick: Brick): boolean =>
+  online !== null && !online.some((other) => isSameBrick(other, brick));
+
+/**
+ * Compares the volume's bricks with the wanted ones. A brick that is no longer wanted is `lost` if
+ * it is offline, and `surplus` if it still runs.
+ */
+export function diffBricks(volume: VolumeState, observed: Observed, desired: Desired) {
+  const targetBricks = wantedBricks(observed, desired);
+  const isWanted = (brick: Brick): boolean =>
+    targetBricks.some((other) => isSameBrick(other, brick));
+  const unwantedBricks = volume.bricks.filter((brick) => !isWanted(brick));
   return {
-    kept: found.bricks.filter(isWanted),
-    added: wanted.filter((brick) => !found.bricks.some((b) => isSameBrick(b, brick))),
-    lost: dropped.filter((brick) => isOffline(observed, brick)),
-    spare: dropped.filter((brick) => !isOffline(observed, brick)),
+    kept: volume.bricks.filter(isWanted),
+    added: targetBricks.filter(
+      (brick) => !volume.bricks.some((other) => isSameBrick(other, brick)),
+    ),
+    lost: unwantedBricks.filter((brick) => isOffline(observed, brick)),
+    surplus: unwantedBricks.filter((brick) => !isOffline(observed, brick)),
   };
 }
 
-/** New copies that take the places of lost ones, so that the number of copies stays the same. */
+/** Pairs each lost brick with a new one that takes its place, as far as there are new ones. */
 export const replacements = ({ added, lost }: Pick<BrickDiff, 'added' | 'lost'>) =>
-  lost.flatMap((gone, at) => {
-    const brick = added[at];
-    return brick === undefined ? [] : [{ lost: gone, brick }];
+  lost.flatMap((lostBrick, index) => {
+    const brick = added[index];
+    return brick === undefined ? [] : [{ lost: lostBrick, brick }];
   });
 
 type BrickDiff = ReturnType<typeof diffBricks>;
 
-/** A copy that does not run although GlusterFS reaches its server. */
+/** A brick that does not run although its server is up. */
 export interface StoppedBrick {
   readonly brick: Brick;
-  /** The state of its directory; null if no agent reports it. */
-  readonly holds: NodeFacts['brick'] | null;
+  /** `used` means that it still contains the brick. Null if the server's agent does not answer. */
+  readonly directoryState: NodeFacts['brick'] | null;
 }
 
 export function stoppedBricks(observed: Observed): readonly StoppedBrick[] {
@@ -67,47 +98,58 @@ export function stoppedBricks(observed: Observed): readonly StoppedBrick[] {
   return (volume?.bricks ?? []).flatMap((brick) => {
     const ip = ipOfHost(brick.host);
     if (ip === null || !isOffline(observed, brick)) return [];
-    const isReached = ip === self || isMember(peers, ip) || isReinstalledPeer(observed, ip);
-    return isReached ? [{ brick, holds: facts.get(ip)?.brick ?? null }] : [];
+    const isServerUp = ip === self || isMember(peers, ip) || isReinstalledPeer(observed, ip);
+    return isServerUp ? [{ brick, directoryState: facts.get(ip)?.brick ?? null }] : [];
   });
 }
 
 /** The disk was replaced, or the directory removed. */
-const isGone = ({ holds }: StoppedBrick): boolean => holds === 'absent' || holds === 'empty';
+const isEmpty = ({ directoryState }: StoppedBrick): boolean =>
+  directoryState === 'absent' || directoryState === 'empty';
 
-/** The copies that {@link planBrickRepair} restores. */
-export const isRepairable = (copy: StoppedBrick): boolean => isGone(copy) || copy.holds === 'used';
+/** The directory still contains the brick, so a restart is enough. */
+const isIntact = ({ directoryState }: StoppedBrick): boolean => directoryState === 'used';
 
-/** Restores stopped copies whose servers are up: missing ones are filled, the others started. */
+export const isRepairable = (brick: StoppedBrick): boolean => isEmpty(brick) || isIntact(brick);
+
+/** Resets the stopped bricks that are empty, and restarts those that are intact. */
 export function planBrickRepair(observed: Observed, desired: Desired): readonly Step[] {
-  const { volume: found, facts } = observed;
-  if (found === null) return [];
-  const volume = found.name;
-  const { kept } = diffBricks(found, observed, desired);
-  // While the volume is unreadable, no copy can be filled, and none was dropped.
+  if (observed.volume === null) return [];
+  const volume = observed.volume.name;
+  const { kept: keptBricks } = diffBricks(observed.volume, observed, desired);
+  // An unreadable volume cannot heal a brick, and may need even its unwanted bricks for a quorum.
   const isUnreadable = isVolumeUnreadable(observed);
-  const idle = stoppedBricks(observed).filter(
-    ({ brick }) => isUnreadable || kept.some((each) => isSameBrick(each, brick)),
+  const candidates = stoppedBricks(observed).filter(
+    ({ brick }) => isUnreadable || keptBricks.some((other) => isSameBrick(other, brick)),
   );
-  const gone = isUnreadable ? [] : idle.filter(isGone);
-  const ended = idle.filter((copy) => !gone.includes(copy));
-  // GlusterFS starts all stopped bricks. One on an empty directory would count as complete.
-  const startable = ended.length > 0 && ended.every((copy) => copy.holds === 'used');
-  const bricks = ended.map(({ brick }) => brick);
-  const running = kept.filter((brick) => !isOffline(observed, brick)).length;
-  const whole = running + gone.length + (startable ? ended.length : 0) === kept.length;
-  const members = [...(observed.contents?.members.keys() ?? [])].map(hostName);
-  const onMembers = gone.filter(({ brick }) => members.includes(brick.host));
-  return [
-    ...gone.map((copy): Step => {
-      const fill = { kind: 'volume.resetBrick', volume, brick: copy.brick } as const;
-      return onMembers.includes(copy) ? { ...fill, destructive: true } : fill;
-    }),
-    ...(startable ? [{ kind: 'volume.restartBricks', volume, bricks } as const] : []),
-    // An operator who replaces several disks must not take the next one while this one is filled.
-    // A new server serves before its copy is complete.
-    ...(onMembers.length > 0 && whole
-      ? [{ kind: 'volume.heal', volume, bricks: kept.length, nodes: [...facts.keys()] } as const]
-      : []),
-  ];
+  const resets = isUnreadable ? [] : candidates.filter(isEmpty);
+  const restarts = candidates.filter((candidate) => !resets.includes(candidate));
+
+  // A member's old disk may be just unmounted, so the operator has to confirm its reset.
+  const memberHosts = [...(observed.contents?.members.keys() ?? [])].map(hostName);
+  const isOnMember = ({ brick }: StoppedBrick): boolean => memberHosts.includes(brick.host);
+  const steps = resets.map((reset): Step => {
+    const step = { kind: 'volume.resetBrick', volume, brick: reset.brick } as const;
+    return isOnMember(reset) ? { ...step, destructive: true } : step;
+  });
+
+  // GlusterFS can only start all stopped bricks at once, so all of them must be intact.
+  const canRestart = restarts.length > 0 && restarts.every(isIntact);
+  if (canRestart) {
+    steps.push({
+      kind: 'volume.restartBricks',
+      volume,
+      bricks: restarts.map(({ brick }) => brick),
+    });
+  }
+
+  // Wait for the heal of a member's brick, so that the operator does not replace the next disk too
+  // early. That wait needs all bricks to run. The brick of a new server heals in the background.
+  const runningCount = keptBricks.filter((brick) => !isOffline(observed, brick)).length;
+  const repairedCount = resets.length + (canRestart ? restarts.length : 0);
+  if (resets.some(isOnMember) && runningCount + repairedCount === keptBricks.length) {
+    const nodes = [...observed.facts.keys()];
+    steps.push({ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes });
+  }
+  return steps;
 }

@@ -1,3 +1,8 @@
+/**
+ * Preflight checks that each configured address stands for one distinct server. They compare the
+ * `facts` that the agent at each address reports. Each check returns its errors, or an empty list.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
@@ -6,18 +11,20 @@ import { isPeer } from '../ports/storage-pool.ts';
 import { leavingNodes } from './plan-members.ts';
 
 /**
- * If a member is listed by another of its addresses, it looks like a new server, and its old
- * address like a leaving node. The member would be evicted, and its copy of the volume would be in
- * the way. This error is therefore reported alone.
+ * Refuses a member that is configured by another address than the one with which it joined. The new
+ * address would look like a new server, and the old one like a leaving node. So the plan would
+ * evict the member, and then find its old brick in the way.
  */
 export function checkMemberAliases(observed: Observed, desired: Desired): readonly UserError[] {
-  const members = leavingNodes(observed, desired);
-  // A member may also have the address of a dead node, so that clients of that address still reach
-  // a server. So may a replacement server, which is in no cluster yet.
+  const leavingMembers = leavingNodes(observed, desired);
+  // Members and new servers are exempt. They may have taken over the address of a dead node on
+  // purpose, so that its clients still reach a server.
   const isNew = (ip: Ip): boolean => observed.facts.get(ip)?.cluster === null;
-  const strangers = desired.nodes.filter((ip) => !isMemberBy(observed, ip) && !isNew(ip));
-  return strangers.flatMap((ip) => {
-    const member = members.find((other) => isSameServer(observed, ip, other));
+  const unknownAddresses = desired.nodes.filter(
+    (ip) => !isMemberAddress(observed, ip) && !isNew(ip),
+  );
+  return unknownAddresses.flatMap((ip) => {
+    const member = leavingMembers.find((other) => isSameServer(observed, ip, other));
     if (member === undefined) return [];
     return finding(`${ip} is another address of the member ${member}`, {
       hint: `list it as ${member}: a node keeps the address with which it joined`,
@@ -25,12 +32,14 @@ export function checkMemberAliases(observed: Observed, desired: Desired): readon
   });
 }
 
-const isMemberBy = ({ self, contents, peers }: Observed, ip: Ip): boolean =>
+const isMemberAddress = ({ self, contents, peers }: Observed, ip: Ip): boolean =>
   (contents?.settings?.nodes ?? [self]).includes(ip) || peers.some((peer) => isPeer(peer, ip));
 
-/** A server with two addresses, a public and a private one, is still one server. */
+/** Refuses a server that is listed twice, e.g. by its public and its private address. */
 export function checkDuplicateServers(observed: Observed, { nodes }: Desired): UserError[] {
-  const pairs = nodes.flatMap((ip, at) => nodes.slice(at + 1).map((other) => [ip, other] as const));
+  const pairs = nodes.flatMap((ip, index) =>
+    nodes.slice(index + 1).map((other) => [ip, other] as const),
+  );
   return pairs
     .filter(([ip, other]) => isSameServer(observed, ip, other))
     .map(
@@ -42,76 +51,86 @@ export function checkDuplicateServers(observed: Observed, { nodes }: Desired): U
 }
 
 /**
- * A server behind address translation does not have the address that the others call. Neither its
- * agent nor GlusterFS would find it in the list of nodes.
+ * Refuses a server behind NAT. It does not have the configured address itself, so neither its agent
+ * nor GlusterFS would find it in the list of nodes.
  */
 export function checkNat(observed: Observed, { nodes }: Desired): readonly UserError[] {
-  const isTwice = (ip: Ip): boolean => nodes.some((o) => o !== ip && isSameServer(observed, ip, o));
-  const translated = nodes.filter((ip) => !isAddressOf(observed, ip) && !isTwice(ip));
-  return translated.map((ip) => {
-    const has = usableAddresses(ip, observed);
+  const isListedTwice = (ip: Ip): boolean =>
+    nodes.some((other) => other !== ip && isSameServer(observed, ip, other));
+  const nodesBehindNat = nodes.filter((ip) => !ownsAddress(observed, ip) && !isListedTwice(ip));
+  return nodesBehindNat.map((ip) => {
+    const addresses = usableAddresses(ip, observed);
     return new UserError(`the server that answers at ${ip} does not have this address`, {
-      hint: `list it by an address that it has and that the other nodes reach: ${has.join(', ')}`,
+      hint: `list it by an address that it has and that the other nodes reach: ${addresses.join(', ')}`,
     });
   });
 }
 
-/** True also if the server did not answer. */
-const isAddressOf = ({ facts }: Observed, ip: Ip): boolean =>
+/** Whether the server that answers at `ip` has that address. It is assumed if none answers. */
+const ownsAddress = ({ facts }: Observed, ip: Ip): boolean =>
   facts.get(ip)?.addresses.includes(ip) ?? true;
 
-/** Without addresses that several servers have, such as those of Docker's bridges. */
+/** The addresses to suggest. Those that other servers also have, e.g. Docker's, are left out. */
 function usableAddresses(ip: Ip, { facts }: Observed): readonly Ip[] {
-  const others = [...facts].filter(([other]) => other !== ip).map(([, found]) => found.addresses);
-  const all = facts.get(ip)?.addresses ?? [];
-  const own = all.filter((address) => !others.some((addresses) => addresses.includes(address)));
-  return own.length > 0 ? own : all;
+  const foreignAddresses = [...facts]
+    .filter(([other]) => other !== ip)
+    .map(([, otherFacts]) => otherFacts.addresses);
+  const allAddresses = facts.get(ip)?.addresses ?? [];
+  const uniqueAddresses = allAddresses.filter(
+    (address) => !foreignAddresses.some((addresses) => addresses.includes(address)),
+  );
+  return uniqueAddresses.length > 0 ? uniqueAddresses : allAddresses;
 }
 
-/** If an address is translated, only one of the two servers reports the other address. */
+/** Compares in both directions, because a server behind NAT does not report its public address. */
 const isSameServer = ({ facts }: Observed, ip: Ip, other: Ip): boolean =>
   (facts.get(ip)?.addresses.includes(other) || facts.get(other)?.addresses.includes(ip)) ?? false;
 
 interface Identity {
   readonly name: string;
-  readonly of: (facts: NodeFacts | undefined) => string | undefined;
+  readonly read: (facts: NodeFacts | undefined) => string | undefined;
   /** Commands that give a server a new identity. */
-  readonly renew: string;
+  readonly resetCommand: string;
 }
 
 /** With equal identities, GlusterFS refuses the second server, or the volume does not start. */
 const glusterIdentity: Identity = {
   name: 'identity in GlusterFS',
-  of: (facts) => facts?.gluster?.uuid,
-  renew:
+  read: (facts) => facts?.gluster?.uuid,
+  resetCommand:
     'systemctl stop glusterd && rm /var/lib/glusterd/glusterd.info && systemctl start glusterd',
 };
 
 /** With equal IDs, DHCP may give both one address. The D-Bus file would restore the old ID. */
 const machineIdentity: Identity = {
   name: 'machine ID',
-  of: (facts) => facts?.machineId,
-  renew:
+  read: (facts) => facts?.machineId,
+  resetCommand:
     'rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup && systemctl reboot',
 };
 
-/** Servers whose disks were copied. Members keep their identity; a new server gets another. */
+/** Refuses a new server that was cloned from another one, and still has its identity. */
 export const checkClones = (observed: Observed, { nodes }: Desired): readonly UserError[] =>
-  [glusterIdentity, machineIdentity].flatMap((identity) => copiesBy(identity, observed, nodes));
+  [glusterIdentity, machineIdentity].flatMap((identity) => findClones(identity, observed, nodes));
 
-function copiesBy({ name, of, renew }: Identity, observed: Observed, nodes: readonly Ip[]) {
+/** Of two servers with the same identity, a member or else the first one counts as the original. */
+function findClones(
+  { name, read, resetCommand }: Identity,
+  observed: Observed,
+  nodes: readonly Ip[],
+) {
   const { facts } = observed;
   const isMember = (ip: Ip): boolean => facts.get(ip)?.cluster != null;
-  const ordered = nodes.toSorted((a, b) => Number(isMember(b)) - Number(isMember(a)));
-  return ordered.flatMap((ip, at) => {
-    const own = of(facts.get(ip));
-    if (own === undefined || isMember(ip) || !isAddressOf(observed, ip)) return [];
-    const original = ordered
-      .slice(0, at)
-      .find((other) => of(facts.get(other)) === own && !isSameServer(observed, ip, other));
+  const membersFirst = nodes.toSorted((a, b) => Number(isMember(b)) - Number(isMember(a)));
+  return membersFirst.flatMap((ip, index) => {
+    const identity = read(facts.get(ip));
+    if (identity === undefined || isMember(ip) || !ownsAddress(observed, ip)) return [];
+    const original = membersFirst
+      .slice(0, index)
+      .find((other) => read(facts.get(other)) === identity && !isSameServer(observed, ip, other));
     if (original === undefined) return [];
     return finding(`${ip} and ${original} have the same ${name}, as copied servers do`, {
-      hint: `give ${ip} a new one; run there: ${renew}`,
+      hint: `give ${ip} a new one; run there: ${resetCommand}`,
     });
   });
 }

@@ -1,22 +1,35 @@
+/**
+ * Decides whether a node can be taken out of service now, for a drain or a rolling upgrade.
+ *
+ * Terms:
+ * - Brick: one server's replica of the GlusterFS volume. A heal brings it up to date.
+ * - Drained: the operator has taken the node out of service, and may switch it off at any moment.
+ * - Shut out: the cluster has isolated the node, because its disk or its link is degraded.
+ * - Problem: a reason to wait or to repair something first.
+ * - Loss: an outage that cannot be avoided, because the cluster is too small.
+ *
+ * Invariant: if there are no problems and no losses, then the other nodes serve clients, can run
+ * Krill, and keep the quorum of both the volume and the Swarm.
+ */
+
 import { subjectOf } from '../degraded/degraded-faults.ts';
 import { copyState } from '../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
 import { hasPart, isShutOut, type NodeStatus, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick, VolumeState } from '../ports/storage-pool.ts';
-import { isSameBrick } from './bricks.ts';
+import { hasQuorum, isSameBrick } from './bricks.ts';
 
-/** What decides whether a node can be spared. */
 export interface DrainView {
   readonly nodes: readonly Ip[];
-  /** They may be off at any moment, so they do not count. */
   readonly drained: readonly Ip[];
-  /** Of the nodes whose agent answers. */
+  /** Only the nodes whose agent answers have an entry. */
   readonly status: ReadonlyMap<Ip, NodeStatus>;
   /** As glusterd reports it now; null if it does not answer. */
   readonly storage: {
     readonly volume: Pick<VolumeState, 'bricks'>;
     readonly online: readonly Brick[];
+    /** The number of files that wait for a heal; null if a brick does not report it. */
     readonly healPending: number | null;
   } | null;
   /** How many Swarm managers the cluster should have. */
@@ -24,163 +37,164 @@ export interface DrainView {
 }
 
 export interface DrainSafety {
-  /** Why the node cannot be spared now, each with a remedy. */
   readonly problems: readonly UserError[];
-  /**
-   * What stops while the node is off, because the cluster is so small. No remedy helps. Empty if the
-   * node is drained, because the operator has accepted it.
-   */
+  /** Empty if the node is drained already, because the operator has then accepted them. */
   readonly losses: readonly string[];
 }
 
-/**
- * Whether the cluster can do without this node now: clients get answers, Krill runs elsewhere, and
- * volume and Swarm keep their quorum.
- */
-export function checkDrainSafety(node: Ip, seen: DrainView): DrainSafety {
-  const { problems, losses } = checkAbsence(node, seen);
-  return { problems, losses: seen.drained.includes(node) ? [] : losses };
+export function checkDrainSafety(node: Ip, view: DrainView): DrainSafety {
+  const { problems, losses } = assessOutage(node, view);
+  return { problems, losses: view.drained.includes(node) ? [] : losses };
 }
 
-function checkAbsence(node: Ip, seen: DrainView): DrainSafety {
-  if (seen.nodes.length < 2) return { problems: [], losses: ['clients get no answers'] };
-  const shutOut = shutOutIn(seen.status);
+function assessOutage(node: Ip, view: DrainView): DrainSafety {
+  if (view.nodes.length < 2) return { problems: [], losses: ['clients get no answers'] };
+  const shutOut = shutOutIn(view.status);
   if (shutOut !== undefined && !shutOut.nodes.includes(node)) {
-    const what = `the cluster relies on ${node}, because ${subjectOf(shutOut)} is shut out`;
+    const message = `the cluster relies on ${node}, because ${subjectOf(shutOut)} is shut out`;
     const hint = 'repair that first: see "krillmanager status"';
-    return { problems: [new UserError(what, { hint })], losses: [] };
+    return { problems: [new UserError(message, { hint })], losses: [] };
   }
-  const copies = checkCopies(node, seen);
-  const managers = checkManagers(node, seen);
-  const missing = new Set([...copies.missing, ...managers.missing]);
-  const losses = copies.isDecisive
-    ? ['Krill does not run']
-    : managers.isDecisive
-      ? ['Krill cannot fail over to another server']
-      : [];
+  const bricks = checkBricks(node, view);
+  const managers = checkManagers(node, view);
+  const missingNodes = new Set([...bricks.missingNodes, ...managers.missingNodes]);
+  const losses: string[] = [];
+  if (bricks.isIndispensable) losses.push('Krill does not run');
+  else if (managers.isIndispensable) losses.push('Krill cannot fail over to another server');
   const problems = [
-    ...[...missing].map((ip) => explainAbsence(ip, seen)),
-    ...copies.problems,
-    ...checkSwarmDrained(node, seen),
-    ...(missing.size === 0 ? checkServices(node, seen, copies.isDecisive) : []),
+    ...[...missingNodes].map((ip) => explainAbsence(ip, view)),
+    ...bricks.problems,
+    ...checkSwarmDrained(node, view),
+    ...(missingNodes.size === 0 ? checkServices(node, view, bricks.isIndispensable) : []),
   ];
   return { problems, losses };
 }
 
 /** Why a drained node must not be switched off yet; null if it may be. */
-export function findDrainBlocker(node: Ip, seen: DrainView): string | null {
-  const { nodes, status } = seen;
-  const own = status.get(node);
-  // It is off already. If its copy runs, only its agent is silent, and the copy may be needed.
-  const hasCopy = seen.storage?.online.some(({ host }) => ipOfHost(host) === node);
-  if (own === undefined)
-    return hasCopy && !isShutOut(node, status) ? `the agent on ${node} does not answer` : null;
-  const others = nodes.filter((ip) => ip !== node);
-  if (others.length > 0 && own.stopped !== true) {
-    // On a stalled disk, its container may never end.
-    if (hasPart(own, 'krill') && !isShutOut(node, status)) return `Krill still runs on ${node}`;
-    if (!others.some((ip) => hasPart(status.get(ip), 'krill')))
+export function findDrainBlocker(node: Ip, view: DrainView): string | null {
+  const { nodes, status } = view;
+  const nodeStatus = status.get(node);
+  // A node without a status is off already, unless its brick still runs. In that case only its
+  // agent is down, and the volume may depend on the brick.
+  const isBrickOnline = view.storage?.online.some(({ host }) => ipOfHost(host) === node);
+  if (nodeStatus === undefined)
+    return isBrickOnline && !isShutOut(node, status)
+      ? `the agent on ${node} does not answer`
+      : null;
+  const otherNodes = nodes.filter((ip) => ip !== node);
+  if (otherNodes.length > 0 && nodeStatus.stopped !== true) {
+    // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it
+    // forever.
+    if (hasPart(nodeStatus, 'krill') && !isShutOut(node, status))
+      return `Krill still runs on ${node}`;
+    if (!otherNodes.some((ip) => hasPart(status.get(ip), 'krill')))
       return 'Krill is starting elsewhere';
   }
-  return checkDrainSafety(node, seen).problems[0]?.message ?? null;
+  return checkDrainSafety(node, view).problems[0]?.message ?? null;
 }
 
-interface Quorum {
-  /** Nodes whose part of the quorum is missing. */
-  readonly missing: readonly Ip[];
-  /** Without the node there is no quorum, even if all others are well. */
-  readonly isDecisive: boolean;
+interface QuorumImpact {
+  /** Other nodes that are down or drained, and have to return before this node may go. */
+  readonly missingNodes: readonly Ip[];
+  /** There is no quorum without this node, even if all others are healthy. */
+  readonly isIndispensable: boolean;
 }
 
-const isPresent = (ip: Ip, { status, drained }: DrainView): boolean =>
+const isAvailable = (ip: Ip, { status, drained }: DrainView): boolean =>
   status.has(ip) && !drained.includes(ip);
 
-function checkCopies(
+function checkBricks(
   node: Ip,
-  seen: DrainView,
-): Quorum & { readonly problems: readonly UserError[] } {
-  const { storage } = seen;
+  view: DrainView,
+): QuorumImpact & { readonly problems: readonly UserError[] } {
+  const { storage } = view;
   if (storage === null) {
     const hint = 'run "systemctl start glusterd" here';
-    const unknown = new UserError(
-      'glusterd does not answer, so the state of the bricks is unknown',
-      { hint },
-    );
-    return { missing: [], isDecisive: false, problems: [unknown] };
+    const error = new UserError('glusterd does not answer, so the state of the bricks is unknown', {
+      hint,
+    });
+    return { missingNodes: [], isIndispensable: false, problems: [error] };
   }
   const {
     volume: { bricks },
     online,
     healPending,
   } = storage;
-  const others = bricks.filter(({ host }) => ipOfHost(host) !== node);
-  if (others.length === bricks.length) return { missing: [], isDecisive: false, problems: [] };
+  const otherBricks = bricks.filter(({ host }) => ipOfHost(host) !== node);
+  if (otherBricks.length === bricks.length)
+    return { missingNodes: [], isIndispensable: false, problems: [] };
   const isUp = (brick: Brick): boolean => {
     const ip = ipOfHost(brick.host);
-    return ip !== null && isPresent(ip, seen) && online.some((each) => isSameBrick(each, brick));
+    return (
+      ip !== null && isAvailable(ip, view) && online.some((other) => isSameBrick(other, brick))
+    );
   };
-  /** With half of the copies, the first one decides. */
-  const isQuorum = (up: readonly Brick[]): boolean =>
-    up.length * 2 > bricks.length ||
-    (up.length * 2 === bricks.length && up.some((brick) => brick === bricks[0]));
-  const isDecisive = !isQuorum(others);
-  const up = others.filter(isUp);
-  const isLost = isDecisive ? up.length < others.length : !isQuorum(up);
-  const missing = others.filter((brick) => isLost && !up.includes(brick));
+
+  const isIndispensable = !hasQuorum(otherBricks, bricks);
+  const usableBricks = otherBricks.filter(isUp);
+  // If the quorum is lost anyway, all other bricks must at least be up.
+  const hasTooFew = isIndispensable
+    ? usableBricks.length < otherBricks.length
+    : !hasQuorum(usableBricks, bricks);
+  const missingBricks = hasTooFew
+    ? otherBricks.filter((brick) => !usableBricks.includes(brick))
+    : [];
+  const healProblems = shutOutIn(view.status)
+    ? findHealProblemsOfOthers(node, view)
+    : findHealProblems(healPending, view);
+  const hint = 'wait until the bricks are complete: "krillmanager status" shows it';
   return {
-    missing: missing.flatMap(({ host }) => ipOfHost(host) ?? []),
-    isDecisive,
-    problems: (shutOutIn(seen.status)
-      ? othersUnhealed(node, seen)
-      : unhealed(healPending, seen)
-    ).map(
-      (what) =>
-        new UserError(what, {
-          hint: 'wait until the bricks are complete: "krillmanager status" shows it',
-        }),
-    ),
+    missingNodes: missingBricks.flatMap(({ host }) => ipOfHost(host) ?? []),
+    isIndispensable,
+    problems: healProblems.map((message) => new UserError(message, { hint })),
   };
 }
 
-/** GlusterFS's count includes all that the degraded node itself lacks. */
-const othersUnhealed = (node: Ip, { nodes, status }: DrainView): readonly string[] =>
+/**
+ * For a node that is shut out. GlusterFS's heal count includes the files that this node itself
+ * lacks, so the other bricks are judged one by one: `incomplete` was never filled, and `behind`
+ * lacks recent changes.
+ */
+const findHealProblemsOfOthers = (node: Ip, { nodes, status }: DrainView): readonly string[] =>
   nodes
     .filter((ip) => {
       const state = ip === node ? null : copyState(ip, status);
-      // A brick that is out of the volume heals no other one, so waiting for that would not end.
+      // Wait for a brick that is behind only if just a link is shut out. If the node's brick is out
+      // of the volume altogether, it cannot heal the others, and the wait would never end.
       return state === 'incomplete' || (state === 'behind' && shutOutIn(status)?.kind === 'link');
     })
     .map((ip) => `the brick on ${ip} is not complete yet`);
 
-function unhealed(
-  pending: number | null,
+function findHealProblems(
+  pendingFiles: number | null,
   { nodes, status, storage }: DrainView,
 ): readonly string[] {
-  if (pending) return [`${pending} files of the volume are not on all bricks yet`];
-  // A copy that is down is reported with its node.
+  if (pendingFiles) return [`${pendingFiles} files of the volume are not on all bricks yet`];
+  // A brick that is down also makes the count unknown, but the quorum check deals with that.
   const isAllUp = storage?.online.length === storage?.volume.bricks.length;
-  if (pending === null && isAllUp) return ['a brick does not say what it lacks'];
+  if (pendingFiles === null && isAllUp) return ['a brick does not say what it lacks'];
   return nodes
     .filter((ip) => copyState(ip, status) === 'incomplete')
     .map((ip) => `the brick on ${ip} is not complete yet`);
 }
 
-function checkManagers(node: Ip, seen: DrainView): Quorum {
-  const { nodes, status, managers } = seen;
-  const manages = (ip: Ip): boolean => status.get(ip)?.swarm === 'manager';
-  if (!manages(node)) return { missing: [], isDecisive: false };
-  const known = nodes.filter(manages).length;
+function checkManagers(node: Ip, view: DrainView): QuorumImpact {
+  const { nodes, status, managers } = view;
+  const isManager = (ip: Ip): boolean => status.get(ip)?.swarm === 'manager';
+  if (!isManager(node)) return { missingNodes: [], isIndispensable: false };
+  const knownCount = nodes.filter(isManager).length;
   const isAnyUnknown = nodes.some((ip) => (status.get(ip)?.swarm ?? 'down') === 'down');
-  const all = isAnyUnknown ? Math.max(managers, known) : known;
-  const others = nodes.filter((ip) => ip !== node);
-  const up = others.filter((ip) => manages(ip) && isPresent(ip, seen));
-  const isDecisive = (all - 1) * 2 <= all;
-  const isLost = !isDecisive && up.length * 2 <= all;
-  const isAway = (ip: Ip): boolean => !isPresent(ip, seen) || status.get(ip)?.swarm === 'down';
-  return { missing: isLost ? others.filter(isAway) : [], isDecisive };
+  // A node with an unknown role may be a manager, so assume at least the configured number.
+  const managerCount = isAnyUnknown ? Math.max(managers, knownCount) : knownCount;
+  const otherNodes = nodes.filter((ip) => ip !== node);
+  const availableManagers = otherNodes.filter((ip) => isManager(ip) && isAvailable(ip, view));
+  const isIndispensable = (managerCount - 1) * 2 <= managerCount;
+  const losesQuorum = !isIndispensable && availableManagers.length * 2 <= managerCount;
+  const isDown = (ip: Ip): boolean => !isAvailable(ip, view) || status.get(ip)?.swarm === 'down';
+  return { missingNodes: losesQuorum ? otherNodes.filter(isDown) : [], isIndispensable };
 }
 
-/** An operator may drain a node in Docker before its reboot. Then it may go, and no other one. */
+/** An operator may have drained a node with Docker itself. Meanwhile, no other node may go. */
 const checkSwarmDrained = (node: Ip, { status }: DrainView): readonly UserError[] =>
   [...new Set([...status.values()].flatMap(({ swarmDrained = [] }) => swarmDrained))]
     .filter((ip) => ip !== node)
@@ -190,35 +204,38 @@ const checkSwarmDrained = (node: Ip, { status }: DrainView): readonly UserError[
     );
 
 function explainAbsence(ip: Ip, { status, drained }: DrainView): UserError {
-  const found = status.get(ip);
+  const nodeStatus = status.get(ip);
   if (drained.includes(ip)) {
     return new UserError(`${ip} is drained`, {
       hint: `run "krillmanager undrain ${ip}" first, and wait until its brick is complete`,
     });
   }
   const hint = 'see "krillmanager status"';
-  if (found === undefined) return new UserError(`${ip} does not answer`, { hint });
-  const what = found.swarm === 'down' ? 'Docker Swarm' : 'the brick';
-  return new UserError(`${what} does not run on ${ip}`, { hint });
+  if (nodeStatus === undefined) return new UserError(`${ip} does not answer`, { hint });
+  const component = nodeStatus.swarm === 'down' ? 'Docker Swarm' : 'the brick';
+  return new UserError(`${component} does not run on ${ip}`, { hint });
 }
 
-function checkServices(node: Ip, seen: DrainView, isKrillLost: boolean): readonly UserError[] {
-  const { nodes, status } = seen;
+function checkServices(node: Ip, view: DrainView, isKrillLost: boolean): readonly UserError[] {
+  const { nodes, status } = view;
   if (status.get(node)?.stopped) return [];
-  const others = nodes.filter((ip) => ip !== node && isPresent(ip, seen));
-  const found = others.flatMap((ip) => status.get(ip) ?? []);
+  const otherNodes = nodes.filter((ip) => ip !== node && isAvailable(ip, view));
+  const otherStatuses = otherNodes.flatMap((ip) => status.get(ip) ?? []);
   const hint = 'see "krillmanager status"';
   const problems: UserError[] = [];
-  if (!found.some(({ serving }) => serving.ready)) {
+  if (!otherStatuses.some(({ serving }) => serving.ready)) {
     problems.push(new UserError('no other server is ready to serve clients', { hint }));
   }
-  if (!isKrillLost && !found.some(canRunKrill)) {
+  if (!isKrillLost && !otherStatuses.some(canRunKrill)) {
     problems.push(new UserError('no other server can run Krill', { hint }));
   }
   return problems;
 }
 
-/** Without the volume, the status lists no copies. */
+/**
+ * Krill needs its port, the Swarm and the volume (without which a status has no `copies`). Its
+ * supervisor must not refuse to start it, except to wait for something.
+ */
 const canRunKrill = ({ swarm, copies, krillRefusal, krillPortTaken }: NodeStatus): boolean =>
   krillPortTaken !== true &&
   (swarm === 'manager' || swarm === 'worker') &&

@@ -1,3 +1,9 @@
+/**
+ * Preflight checks of a single server. They judge its `facts`, which its agent reports, and return
+ * errors with a remedy. An empty list means that the check has passed. A brick is the directory in
+ * which a server keeps its replica of the GlusterFS volume.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import type { GlusterFacts, NodeFacts } from '../model/node-facts.ts';
@@ -15,11 +21,11 @@ import {
   isPoolKnown,
 } from './check-membership.ts';
 
-/** All that prevents a server from becoming or staying a node, by its agent's facts. */
+/** Finds everything that prevents a server from becoming or staying a node. */
 export const checkNode: CheckNode = (ip, facts, observed, desired) => {
-  const release = checkRelease(ip, facts, observed, desired);
+  const releaseErrors = checkRelease(ip, facts, observed, desired);
   // Another release may report other facts than those checked here.
-  if (release.length > 0) return release;
+  if (releaseErrors.length > 0) return releaseErrors;
   const checks: readonly CheckNode[] = [
     checkServer,
     checkGluster,
@@ -40,30 +46,39 @@ export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
   });
 };
 
-function serverOf(ip: Ip, facts: NodeFacts, observed: Observed, desired: Desired): CheckedServer {
+function toCheckedServer(
+  ip: Ip,
+  facts: NodeFacts,
+  observed: Observed,
+  desired: Desired,
+): CheckedServer {
   const { settings, nodes } = desired;
+  // Whether the plan will put new data at this path, so that it needs free space.
   const getsData = (path: string): boolean => {
     // An arbiter keeps only the names of the files, not their contents.
     if (path === paths.brick && settings.storage.arbiter === ip) return false;
-    return facts.cluster === null || getsCopy(ip, observed, desired);
+    return facts.cluster === null || getsNewBrick(ip, observed, desired);
   };
   return { name: ip, facts, settings, peers: nodes.filter((node) => node !== ip), getsData };
 }
 
-/** The checks that the agent makes, too. */
+/** Checks that Docker answers, and runs the checks that `init` shares with the agent. */
 export const checkServer: CheckNode = (ip, facts, observed, desired) => {
-  const isExplained = dockerFaults(ip, facts, roleOf(desired.settings)).length > 0;
+  const hasSpecificDockerFault = dockerFaults(ip, facts, roleOf(desired.settings)).length > 0;
   return [
-    ...(facts.docker !== null || isExplained
+    ...(facts.docker !== null || hasSpecificDockerFault
       ? []
       : finding(`Docker does not answer on ${ip}`, { hint: 'run "systemctl start docker" there' })),
-    ...checkForInit(serverOf(ip, facts, observed, desired), 'refuses').flatMap(({ what, todo }) =>
-      finding(what, { hint: todo }),
+    ...checkForInit(toCheckedServer(ip, facts, observed, desired), 'refuses').flatMap(
+      ({ what, todo }) => finding(what, { hint: todo }),
     ),
   ];
 };
 
-/** For `recover`, which is urgent, and replaces even a locked Swarm. */
+/**
+ * A lenient `checkServer` for `recover`. It blanks the facts about disks, routes, ports and the
+ * Swarm's state, because a recovery is urgent, and replaces even a locked Swarm.
+ */
 export const checkDocker: CheckNode = (ip, facts, observed, desired) => {
   const swarm = { ...facts.swarm, state: 'unknown' };
   return checkServer(
@@ -74,10 +89,10 @@ export const checkDocker: CheckNode = (ip, facts, observed, desired) => {
   );
 };
 
-/** What does not prevent a plan. */
+/** Problems of the servers that are shown, but do not stop the command. */
 export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] =>
   [...observed.facts].flatMap(([ip, facts]) =>
-    checkForInit(serverOf(ip, facts, observed, desired), 'warns').map(
+    checkForInit(toCheckedServer(ip, facts, observed, desired), 'warns').map(
       ({ what, todo }) => `${ip}: ${what}; ${todo}`,
     ),
   );
@@ -88,13 +103,13 @@ export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, 
       hint: `run "systemctl start glusterd" there`,
     });
   }
-  const needed = poolMajor(facts.get(self)?.gluster ?? gluster);
-  if (needed <= majorOf(gluster.version)) return [];
-  const founds = volume === null && peers.length === 0;
-  const otherwise = founds ? `, or run this command on ${ip} instead` : '';
+  const requiredMajor = poolMajor(facts.get(self)?.gluster ?? gluster);
+  if (requiredMajor <= majorOf(gluster.version)) return [];
+  const isNewPool = volume === null && peers.length === 0;
+  const alternative = isNewPool ? `, or run this command on ${ip} instead` : '';
   return finding(
-    `GlusterFS is ${gluster.version} on ${ip}, and the storage pool needs ${needed} or later`,
-    { hint: `install GlusterFS ${needed} there${otherwise}` },
+    `GlusterFS is ${gluster.version} on ${ip}, and the storage pool needs ${requiredMajor} or later`,
+    { hint: `install GlusterFS ${requiredMajor} there${alternative}` },
   );
 };
 
@@ -106,40 +121,45 @@ const majorOf = (version: string): number => Number.parseInt(version, 10);
 
 /** `init` would wait in vain for a server that accepts another master or join secret. */
 const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { joinSecret }) => {
-  const found: UserError[] = [];
+  const errors: UserError[] = [];
   const master = recruit?.master ?? self;
   if (master !== self) {
-    found.push(
+    errors.push(
       new UserError(`${ip} accepts only the master ${master}, and this server is ${self}`, {
         hint: `run "krillmanager --slave=1 --master=${self} init" on ${ip}, or this command on ${master}`,
       }),
     );
   }
   if (wrongSecret.includes(ip)) {
-    const what = joinSecret === undefined ? 'asks for a join secret' : 'has another join secret';
-    found.push(
-      new UserError(`${ip} ${what}`, {
+    const problem = joinSecret === undefined ? 'asks for a join secret' : 'has another join secret';
+    errors.push(
+      new UserError(`${ip} ${problem}`, {
         hint: `use the same --join-secret-file=FILE with this command and with "krillmanager --slave=1 init" on ${ip}`,
       }),
     );
   }
-  return found;
+  return errors;
 };
 
-/** What prevents a copy of the volume from being created or restored on this node. */
-const checkBrick: CheckNode = (ip, { brick }, observed, desired) => {
-  if (brick === 'absent' || brick === 'empty') return [];
-  const isNew = getsCopy(ip, observed, desired);
-  const isIdle = stoppedBricks(observed).some((copy) => copy.brick.host === hostName(ip));
-  if (!isNew && (!isIdle || brick === 'used')) return [];
-  if (brick === 'broken') {
+/**
+ * Checks the brick's directory, if the plan would create or restart a brick there. The state `used`
+ * means that the directory contains a brick.
+ */
+const checkBrick: CheckNode = (ip, { brick: directoryState }, observed, desired) => {
+  if (directoryState === 'absent' || directoryState === 'empty') return [];
+  const isNewBrick = getsNewBrick(ip, observed, desired);
+  const isStopped = stoppedBricks(observed).some(
+    (stoppedBrick) => stoppedBrick.brick.host === hostName(ip),
+  );
+  if (!isNewBrick && (!isStopped || directoryState === 'used')) return [];
+  if (directoryState === 'broken') {
     return finding(`${paths.brick} on ${ip} cannot be read`, {
       hint: 'replace the disk, mount the new one in its place, and run this command again: it is filled from the other bricks',
     });
   }
-  // A new copy must begin empty. GlusterFS accepts the directory as it is, and would mix its
-  // contents with the volume, even those of an earlier copy.
-  if (isNew) {
+  // A new brick must start empty. GlusterFS accepts the directory as it is, and would mix its
+  // contents into the volume, even those of an earlier brick.
+  if (isNewBrick) {
     return finding(`${paths.brick} on ${ip} is not empty`, {
       hint: 'it may have an old brick, or other data: check it, move it away, and run this command again',
     });
@@ -149,39 +169,39 @@ const checkBrick: CheckNode = (ip, { brick }, observed, desired) => {
   });
 };
 
-/** Before there is a volume, this applies to every node, because each may get a copy later. */
-function getsCopy(ip: Ip, observed: Observed, desired: Desired): boolean {
-  // If glusterd or the volume does not answer, the copies are unknown.
+/** Before there is a volume, this is true for every node, because each may get a brick later. */
+function getsNewBrick(ip: Ip, observed: Observed, desired: Desired): boolean {
+  // If glusterd or the volume does not answer, it is unknown which bricks will be added.
   if (!isPoolKnown(observed) || isVolumeUnreadable(observed)) return false;
   const { volume } = observed;
   if (volume === null) return true;
   return diffBricks(volume, observed, desired).added.some(({ host }) => host === hostName(ip));
 }
 
-const clockSkewMs = 2000;
+const maxClockSkewMs = 2000;
 
 /** A machine that is sold with 2 GB reports slightly less. */
 const minMemoryShare = 0.85;
 
 /**
- * A limit far above the available memory has no effect: the kernel may end any process first.
- * Existing nodes are not checked, because their memory has been sufficient. An arbiter may be
- * small.
+ * Refuses a new server with much less memory than Krill's limit. The limit would have no effect
+ * there, and the kernel might kill any process. Members are exempt, because their memory has been
+ * sufficient so far. So is an arbiter, which may be a small server.
  */
 const checkMemory: CheckNode = (ip, { cluster, memoryBytes }, _observed, { settings }) => {
-  const has = Math.round(memoryBytes / mebibyte);
-  const wanted = settings.limits.krillMiB;
-  const isSpared = cluster !== null || settings.storage.arbiter === ip;
-  if (isSpared || memoryBytes >= minMemoryShare * wanted * mebibyte) return [];
-  return finding(`${ip} has ${has} MiB of memory, and Krill may take ${wanted} MiB`, {
+  const memoryMiB = Math.round(memoryBytes / mebibyte);
+  const limitMiB = settings.limits.krillMiB;
+  const isExempt = cluster !== null || settings.storage.arbiter === ip;
+  if (isExempt || memoryBytes >= minMemoryShare * limitMiB * mebibyte) return [];
+  return finding(`${ip} has ${memoryMiB} MiB of memory, and Krill may take ${limitMiB} MiB`, {
     hint: 'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration',
   });
 };
 
 const checkClock: CheckNode = (ip, _facts, { skewMs }) => {
-  const apartMs = Math.abs(skewMs.get(ip) ?? 0);
-  if (apartMs <= clockSkewMs) return [];
-  const seconds = Math.round(apartMs / 1000);
+  const offsetMs = Math.abs(skewMs.get(ip) ?? 0);
+  if (offsetMs <= maxClockSkewMs) return [];
+  const seconds = Math.round(offsetMs / 1000);
   return finding(`the clock of ${ip} differs from that of this server by ${seconds} s`, {
     hint: 'set up time synchronisation (systemd-timesyncd or chrony) on both',
   });

@@ -2,42 +2,46 @@ import type { KrillState, ServiceSettings } from '../model/cluster.ts';
 import type { Domains } from '../model/node-status.ts';
 import { type UserError, usageError } from '../model/user-error.ts';
 
-export interface Present {
+export interface CurrentKrill {
   readonly settings: ServiceSettings | null;
   readonly krill: { readonly state: KrillState };
 }
 
-/** Permanent settings of the first initialisation of Krill that the configuration now changes. */
+/**
+ * Krill's mode, domain names and URIs are fixed once its initialisation has begun. Returns an error
+ * for each of them that the configuration would change.
+ */
 export function checkPermanent(
-  { settings: present, krill }: Present,
+  { settings: current, krill }: CurrentKrill,
   wanted: Pick<ServiceSettings, 'krill' | 'domains' | 'uris'>,
 ): readonly UserError[] {
-  if (present === null || krill.state === 'absent') return [];
-  const [is, other] = [present.krill.mode, wanted.krill.mode];
-  const mode = is === other ? [] : [permanent('krill.mode', is, other)];
+  if (current === null || krill.state === 'absent') return [];
+  const [currentMode, wantedMode] = [current.krill.mode, wanted.krill.mode];
+  const modeErrors =
+    currentMode === wantedMode ? [] : [cannotChangeError('krill.mode', currentMode, wantedMode)];
   // With a third party's repository, only NGINX uses the names.
-  if (is === 'third-party') return mode;
-  const uris = (['rrdpPath', 'rrdpPort', 'rsyncModule'] as const)
-    .filter((key) => present.uris[key] !== wanted.uris[key])
-    .map((key) => permanent(`uris.${key}`, present.uris[key], wanted.uris[key]));
-  return [...mode, ...checkNames(present.domains, wanted.domains), ...uris];
+  if (currentMode === 'third-party') return modeErrors;
+  const uriErrors = (['rrdpPath', 'rrdpPort', 'rsyncModule'] as const)
+    .filter((key) => current.uris[key] !== wanted.uris[key])
+    .map((key) => cannotChangeError(`uris.${key}`, current.uris[key], wanted.uris[key]));
+  return [...modeErrors, ...checkDomains(current.domains, wanted.domains), ...uriErrors];
 }
 
 /**
- * Every certificate contains the names for RRDP and rsync. By the third name, Krill's own CAs
- * recognise that their publication server is in the same process. With another name they could not
- * reach it.
+ * Every RPKI certificate contains the names for RRDP and rsync. Krill's own CAs use `domains.krill`
+ * to recognise that their publication server is in the same process. With another name, they could
+ * not reach it.
  */
-function checkNames(present: Domains, wanted: Domains): readonly UserError[] {
+function checkDomains(current: Domains, wanted: Domains): readonly UserError[] {
   return (['krill', 'rrdp', 'rsync'] as const)
-    .filter((name) => present[name] !== wanted[name])
-    .map((name) => permanent(`domains.${name}`, present[name], wanted[name]));
+    .filter((name) => current[name] !== wanted[name])
+    .map((name) => cannotChangeError(`domains.${name}`, current[name], wanted[name]));
 }
 
-type Value = string | number | undefined;
+type SettingValue = string | number | undefined;
 
-const permanent = (key: string, is: Value, wanted: Value): UserError =>
+const cannotChangeError = (key: string, current: SettingValue, wanted: SettingValue): UserError =>
   usageError(
-    `${key} cannot change from "${is ?? 'none'}" to "${wanted ?? 'none'}" after Krill was initialised`,
-    `${is === undefined ? `remove ${key}` : `set ${key} back to ${is}`}, or form another cluster`,
+    `${key} cannot change from "${current ?? 'none'}" to "${wanted ?? 'none'}" after Krill was initialised`,
+    `${current === undefined ? `remove ${key}` : `set ${key} back to ${current}`}, or form another cluster`,
   );

@@ -1,3 +1,13 @@
+/**
+ * A scope says what a command may change. It has a `check`, which returns the reasons to refuse the
+ * command, and a `plan`, which returns the steps from the observed state to the desired one. Both
+ * are pure functions. This file has the scopes of `init`, `start`, `stop`, `restart`, `drain` and
+ * `undrain`.
+ *
+ * `facts` and `status` are the reports of the agents that answer. `contents` has the records on the
+ * shared volume. Settings are "published" by writing them there, where every agent reads them.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { isShutOut, shutOutIn } from '../model/node-status.ts';
@@ -12,7 +22,6 @@ import { type IsUnavailable, planServing } from './plan-serving.ts';
 import { checkManager, preflight } from './preflight.ts';
 import type { Plan, Step } from './step.ts';
 
-/** The plan of a command, and what the command needs for it. */
 export interface CommandScope {
   readonly plan: (observed: Observed, desired: Desired) => Plan;
   readonly check: (observed: Observed, desired: Desired) => readonly UserError[];
@@ -23,10 +32,11 @@ export interface CommandScope {
   readonly asksAgents?: true;
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
-  /** The plan needs `Observed.finish`. */
+  /** The plan includes the last steps of `init`, and needs `Observed.finish` for them. */
   readonly finishes?: true;
 }
 
+/** The scope of `init`, which may change any part of the cluster. */
 export const everything: CommandScope = {
   plan: planInit,
   check: preflight,
@@ -34,7 +44,7 @@ export const everything: CommandScope = {
   asks: ['docker', 'gluster'],
 };
 
-/** A backup comes first, if the plan starts another Krill. */
+/** Adds a backup as the first step, if the plan creates or replaces Krill's Swarm service. */
 export const afterBackup = (scope: CommandScope): CommandScope => ({
   ...scope,
   plan: (observed, desired) => {
@@ -47,19 +57,21 @@ export const afterBackup = (scope: CommandScope): CommandScope => ({
   },
 });
 
-export const servicesOnly = (touched: AffectedServices): CommandScope => ({
-  plan: (observed, desired) => planServices(observed, desired, touched),
-  check: (observed, desired) => checkServiceChange(observed, desired, touched),
+/** The scope of `start`, `stop` and `restart`. */
+export const servicesOnly = (affected: AffectedServices): CommandScope => ({
+  plan: (observed, desired) => planServices(observed, desired, affected),
+  check: (observed, desired) => checkServiceChange(observed, desired, affected),
   asks: ['docker'],
 });
 
 /**
- * For `drain` and `undrain`, which change this node and nothing else.
- * @param mayReadmit whether a shut-out of the node ends, too
+ * The scope of `drain` and `undrain`, which change only the given node.
+ * @param mayReadmit whether to readmit the node if the cluster has shut it out (isolated it as
+ * degraded)
  */
 export const drainOnly = (node: Ip, mayReadmit = false): CommandScope => ({
-  plan: (observed, desired) => planDrained(observed, desired, node, mayReadmit),
-  check: checkHere,
+  plan: (observed, desired) => planDrainChange(observed, desired, node, mayReadmit),
+  check: checkLocalSwarm,
   asks: ['docker'],
 });
 
@@ -67,24 +79,24 @@ export interface AffectedServices {
   readonly krill: boolean;
 }
 
-/** Checks only what the command needs. Other faults do not stop it for the nodes that answer. */
+/** Checks only what a start or stop needs, so that these also work on an unhealthy cluster. */
 export function checkServiceChange(
   observed: Observed,
   desired: Desired,
   { krill }: AffectedServices,
 ) {
-  const here = checkHere(observed);
-  if (here.length > 0 || desired.settings.stopped) return here;
+  const localErrors = checkLocalSwarm(observed);
+  if (localErrors.length > 0 || desired.settings.stopped) return localErrors;
   // The services start from this server's release, so the others must have it too.
-  const releases = desired.nodes.flatMap((ip) => {
+  const releaseErrors = desired.nodes.flatMap((ip) => {
     const facts = observed.facts.get(ip);
     return facts === undefined ? [] : checkRelease(ip, facts, observed, desired);
   });
-  return [...releases, ...(krill ? checkInitialisation(observed) : [])];
+  return [...releaseErrors, ...(krill ? checkInitialisation(observed) : [])];
 }
 
-/** If the Swarm does not answer, a plan would treat Krill as stopped. */
-function checkHere(observed: Observed): readonly UserError[] {
+/** This server must be a working Swarm manager. Otherwise the plan would take Krill for stopped. */
+function checkLocalSwarm(observed: Observed): readonly UserError[] {
   const { self, facts, swarm } = observed;
   if (facts.get(self)?.docker === null) {
     const hint = 'run "systemctl start docker" here, or the command on another manager';
@@ -95,10 +107,10 @@ function checkHere(observed: Observed): readonly UserError[] {
   return finding(`this server, ${self}, is not in its Docker Swarm`, { hint });
 }
 
-/** Without Krill's service, reports of a dead initialisation may be outdated. */
+/** Refuses after a failed initialisation. Without Krill's service, such reports may be outdated. */
 function checkInitialisation(observed: Observed): readonly UserError[] {
-  const runs = observed.services.some(({ name }) => name === 'krill');
-  if (!runs || !hasKrillInitFailed(observed)) return [];
+  const hasKrillService = observed.services.some(({ name }) => name === 'krill');
+  if (!hasKrillService || !hasKrillInitFailed(observed)) return [];
   return finding("Krill's initialisation was interrupted and cannot be resumed", {
     hint: 'run "krillmanager init": it offers to start over',
   });
@@ -120,14 +132,14 @@ export const planServices = (
     ...(krill
       ? [...planKrillSecrets(observed, desired), ...planKrillService(observed, desired)]
       : []),
-    ...planServing(observed, desired, isAway),
+    ...planServing(observed, desired, isUnavailable),
   ],
 });
 
 function planSettings({ contents, agentEnabled }: Observed, desired: Desired): readonly Step[] {
   const { settings, self } = desired;
-  if (contents === null) throw unreadable('the volume cannot be read here');
-  if (contents.cluster === null) throw unreadable('the volume has no record of its cluster');
+  if (contents === null) throw volumeError('the volume cannot be read here');
+  if (contents.cluster === null) throw volumeError('the volume has no record of its cluster');
   const isPublished = canonicalJson(contents.settings) === canonicalJson(settings);
   return [
     // The agent also applies the settings on this server.
@@ -136,29 +148,34 @@ function planSettings({ contents, agentEnabled }: Observed, desired: Desired): r
   ];
 }
 
-/** A node that is off learns from the volume when it is back. */
-function planDrained(observed: Observed, desired: Desired, node: Ip, mayReadmit: boolean): Plan {
-  const isDrained = desired.settings.drained?.includes(node) === true;
-  // A node that stays shut out cannot read the volume either.
-  const status =
-    isShutOut(node, observed.status) && !mayReadmit ? undefined : observed.status.get(node);
-  const follows = status === undefined || (status.drained ?? false) === isDrained;
-  const readmits = mayReadmit && shutOutIn(observed.status)?.nodes.includes(node);
-  const krill = isDrained ? planKrillEvacuation(observed, desired) : planLabels(observed, desired);
-  return {
-    version: 1,
-    steps: [
-      ...planSettings(observed, desired),
-      ...(readmits ? [{ kind: 'node.readmit', node } as const] : []),
-      ...(follows ? [] : [{ kind: isDrained ? 'node.drain' : 'node.undrain', node } as const]),
-      ...krill.filter((step) => 'node' in step && step.node === node),
-    ],
-  };
+function planDrainChange(
+  observed: Observed,
+  desired: Desired,
+  node: Ip,
+  mayReadmit: boolean,
+): Plan {
+  const shouldBeDrained = desired.settings.drained?.includes(node) === true;
+  const steps = [...planSettings(observed, desired)];
+  if (mayReadmit && shutOutIn(observed.status)?.nodes.includes(node)) {
+    steps.push({ kind: 'node.readmit', node });
+  }
+  // A node that is off or stays shut out is not waited for. It reads the settings when it is back.
+  const status = observed.status.get(node);
+  const staysShutOut = isShutOut(node, observed.status) && !mayReadmit;
+  if (status !== undefined && !staysShutOut && (status.drained ?? false) !== shouldBeDrained) {
+    steps.push({ kind: shouldBeDrained ? 'node.drain' : 'node.undrain', node });
+  }
+  // A Swarm label decides whether Krill may run on a node.
+  const labelSteps = shouldBeDrained
+    ? planKrillEvacuation(observed, desired)
+    : planLabels(observed, desired);
+  steps.push(...labelSteps.filter((step) => 'node' in step && step.node === node));
+  return { version: 1, steps };
 }
 
-/** The node's agent, Docker or volume is silent. Without the volume, the status lists no copies. */
-const isAway: IsUnavailable = ({ self, status, facts }, ip) =>
+/** Another node's agent, Docker or volume is down. Without the volume, a status has no `copies`. */
+const isUnavailable: IsUnavailable = ({ self, status, facts }, ip) =>
   ip !== self && (status.get(ip)?.copies === undefined || facts.get(ip)?.docker === null);
 
-const unreadable = (message: string): UserError =>
+const volumeError = (message: string): UserError =>
   new UserError(message, { hint: 'see "krillmanager status", then run the command again' });

@@ -1,3 +1,7 @@
+/**
+ * How many GlusterFS replicas (bricks) and Swarm managers a cluster has, and where its bricks are.
+ */
+
 import type { ServiceSettings, StorageSettings } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import { paths, volumeName } from '../paths.ts';
@@ -5,36 +9,39 @@ import { volumeOptions } from '../policy.ts';
 import type { VolumeSpec } from '../ports/storage-pool.ts';
 
 /**
- * The number of copies. It is never an even number above two: if half of such copies are lost, the
- * first brick decides, while the Swarm's majority may be on the other side.
+ * An even number above two is rounded down. In an even split, GlusterFS keeps the half with the
+ * first brick, while the Swarm's majority may be in the other half.
  */
 export function replicaCountFor(
   { replicas }: Pick<StorageSettings, 'replicas'>,
-  nodes: number,
+  nodeCount: number,
 ): number {
-  const most = replicas === 'all' ? nodes : Math.min(replicas, nodes);
-  return most > 2 && most % 2 === 0 ? most - 1 : most;
+  const maxReplicas = replicas === 'all' ? nodeCount : Math.min(replicas, nodeCount);
+  return maxReplicas > 2 && maxReplicas % 2 === 0 ? maxReplicas - 1 : maxReplicas;
 }
 
-/** Three managers tolerate the loss of one, five of two. Of two nodes, the first decides alone. */
-export function managerCountFor({ managers }: Pick<ServiceSettings, 'managers'>, nodes: number) {
-  if (nodes < 3) return 1;
-  return managers ?? (nodes >= 7 ? 5 : 3);
+/** Three managers tolerate one failure, and five tolerate two. Two would be no better than one. */
+export function managerCountFor(
+  { managers }: Pick<ServiceSettings, 'managers'>,
+  nodeCount: number,
+) {
+  if (nodeCount < 3) return 1;
+  return managers ?? (nodeCount >= 7 ? 5 : 3);
 }
 
-/** The volume of a cluster of these nodes. The first nodes hold the copies; an arbiter is last. */
+/** The first nodes get the bricks. An arbiter, which votes but stores no file contents, is last. */
 export function volumeFor(
   nodes: readonly Ip[],
   storage: Pick<StorageSettings, 'replicas' | 'arbiter'>,
 ): VolumeSpec {
   const { arbiter } = storage;
   const replica = replicaCountFor(storage, nodes.length);
-  const whole = nodes.filter((ip) => ip !== arbiter);
-  const holders =
-    arbiter === undefined ? nodes.slice(0, replica) : [...whole.slice(0, replica - 1), arbiter];
+  const dataNodes = nodes.filter((ip) => ip !== arbiter);
+  const brickNodes =
+    arbiter === undefined ? nodes.slice(0, replica) : [...dataNodes.slice(0, replica - 1), arbiter];
   return {
     name: volumeName,
-    bricks: holders.map((ip) => ({ host: hostName(ip), path: paths.brick })),
+    bricks: brickNodes.map((ip) => ({ host: hostName(ip), path: paths.brick })),
     replica,
     ...(arbiter !== undefined && { arbiter: true }),
     options: optionsFor(nodes),

@@ -5,32 +5,41 @@ import { nextReplaced } from '../records/applied-configuration.ts';
 import type { CommandScope } from './command-scope.ts';
 import type { Step } from './step.ts';
 
-/** The scope with the last steps of `init`, which come when the services work. */
+/**
+ * Appends the last steps of `init` to a command's plan. They run when the services work, and each
+ * only if it is needed:
+ * - `recovery.end` removes the marker of an interrupted `recover`.
+ * - `configuration.keep` stores the applied configuration file on the shared volume, for `edit`.
+ * - `acme.order` orders the TLS certificate.
+ */
 export const withFinish = (scope: CommandScope): CommandScope => ({
   ...scope,
   finishes: true,
   plan: (observed, desired) => {
     const { version, steps } = scope.plan(observed, desired);
-    const last = isVolumeUnreadable(observed) ? [] : planFinish(steps, observed, desired);
-    return { version, steps: [...steps, ...last] };
+    const finalSteps = isVolumeUnreadable(observed) ? [] : planFinish(steps, observed, desired);
+    return { version, steps: [...steps, ...finalSteps] };
   },
 });
 
 function planFinish(
-  before: readonly Step[],
+  earlierSteps: readonly Step[],
   { finish }: Observed,
-  { settings, configuration, replaces }: Desired,
+  { settings, configuration, replaces: replacedSettings }: Desired,
 ): readonly Step[] {
-  const isKept =
-    (configuration === undefined || configuration.reveal() === finish?.configuration?.reveal()) &&
-    nextReplaced(finish?.replaced ?? [], replaces ?? null, servicesOf(settings)) === null;
-  const isDue =
+  const isFileStored =
+    configuration === undefined || configuration.reveal() === finish?.configuration?.reveal();
+  // The volume also has a history of the settings that `edit` has replaced. It is used to recognise
+  // outdated configuration files on other servers. `nextReplaced` is null if it needs no update.
+  const isHistoryCurrent =
+    nextReplaced(finish?.replaced ?? [], replacedSettings ?? null, servicesOf(settings)) === null;
+  const isAcmeDue =
     finish?.isAcmeDue ||
-    before.some(({ kind }) => kind === 'acme.prepare' || kind === 'certificate.issue');
-  const orders = isDue && settings.tls.mode === 'acme' && !settings.stopped;
+    earlierSteps.some(({ kind }) => kind === 'acme.prepare' || kind === 'certificate.issue');
+  const shouldOrder = isAcmeDue && settings.tls.mode === 'acme' && !settings.stopped;
   return [
     ...(finish?.isRecovering ? [{ kind: 'recovery.end' } as const] : []),
-    ...(isKept ? [] : [{ kind: 'configuration.keep' } as const]),
-    ...(orders ? [{ kind: 'acme.order' } as const] : []),
+    ...(isFileStored && isHistoryCurrent ? [] : [{ kind: 'configuration.keep' } as const]),
+    ...(shouldOrder ? [{ kind: 'acme.order' } as const] : []),
   ];
 }

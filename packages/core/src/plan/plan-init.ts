@@ -1,3 +1,18 @@
+/**
+ * The plan of `init`: the steps that turn the observed cluster into the desired one. The same plan
+ * forms, changes and repairs a cluster. Other files plan the parts, and this one puts them in
+ * order:
+ * - the infrastructure: agent, GlusterFS volume and Docker Swarm;
+ * - the cluster's records on the shared volume (`contents`), from which all agents read;
+ * - the nodes that join;
+ * - Krill, and "serving": NGINX, rsyncd and krillsync on each node;
+ * - the nodes that leave, once nothing depends on them.
+ *
+ * Invariant: planning is pure and deterministic, and the plan is empty if nothing differs. If a
+ * volume exists but cannot be read, the plan ends with its mount, because its records are unknown.
+ * The caller then observes and plans again.
+ */
+
 import {
   type Desired,
   isVolumeUnreadable,
@@ -35,56 +50,67 @@ import {
 import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
 import type { Plan, Step } from './step.ts';
 
-/**
- * The steps that turn the observed cluster into the desired one: pure, total, deterministic. An
- * empty plan means that both are equal. If the volume is unreadable, the plan ends with the mount.
- */
-export function planInit(seen: Observed, wanted: Desired): Plan {
-  const desired = withTlsOptions(seen, wanted);
-  const observed = withoutLostNodes(seen, desired);
-  const first = [
+export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
+  const desired = withTlsOptions(rawObserved, rawDesired);
+  const observed = withoutLostNodes(rawObserved, desired);
+  const infrastructureSteps = [
     ...planNode(observed, desired),
-    ...replacedNodes(seen, desired).map(
+    ...replacedNodes(rawObserved, desired).map(
       (node): Step => ({ kind: 'node.replace', node, destructive: true }),
     ),
-    ...planReadmission(seen),
+    ...planReadmission(rawObserved),
     ...planTrust(observed, desired),
     ...planUnfinishedRemovals(observed, desired),
-    // GlusterFS takes seconds to start its first volume.
-    ...meanwhile('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
+    // GlusterFS takes seconds to start its first volume, so the Swarm is created at the same time.
+    ...insertBefore('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
   ];
-  if (isVolumeUnreadable(observed)) return { version: 1, steps: first };
+  if (isVolumeUnreadable(observed)) return { version: 1, steps: infrastructureSteps };
   const promotions = planPromotions(observed, desired);
-  const krill = planKrill(observed, desired);
-  // Not if Krill is started over, because its old directory is moved aside first.
-  const place = krill[0]?.kind === 'krill.prepare' ? krill.slice(0, 1) : [];
-  const departing = leavingNodes(observed, desired).length > 0;
-  const meanwhileKrill = [...planFirstServing(observed, desired), ...(departing ? [] : promotions)];
-  const serving = planServing(observed, desired);
+  const krillSteps = planKrill(observed, desired);
+  // Krill's directories are prepared early, while other nodes join. That is possible only if it is
+  // Krill's first step: after a failed initialisation, the old data has to be moved aside before.
+  const prepareSteps = krillSteps[0]?.kind === 'krill.prepare' ? krillSteps.slice(0, 1) : [];
+  const hasLeavingNodes = leavingNodes(observed, desired).length > 0;
+  const stepsDuringKrillStart = [
+    ...planFirstServing(observed, desired),
+    ...(hasLeavingNodes ? [] : promotions),
+  ];
+  const servingSteps = planServing(observed, desired);
+  // A trial tests the operator's custom settings in a throw-away container.
   const trials = planKrillTrials(observed, desired);
-  const secrets = planKrillSecrets(observed, desired);
+  const secretSteps = planKrillSecrets(observed, desired);
+  // A working Krill is replaced last, so that it still runs if another service fails to start.
+  const serviceSteps = onlyReplacesKrill(krillSteps, observed)
+    ? [...stepsDuringKrillStart, ...servingSteps, ...krillSteps]
+    : [
+        ...insertBefore(
+          'krill.await',
+          krillSteps.slice(prepareSteps.length),
+          stepsDuringKrillStart,
+        ),
+        ...servingSteps,
+      ];
   return {
     version: 1,
     steps: [
-      ...first,
+      ...infrastructureSteps,
       ...planServingTrial(observed, desired),
       ...trials.early,
       ...planKrillFallback(observed, desired),
       ...planCluster(observed, desired),
-      // At once, because the published settings may need them.
-      ...(place.length > 0 ? [] : secrets),
-      ...meanwhile(
+      // The settings that were just published may need Krill's secrets. So these follow at once, or
+      // as soon as Krill's directories exist.
+      ...(prepareSteps.length > 0 ? [] : secretSteps),
+      ...insertBefore(
         'member.await',
         planMembers(observed, desired),
-        place.length > 0 ? [...place, ...secrets] : [],
+        prepareSteps.length > 0 ? [...prepareSteps, ...secretSteps] : [],
       ),
       ...trials.late,
       // New managers come first, so that the quorum holds while the old ones are demoted.
-      ...(departing ? promotions : []),
+      ...(hasLeavingNodes ? promotions : []),
       ...planDrain(observed, desired),
-      ...(onlyReplacesKrill(krill, observed)
-        ? [...meanwhileKrill, ...serving, ...krill]
-        : [...meanwhile('krill.await', krill.slice(place.length), meanwhileKrill), ...serving]),
+      ...serviceSteps,
       ...planLeaving(observed, desired),
       ...planTrustRevocation(observed, desired),
       ...planTlsSwitch(observed, desired),
@@ -92,26 +118,29 @@ export function planInit(seen: Observed, wanted: Desired): Plan {
   };
 }
 
-/** A new server at the address of a degraded one cannot report its health before it has joined. */
+/**
+ * The cluster shuts out (isolates) a degraded node until it reports good health. A new server at
+ * the same address cannot report before it has joined, so the plan readmits that address.
+ */
 const planReadmission = ({ status, facts }: Observed): readonly Step[] =>
   (shutOutIn(status)?.nodes ?? [])
     .filter((ip) => facts.get(ip)?.cluster === null)
     .map((node) => ({ kind: 'node.readmit', node }));
 
 /**
- * Puts steps before the one that waits, or at the end if no step waits. Joining nodes and a
- * starting Krill need time; steps that do not depend on them are done first.
+ * Inserts `extraSteps` before the first step of a slow kind, or at the end if there is none. So
+ * independent work is done while nodes join or Krill starts.
  */
-function meanwhile(
-  waiting: Step['kind'],
+function insertBefore(
+  slowKind: Step['kind'],
   steps: readonly Step[],
-  others: readonly Step[],
+  extraSteps: readonly Step[],
 ): readonly Step[] {
-  const at = steps.findIndex(({ kind }) => kind === waiting);
-  return steps.toSpliced(at < 0 ? steps.length : at, 0, ...others);
+  const index = steps.findIndex(({ kind }) => kind === slowKind);
+  return steps.toSpliced(index < 0 ? steps.length : index, 0, ...extraSteps);
 }
 
-/** The cluster's data on the volume: its sentinel, its settings, its certificate. */
+/** Plans the cluster's records on the volume: its id, its TLS certificate and its settings. */
 export function planCluster(observed: Observed, desired: Desired): readonly Step[] {
   const { contents } = observed;
   const { settings } = desired;
@@ -119,8 +148,8 @@ export function planCluster(observed: Observed, desired: Desired): readonly Step
   if (contents?.cluster == null) {
     steps.push({ kind: 'cluster.found', cluster: clusterOf(observed, desired) });
   }
-  // The certificate comes before the settings. The old mode `own` shows that the certificate is the
-  // operator's, and must stay until the cluster's own certificate replaces it.
+  // The certificate comes first. Only the stored `tls.mode` shows where the stored certificate is
+  // from. If a run changed the mode and then crashed, the next one would keep the old certificate.
   steps.push(...planCertificate(observed, desired));
   if (canonicalJson(contents?.settings ?? null) !== canonicalJson(settings)) {
     steps.push({ kind: 'settings.publish', settings });
@@ -128,37 +157,43 @@ export function planCluster(observed: Observed, desired: Desired): readonly Step
   return steps;
 }
 
+/**
+ * The certificate is the operator's (`own`), from ACME, or from the cluster's TLS CA (`private`).
+ */
 function planCertificate({ contents, nowMs }: Observed, desired: Desired): readonly Step[] {
-  const { settings, certificate: given } = desired;
+  const { settings, certificate: operatorCertificate } = desired;
   const certificate = contents?.certificate ?? null;
   if (settings.tls.mode === 'own') {
-    const same = given === undefined || certificate?.pem === given.certificate;
-    return same ? [] : [{ kind: 'certificate.copy', names: given.names }];
+    const isUnchanged =
+      operatorCertificate === undefined || certificate?.pem === operatorCertificate.certificate;
+    return isUnchanged ? [] : [{ kind: 'certificate.copy', names: operatorCertificate.names }];
   }
   const names = [...new Set(Object.values(settings.domains))].sort();
-  const issue = { kind: 'certificate.issue', names } as const;
+  const issueStep = { kind: 'certificate.issue', names } as const;
   if (settings.tls.mode === 'acme') {
-    // Until there is a certificate of the public authority, clients get the present one.
-    const serves =
+    // The ACME order comes later. Until then, any valid certificate will do, or a self-issued one.
+    const isUsable =
       certificate !== null &&
       names.every((name) => covers(certificate.names, name)) &&
       certificate.notBeforeMs <= nowMs &&
       nowMs < certificate.notAfterMs;
-    return [...(serves ? [] : [issue]), ...planAccount(contents, desired, settings.tls)];
+    return [...(isUsable ? [] : [issueStep]), ...planAcmeAccount(contents, desired, settings.tls)];
   }
-  const before = contents?.settings?.tls.mode ?? 'private';
-  const ours = certificate !== null && before === 'private';
-  const fits = ours && names.every((name) => certificate.names.includes(name));
-  const lasts = fits && isLasting(certificate, certificateDays.server, nowMs);
-  return lasts ? [] : [issue];
+  const storedMode = contents?.settings?.tls.mode ?? 'private';
+  const isFromClusterCa = certificate !== null && storedMode === 'private';
+  const coversNames = isFromClusterCa && names.every((name) => certificate.names.includes(name));
+  const canStay = coversNames && isLasting(certificate, certificateDays.server, nowMs);
+  return canStay ? [] : [issueStep];
 }
 
-function planAccount(
+function planAcmeAccount(
   contents: VolumeContents | null,
-  { acmeFiles: given }: Desired,
+  { acmeFiles: configuredFiles }: Desired,
   { directory }: Extract<TlsSettings, { mode: 'acme' }>,
 ): readonly Step[] {
-  const present = contents?.acmeFiles ?? null;
-  const same = present !== null && (!given || canonicalJson(given) === canonicalJson(present));
-  return same ? [] : [{ kind: 'acme.prepare', directory }];
+  const storedFiles = contents?.acmeFiles ?? null;
+  const isUnchanged =
+    storedFiles !== null &&
+    (!configuredFiles || canonicalJson(configuredFiles) === canonicalJson(storedFiles));
+  return isUnchanged ? [] : [{ kind: 'acme.prepare', directory }];
 }

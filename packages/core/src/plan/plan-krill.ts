@@ -1,3 +1,18 @@
+/**
+ * Plans the steps for Krill, which runs as a Swarm service with one replica. Its data is on the
+ * shared volume, whose records are in `observed.contents`.
+ *
+ * Terms:
+ * - Supervisor: our program that starts Krill in its container. It reports a refusal if it will
+ *   not.
+ * - Initialisation: Krill's first start, which creates its keys and CAs.
+ * - Permit: a file that allows the supervisor one initialisation.
+ * - Prepared: Krill's directories, admin token and TLS certificate exist on the volume.
+ *
+ * Invariant: a permit is planned only if Krill was never initialised, or together with the
+ * confirmed step that starts a failed initialisation over.
+ */
+
 import type { ClusterRecord, Desired, Observed, VolumeContents } from '../model/cluster.ts';
 import { hasPart, type KrillRefusal } from '../model/node-status.ts';
 import { specHash } from '../services/container-spec.ts';
@@ -11,73 +26,78 @@ export const clusterOf = ({ contents }: Observed, { newClusterId }: Desired): Cl
 const refusals = ({ status }: Observed): readonly KrillRefusal[] =>
   [...status.values()].flatMap(({ krillRefusal }) => krillRefusal ?? []);
 
-/** If Krill answers, an earlier refusal on another node is outdated. */
+/** Whether a supervisor refuses Krill, and does not just wait. If Krill runs, that is outdated. */
 const isRefused = (observed: Observed): boolean =>
   refusals(observed).some(({ waits }) => !waits) &&
   ![...observed.status.values()].some((status) => hasPart(status, 'krill'));
 
-/** The initialisation of Krill died. While it still runs, no supervisor refuses it. */
+/** An initialisation has begun, and a supervisor reports that it has to be started over. */
 export const hasKrillInitFailed = (observed: Observed): boolean =>
   observed.contents?.krill.state === 'initialising' &&
   refusals(observed).some(({ startOver }) => startOver);
 
-/**
- * Krill works, and another specification replaces it. This is done last, so that a fault of the
- * other services is found while Krill still runs.
- */
+/** Whether these steps just give a running Krill a new service specification. */
 export const onlyReplacesKrill = (steps: readonly Step[], { services }: Observed): boolean =>
   steps[0]?.kind === 'service.apply' && services.find(isKrill)?.running === 1;
 
-const untouched = { state: 'absent', permit: false, prepared: false, token: null } as const;
+const absentKrill = { state: 'absent', permit: false, prepared: false, token: null } as const;
 
 const isKrill = ({ name }: { readonly name: string }): boolean => name === 'krill';
 
-const removal = ({ services }: Observed): readonly Step[] =>
+const planServiceRemoval = ({ services }: Observed): readonly Step[] =>
   services.some(isKrill) ? [{ kind: 'service.remove', name: 'krill' }] : [];
 
-/** The steps for Krill in `init`. An initialisation that died is started over. */
+/** The steps for Krill in `init`, which starts a failed initialisation over. */
 export function planKrill(observed: Observed, desired: Desired): readonly Step[] {
   const { contents, services } = observed;
   if (contents === null || desired.settings.stopped || !hasKrillInitFailed(observed)) {
     return planKrillService(observed, desired);
   }
-  const krill = { ...untouched, token: contents.krill.token };
-  const anew: Observed = {
+  const krill = { ...absentKrill, token: contents.krill.token };
+  const stateAfterReset: Observed = {
     ...observed,
     contents: { ...contents, krill },
     services: services.filter((service) => !isKrill(service)),
   };
   return [
-    ...removal(observed),
+    ...planServiceRemoval(observed),
     { kind: 'krill.startOver', destructive: true },
-    ...planKrillService(anew, desired),
+    ...planKrillService(stateAfterReset, desired),
   ];
 }
 
-/** The token is created with Krill's directories, so it is not missing before these exist. */
+/**
+ * The admin token is written if it is missing, or differs from the configured one. If Krill is not
+ * prepared yet, `krill.prepare` creates a missing token.
+ */
 const needsToken = (
   { prepared, token }: VolumeContents['krill'],
-  wanted: Desired['adminToken'],
+  configuredToken: Desired['adminToken'],
 ): boolean =>
-  token === null ? prepared : wanted !== undefined && wanted.reveal() !== token.reveal();
+  token === null
+    ? prepared
+    : configuredToken !== undefined && configuredToken.reveal() !== token.reveal();
 
-/** The steps for the one Krill: its directories, its one initialisation, its service. */
+/** Prepares Krill, and starts, updates or stops its service. It never discards Krill's data. */
 export function planKrillService(observed: Observed, desired: Desired): readonly Step[] {
   const { release, settings, adminToken } = desired;
-  const found = observed.contents?.krill ?? untouched;
-  const token: readonly Step[] = needsToken(found, adminToken) ? [{ kind: 'krill.token' }] : [];
+  const krill = observed.contents?.krill ?? absentKrill;
+  const tokenSteps: readonly Step[] = needsToken(krill, adminToken)
+    ? [{ kind: 'krill.token' }]
+    : [];
   const cluster = clusterOf(observed, desired);
-  const place: readonly Step[] = found.prepared ? [] : [{ kind: 'krill.prepare', cluster }];
-  // A stopped Krill gets its new token too. It must not start again with a revoked one. And a new
-  // cluster that is stopped can take restored data.
-  if (settings.stopped) return [...removal(observed), ...place, ...token];
+  const prepareSteps: readonly Step[] = krill.prepared ? [] : [{ kind: 'krill.prepare', cluster }];
+  // A stopped Krill is still prepared, so that a backup can be restored into a new cluster. It also
+  // gets its new token, so that it does not start again with a revoked one.
+  if (settings.stopped) return [...planServiceRemoval(observed), ...prepareSteps, ...tokenSteps];
   const service = observed.services.find(isKrill);
   const spec = krillSpec(release, cluster.id, settings);
-  const steps: Step[] = [...place, ...token];
-  if (found.state === 'absent' && !found.permit) steps.push({ kind: 'krill.permit' });
+  const steps: Step[] = [...prepareSteps, ...tokenSteps];
+  if (krill.state === 'absent' && !krill.permit) steps.push({ kind: 'krill.permit' });
   if (service?.specHash !== specHash(spec)) steps.push({ kind: 'service.apply', spec });
-  const well = found.state === 'initialised' && service?.running === 1 && !isRefused(observed);
-  if (!well || steps.length > 0 || observed.contents?.hasFormerKrill) {
+  const isHealthy = krill.state === 'initialised' && service?.running === 1 && !isRefused(observed);
+  // `hasFormerKrill`: the previous settings are kept as a fallback, until `krill.await` succeeds.
+  if (!isHealthy || steps.length > 0 || observed.contents?.hasFormerKrill) {
     steps.push({ kind: 'krill.await', mode: settings.krill.mode });
   }
   return steps;

@@ -1,3 +1,17 @@
+/**
+ * Plans how nodes join and leave the cluster, and their roles in Docker Swarm.
+ *
+ * Terms:
+ * - Member record: a file on the shared volume (`contents`) that maps a node's IP to its Swarm id.
+ * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`.
+ * - Leaving node: a node that the cluster still knows, but that is no longer configured.
+ * - Evicted node: a leaving node whose agent has been ordered to leave.
+ * - Brick: a node's replica of the GlusterFS volume.
+ *
+ * Invariant: the server that runs the command (`self`) stays a manager. A node's records are
+ * deleted last, so the next run finds and completes an interrupted removal.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import { isPeer, nodeOf } from '../ports/storage-pool.ts';
@@ -7,43 +21,51 @@ import type { Step } from './step.ts';
 
 /** The steps by which nodes join, and by which they may run Krill. */
 export function planMembers(observed: Observed, desired: Desired): readonly Step[] {
-  const unavailable = desired.nodes.filter(
+  const inactiveNodes = desired.nodes.filter(
     (ip) => (swarmNodeOf(observed, ip)?.availability ?? 'active') !== 'active',
   );
   return [
     ...planJoining(observed, desired),
-    ...unavailable.map((node): Step => ({ kind: 'swarm.activate', node })),
+    ...inactiveNodes.map((node): Step => ({ kind: 'swarm.activate', node })),
     ...planLabels(observed, desired),
   ];
 }
 
-/** Every node writes its record, this one too. The token is shared only if other nodes join. */
+/**
+ * Waits until each new node, including this one, has written its member record. The Swarm's join
+ * token is on the volume only while other nodes join. One that an interrupted run has left is
+ * removed.
+ */
 function planJoining(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes, slaveTimeoutSeconds: deadlineSeconds } = desired;
-  const missing = nodes.filter((ip) => swarmNodeOf(observed, ip) === null);
-  const open = observed.contents?.joinOpen ?? false;
-  const awaiting = missing.map((node): Step => ({ kind: 'member.await', node, deadlineSeconds }));
-  if (missing.every((ip) => ip === self)) {
-    return open ? [...awaiting, { kind: 'join.close' }] : awaiting;
+  const joiningNodes = nodes.filter((ip) => swarmNodeOf(observed, ip) === null);
+  const isTokenShared = observed.contents?.joinOpen ?? false;
+  const waitSteps = joiningNodes.map(
+    (node): Step => ({ kind: 'member.await', node, deadlineSeconds }),
+  );
+  if (joiningNodes.every((ip) => ip === self)) {
+    return isTokenShared ? [...waitSteps, { kind: 'join.close' }] : waitSteps;
   }
-  return [{ kind: 'join.open', managers: [self], nodes }, ...awaiting, { kind: 'join.close' }];
+  return [{ kind: 'join.open', managers: [self], nodes }, ...waitSteps, { kind: 'join.close' }];
 }
 
 export function planLabels(observed: Observed, desired: Desired): readonly Step[] {
   // Labelled nodes are left alone. The agent of a manager changes the label if a node cannot run
   // Krill, and changes it back later.
   const { self, nodes } = desired;
-  const unlabelled = nodes.filter(
+  const unlabelledNodes = nodes.filter(
     (ip) =>
       swarmNodeOf(observed, ip)?.labels[krillLabel] === undefined && !isKrillKeptOff(desired, ip),
   );
-  return unlabelled.map(
+  return unlabelledNodes.map(
     (node): Step => ({
       kind: 'swarm.label',
       node,
       label: krillLabel,
       value:
-        node === self && leads(observed, desired) ? krillLabelValues.leads : krillLabelValues.ok,
+        node === self && shouldKrillAvoidSelf(observed, desired)
+          ? krillLabelValues.leads
+          : krillLabelValues.ok,
     }),
   );
 }
@@ -52,24 +74,30 @@ export function planLabels(observed: Observed, desired: Desired): readonly Step[
 const isKrillKeptOff = ({ nodes, settings: { drained = [] } }: Desired, ip: Ip): boolean =>
   drained.includes(ip) && nodes.some((node) => !drained.includes(node));
 
-/** Krill first avoids the Swarm's leader, so that the loss of one server never affects both. */
-const leads = ({ swarm }: Observed, { nodes }: Desired): boolean =>
+/**
+ * Krill avoids the Swarm's leader, so that one failure does not need both an election and a
+ * failover.
+ */
+const shouldKrillAvoidSelf = ({ swarm }: Observed, { nodes }: Desired): boolean =>
   // The node that creates the Swarm leads it.
   (swarm.state === 'inactive' || swarm.leader) && nodes.length > 2;
 
 /** Demotes the leaving managers, and those above the desired number. */
 const planDemotions = (observed: Observed, desired: Desired): readonly Step[] =>
-  demotedNodes(observed, desired).map((node): Step => ({ kind: 'swarm.demote', node }));
+  nodesToDemote(observed, desired).map((node): Step => ({ kind: 'swarm.demote', node }));
 
 /** Managers that are down come first: while they count, the Swarm tolerates fewer losses. */
-function demotedNodes(observed: Observed, desired: Desired): readonly Ip[] {
+function nodesToDemote(observed: Observed, desired: Desired): readonly Ip[] {
   const { self, nodes, managers } = desired;
-  const manages = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.role === 'manager';
-  // More managers than desired slow down every agreement. This node stays a manager.
-  const surplus = Math.max(0, staying(observed, desired).length - managers);
-  const others = nodes.filter((ip) => ip !== self && manages(ip)).toReversed();
-  const spare = downFirst(observed, others).slice(0, surplus);
-  return downFirst(observed, [...leavingNodes(observed, desired).filter(manages), ...spare]);
+  const isManager = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.role === 'manager';
+  // Surplus managers slow down Raft. Those that are down, or last in the list, are demoted.
+  const surplusCount = Math.max(0, stayingManagers(observed, desired).length - managers);
+  const otherManagers = nodes.filter((ip) => ip !== self && isManager(ip)).toReversed();
+  const surplusManagers = downFirst(observed, otherManagers).slice(0, surplusCount);
+  return downFirst(observed, [
+    ...leavingNodes(observed, desired).filter(isManager),
+    ...surplusManagers,
+  ]);
 }
 
 function downFirst(observed: Observed, nodes: readonly Ip[]): readonly Ip[] {
@@ -79,30 +107,38 @@ function downFirst(observed: Observed, nodes: readonly Ip[]): readonly Ip[] {
 
 /** How many managers remain, and how many of these answer; null if no manager is demoted. */
 export function countRemainingManagers(observed: Observed, desired: Desired) {
-  const demoted = demotedNodes(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
-  if (demoted.length === 0) return null;
-  const left = staying(observed, desired).filter(({ id }) => !demoted.includes(id));
-  const promoted = planPromotions(observed, desired).length;
-  const ready = left.filter((node) => node.ready);
-  return { all: left.length + promoted, answering: ready.length + promoted };
+  const demotedIds = nodesToDemote(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
+  if (demotedIds.length === 0) return null;
+  const remainingManagers = stayingManagers(observed, desired).filter(
+    ({ id }) => !demotedIds.includes(id),
+  );
+  const promotionCount = planPromotions(observed, desired).length;
+  const readyManagers = remainingManagers.filter((node) => node.ready);
+  return {
+    all: remainingManagers.length + promotionCount,
+    answering: readyManagers.length + promotionCount,
+  };
 }
 
 /** Promotes the missing managers, which takes about a second each. */
 export function planPromotions(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes, managers } = desired;
-  const lacking = Math.max(0, managers - Math.max(1, staying(observed, desired).length));
+  const missingCount = Math.max(
+    0,
+    managers - Math.max(1, stayingManagers(observed, desired).length),
+  );
   // This node is, or becomes, a manager anyway. A node that is down cannot become one.
   const candidates = nodes.filter((ip) => {
     const node = swarmNodeOf(observed, ip);
     return ip !== self && node?.role !== 'manager' && node?.ready !== false;
   });
-  return candidates.slice(0, lacking).map((node): Step => ({ kind: 'swarm.promote', node }));
+  return candidates.slice(0, missingCount).map((node): Step => ({ kind: 'swarm.promote', node }));
 }
 
-function staying(observed: Observed, desired: Desired): readonly SwarmNode[] {
-  const leaving = leavingNodes(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
-  const managing = observed.swarmNodes.filter(({ role }) => role === 'manager');
-  return managing.filter(({ id }) => !leaving.includes(id));
+function stayingManagers(observed: Observed, desired: Desired): readonly SwarmNode[] {
+  const leavingIds = leavingNodes(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
+  const managers = observed.swarmNodes.filter(({ role }) => role === 'manager');
+  return managers.filter(({ id }) => !leavingIds.includes(id));
 }
 
 function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
@@ -116,9 +152,12 @@ export const planDrain = (observed: Observed, desired: Desired): readonly Step[]
   ...planDemotions(observed, desired),
 ];
 
+/**
+ * Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one.
+ */
 export function planKrillEvacuation(observed: Observed, desired: Desired): readonly Step[] {
-  const drained = desired.nodes.filter((ip) => isKrillKeptOff(desired, ip));
-  return [...leavingNodes(observed, desired), ...drained]
+  const drainedNodes = desired.nodes.filter((ip) => isKrillKeptOff(desired, ip));
+  return [...leavingNodes(observed, desired), ...drainedNodes]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
     .map((node): Step => ({ kind: 'krill.vacate', node }));
 }
@@ -131,41 +170,42 @@ export const planUnfinishedRemovals = (observed: Observed, desired: Desired): re
 export function planLeaving(observed: Observed, desired: Desired): readonly Step[] {
   const leaving = leavingNodes(observed, desired);
   if (leaving.length === 0) return [];
-  const gone = evictedNodes(observed, desired);
+  // `planUnfinishedRemovals` has removed these earlier in the plan.
+  const handledNodes = evictedNodes(observed, desired);
   return [
     ...leaving
-      .filter((node) => !gone.includes(node))
+      .filter((node) => !handledNodes.includes(node))
       .flatMap((node) => planNodeRemoval(observed, node)),
-    ...shutOut(desired),
+    ...planMountRestriction(desired),
     { kind: 'names.assign', nodes: desired.nodes },
   ];
 }
 
 /**
- * Sets the option whatever was observed. The first steps of this plan extend it, and so does
- * GlusterFS when a lost copy is replaced.
+ * Restricts `auth.allow` to the configured nodes, even if the observed value is right. Earlier
+ * steps of this plan extend the list, and so does GlusterFS when it replaces a lost brick.
  */
-function shutOut({ volume }: Desired): readonly Step[] {
-  const allowed = volume.options['auth.allow'];
-  if (allowed === undefined) return [];
-  return [{ kind: 'volume.set', volume: volume.name, options: { 'auth.allow': allowed } }];
+function planMountRestriction({ volume }: Desired): readonly Step[] {
+  const allowList = volume.options['auth.allow'];
+  if (allowList === undefined) return [];
+  return [{ kind: 'volume.set', volume: volume.name, options: { 'auth.allow': allowList } }];
 }
 
 function planNodeRemoval(observed: Observed, node: Ip): readonly Step[] {
   const steps: Step[] = [];
   const member = swarmNodeOf(observed, node);
-  const answers = observed.facts.has(node);
-  if (answers) steps.push({ kind: 'node.evict', node, destructive: true });
+  const isAgentReachable = observed.facts.has(node);
+  if (isAgentReachable) steps.push({ kind: 'node.evict', node, destructive: true });
   if (member !== null) {
     steps.push({ kind: 'swarm.remove', node, nodeId: member.id, destructive: true });
   }
   // In any state: a peer that was rejected while it joined must be removed too.
-  const peer = observed.peers.find((each) => isPeer(each, node));
+  const peer = observed.peers.find((candidate) => isPeer(candidate, node));
   if (peer !== undefined) {
     const host = peer.hosts[0] ?? hostName(node);
-    const up = peer.connected || member?.ready === true;
-    const silent = answers ? {} : ({ silent: up ? 'up' : 'down' } as const);
-    steps.push({ kind: 'pool.detach', node, host, ...silent, destructive: true });
+    const isServerUp = peer.connected || member?.ready === true;
+    const forceDetails = isAgentReachable ? {} : ({ silent: isServerUp ? 'up' : 'down' } as const);
+    steps.push({ kind: 'pool.detach', node, host, ...forceDetails, destructive: true });
   }
   steps.push({ kind: 'member.forget', node });
   return steps;
@@ -180,17 +220,18 @@ export function leavingNodes(
   { contents, peers }: Pick<Observed, 'contents' | 'peers'>,
   { nodes }: Pick<Desired, 'nodes'>,
 ): readonly Ip[] {
-  const known = [
+  const knownNodes = [
     ...(contents?.settings?.nodes ?? []),
     ...(contents?.members.keys() ?? []),
     ...peers.map(nodeOf).filter((ip) => ip !== null),
   ];
-  return [...new Set(known)].filter((ip) => !nodes.includes(ip)).sort();
+  return [...new Set(knownNodes)].filter((ip) => !nodes.includes(ip)).sort();
 }
 
 /**
- * Leaving nodes that an earlier run evicted, and that hold no copy any more. They learn no new
- * names. While they are in the pool, no copy can be created on a server that they cannot reach.
+ * Leaving nodes that an earlier run has evicted, and that have no brick any more. They must leave
+ * the pool first: they no longer learn the host names of new servers, and GlusterFS refuses a new
+ * brick whose host a peer cannot reach.
  */
 export const evictedNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
   leavingNodes(observed, desired).filter(

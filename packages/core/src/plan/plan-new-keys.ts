@@ -1,3 +1,14 @@
+/**
+ * The plan and the preflight check of `replace-keys`, which is run after a theft. It replaces the
+ * GlusterFS TLS keys, the cluster's TLS CA with its certificates, and Krill's admin token. It does
+ * not touch RPKI keys.
+ *
+ * The command raises a restart counter in the desired settings, because Krill reads its token and
+ * certificate only at its start. Those settings are stored after the keys are replaced. So stored
+ * settings that equal the desired ones prove that the keys are new, and an interrupted run starts
+ * over.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import { finding } from '../model/user-error.ts';
 import { canonicalJson } from '../services/container-spec.ts';
@@ -5,18 +16,22 @@ import { type CommandScope, checkServiceChange, planServices } from './command-s
 import { usesTls } from './plan-storage-tls.ts';
 import type { Step } from './step.ts';
 
-const touched = { krill: true } as const;
+const affectedServices = { krill: true } as const;
 
-/** For `replace-keys`. Its settings restart Krill, which reads token and certificate at its start. */
 export const newKeys: CommandScope = {
   plan: (observed, desired) => {
-    const { version, steps } = planServices(observed, desired, touched);
-    // The settings are published after the keys were replaced. So a run that died begins anew.
-    const isDone = canonicalJson(observed.contents?.settings) === canonicalJson(desired.settings);
-    return { version, steps: isDone ? steps : [...replacements(observed, desired), ...steps] };
+    const { version, steps: restartSteps } = planServices(observed, desired, affectedServices);
+    const areKeysReplaced =
+      canonicalJson(observed.contents?.settings) === canonicalJson(desired.settings);
+    return {
+      version,
+      steps: areKeysReplaced
+        ? restartSteps
+        : [...planKeyReplacement(observed, desired), ...restartSteps],
+    };
   },
   check: (observed, desired) => [
-    ...checkServiceChange(observed, desired, touched),
+    ...checkServiceChange(observed, desired, affectedServices),
     ...(usesTls(observed, desired) || desired.nodes.length === 1
       ? []
       : finding(
@@ -36,7 +51,7 @@ export const newKeys: CommandScope = {
   asks: ['docker', 'gluster'],
 };
 
-function replacements(observed: Observed, desired: Desired): readonly Step[] {
+function planKeyReplacement(observed: Observed, desired: Desired): readonly Step[] {
   const { nodes, settings } = desired;
   const names = [...new Set(Object.values(settings.domains))].sort();
   return [

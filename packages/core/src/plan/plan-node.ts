@@ -1,10 +1,12 @@
+/** The first steps of `init`, which GlusterFS and Docker Swarm build on. */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { familyOf, type Ip, type Ipv4Network } from '../model/ip.ts';
 import { overlaps } from '../model/prefixes.ts';
 import { leavingNodes } from './plan-members.ts';
 import type { Step } from './step.ts';
 
-/** This machine comes first: its agent, and the names of all nodes. */
+/** Starts this server's agent, puts all nodes into /etc/hosts, and sets glusterd's IP version. */
 export function planNode(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
   const steps: Step[] = [];
@@ -13,40 +15,43 @@ export function planNode(observed: Observed, desired: Desired): readonly Step[] 
   }
   if (!nodes.every((ip) => observed.named.includes(ip))) {
     // Leaving nodes keep their names until they are gone, because glusterd may call them again.
-    const named = [...nodes, ...leavingNodes(observed, desired)];
-    steps.push({ kind: 'names.assign', nodes: named });
+    const nodesToName = [...nodes, ...leavingNodes(observed, desired)];
+    steps.push({ kind: 'names.assign', nodes: nodesToName });
   }
-  return [...steps, ...planFamily(observed, nodes)];
+  return [...steps, ...planAddressFamily(observed, nodes)];
 }
 
 /** Creates the Swarm with this server as manager. */
 export const planSwarm = (observed: Observed, { self }: Desired): readonly Step[] =>
-  // An unreadable volume may say that this server must return to an existing Swarm.
+  // While the volume is unreadable, it is unknown whether the cluster has a Swarm already.
   observed.swarm.state === 'active' || isVolumeUnreadable(observed)
     ? []
     : [{ kind: 'swarm.init', advertise: self, addressPool: swarmAddressPool(observed) }];
 
 /** Debian's glusterd uses IPv4 only, unless it is configured otherwise. */
-function planFamily({ facts }: Observed, nodes: readonly Ip[]): readonly Step[] {
+function planAddressFamily({ facts }: Observed, nodes: readonly Ip[]): readonly Step[] {
   return nodes.flatMap((node): readonly Step[] => {
-    const found = facts.get(node)?.gluster?.family ?? familyOf(node);
+    const currentFamily = facts.get(node)?.gluster?.family ?? familyOf(node);
     const family = familyOf(node);
-    return found === family ? [] : [{ kind: 'glusterd.speak', node, family }];
+    return currentFamily === family ? [] : [{ kind: 'glusterd.speak', node, family }];
   });
 }
 
 /**
- * By default, Docker uses 10.0.0.0/24 for its ingress network, even if the servers are in that
- * network. Docker creates no bridges in the networks below. The last one is for benchmarks only
- * (RFC 2544).
+ * Candidates for the Swarm's internal networks. Docker's default, 10.0.0.0/24 for ingress, may
+ * collide with the servers' own network. Docker creates no bridges in these ranges. The last one is
+ * the fallback: RFC 2544 reserves it for benchmarks, so it is rarely in use.
  */
-const pools = ['10.255.0.0/16', '172.16.0.0/16', '198.18.0.0/16'] as const;
+const addressPools = ['10.255.0.0/16', '172.16.0.0/16', '198.18.0.0/16'] as const;
 
-/** Addresses for the Swarm's own networks. No server is in them or has a route to them. */
+/** The first candidate that overlaps no address or route of any server. */
 function swarmAddressPool({ facts }: Pick<Observed, 'facts'>): Ipv4Network {
-  const used = [...facts.values()].flatMap(({ addresses, routes = [] }) => [
+  const usedNetworks = [...facts.values()].flatMap(({ addresses, routes = [] }) => [
     ...addresses,
     ...routes.map(({ network }) => network),
   ]);
-  return pools.find((pool) => !used.some((network) => overlaps(network, pool))) ?? pools[2];
+  return (
+    addressPools.find((pool) => !usedNetworks.some((network) => overlaps(network, pool))) ??
+    addressPools[2]
+  );
 }

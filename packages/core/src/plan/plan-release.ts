@@ -1,3 +1,15 @@
+/**
+ * The plan and the preflight check for installing another release of Krill Manager on all servers.
+ * This is the first half of `upgrade`; the services are updated afterwards.
+ *
+ * The archive is staged (copied to the shared volume), and each server's agent gets an order to
+ * install release `to`. While that change is "under way", the server tests the release, and returns
+ * to release `from` if it fails. An order without `sha256` is a rollback to the release that each
+ * server has kept.
+ *
+ * Invariant: all servers are checked before the first one changes, and they change one at a time.
+ */
+
 import type { SchemaNode } from '../config/schema-tree.ts';
 import { ignoredSettings, knownSettings } from '../config/unknown-keys.ts';
 import type { Desired, Observed } from '../model/cluster.ts';
@@ -14,85 +26,96 @@ import { hasRelease } from './steps/release.ts';
 
 /** The release that all servers have to get. */
 export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
-  /** Its archive on this server, unless all servers still have the release. */
+  /** The path of its archive on this server. A rollback needs none. */
   readonly file?: string;
-  /** Its keys, as its `config schema` prints them; absent if it has had these settings before. */
+  /**
+   * The configuration keys that it knows; absent if it has run with the current settings before.
+   */
   readonly schema?: SchemaNode;
 }
 
-/** The part of `upgrade` before the services follow: another release on each server. */
-export const releaseOnly = (wanted: WantedRelease): CommandScope => ({
-  plan: (observed, desired) => planRelease(observed, desired, wanted),
+export const releaseOnly = (target: WantedRelease): CommandScope => ({
+  plan: (observed, desired) => planRelease(observed, desired, target),
   check: (observed, desired) => [
-    ...checkSettings(desired, wanted),
-    ...checkServers(observed, desired, wanted),
+    ...checkSettings(desired, target),
+    ...checkServers(observed, desired, target),
   ],
   asks: [],
   asksAgents: true,
 });
 
-function planRelease(observed: Observed, desired: Desired, wanted: WantedRelease): Plan {
-  const { file, sha256, schema } = wanted;
-  const changes = planChanges(observed, desired, wanted);
-  const staged = observed.contents?.releases ?? [];
-  const isNew = file !== undefined && changes.length > 0;
+function planRelease(observed: Observed, desired: Desired, target: WantedRelease): Plan {
+  const { file, sha256, schema } = target;
+  const changes = planChanges(observed, desired, target);
+  const stagedArchives = observed.contents?.releases ?? [];
+  const installsArchive = file !== undefined && changes.length > 0;
   const name = `${sha256}.tar.gz`;
   const steps: Step[] = [];
-  if (isNew) steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
-  if (isNew && !staged.includes(name)) steps.push({ kind: 'release.stage', file, name });
-  const present = observed.contents?.settings;
-  const known = present && schema && knownSettings(present, schema);
-  if (known && changes.length > 0 && canonicalJson(known) !== canonicalJson(present)) {
-    steps.push({ kind: 'settings.publish', settings: known });
+  if (installsArchive)
+    steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
+  if (installsArchive && !stagedArchives.includes(name))
+    steps.push({ kind: 'release.stage', file, name });
+  // Remove the keys that the target release does not know, before any server runs it.
+  const currentSettings = observed.contents?.settings;
+  const supportedSettings = currentSettings && schema && knownSettings(currentSettings, schema);
+  if (
+    supportedSettings &&
+    changes.length > 0 &&
+    canonicalJson(supportedSettings) !== canonicalJson(currentSettings)
+  ) {
+    steps.push({ kind: 'settings.publish', settings: supportedSettings });
   }
   steps.push(...changes);
-  if (isNew || staged.length > 0) steps.push({ kind: 'release.clear' });
+  if (installsArchive || stagedArchives.length > 0) steps.push({ kind: 'release.clear' });
   return { version: 1, steps };
 }
 
-/** One server after the other. The one with Krill is the last. */
+/** One step for each server that lacks the release. The server that runs Krill is last. */
 function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 }: WantedRelease) {
   const runsKrill = (ip: Ip): number => Number(hasPart(status.get(ip), 'krill'));
   return nodes
     .toSorted((a, b) => runsKrill(a) - runsKrill(b))
     .flatMap((node): readonly Step[] => {
-      const found = status.get(node);
-      if (found !== undefined && hasRelease(found, to)) return [];
+      const nodeStatus = status.get(node);
+      if (nodeStatus !== undefined && hasRelease(nodeStatus, to)) return [];
       return [
-        { kind: 'release.change', node, order: { id, to, sha256, from: stableRelease(found) } },
+        {
+          kind: 'release.change',
+          node,
+          order: { id, to, sha256, from: stableRelease(nodeStatus) },
+        },
       ];
     });
 }
 
-/** A server that tries a release may go back to the one before. */
+/** The release to return to after a failure. One that is still being tested does not qualify. */
 function stableRelease(status: NodeStatus | undefined): string {
   const change = status?.installation?.change;
   return change && isUnderWay(change) ? change.from : (status?.release ?? '');
 }
 
-/** Logins and signers would vanish without a word. */
+/** Refuses a release that would silently ignore settings in use, such as logins or HSM signers. */
 function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): readonly UserError[] {
-  const ignored = schema === undefined ? [] : ignoredSettings(settings, schema);
-  if (ignored.length === 0) return [];
-  const bgp = ignored.includes('krill.bgp') ? ' (krill.bgp: set it to false)' : '';
+  const ignoredKeys = schema === undefined ? [] : ignoredSettings(settings, schema);
+  if (ignoredKeys.length === 0) return [];
+  const bgpHint = ignoredKeys.includes('krill.bgp') ? ' (krill.bgp: set it to false)' : '';
   return [
     usageError(
-      `release ${to} does not know these settings, and would ignore them: ${ignored.join(', ')}`,
-      `if you can do without them, remove them with "krillmanager edit"${bgp}, then run this command again`,
+      `release ${to} does not know these settings, and would ignore them: ${ignoredKeys.join(', ')}`,
+      `if you can do without them, remove them with "krillmanager edit"${bgpHint}, then run this command again`,
     ),
   ];
 }
 
-/** Everything that prevents the change on any server, before the first one is changed. */
-function checkServers(observed: Observed, { nodes }: Desired, wanted: WantedRelease) {
+function checkServers(observed: Observed, { nodes }: Desired, target: WantedRelease) {
   return nodes.flatMap((ip) => {
     const status = observed.status.get(ip);
-    if (status !== undefined && hasRelease(status, wanted.to)) return [];
-    return checkServer(ip, status, wanted) ?? checkRoom(ip, observed);
+    if (status !== undefined && hasRelease(status, target.to)) return [];
+    return checkServer(ip, status, target) ?? checkFreeSpace(ip, observed);
   });
 }
 
-const byHand = `${paths.release}/docs/upgrading.md, "By package or by hand"`;
+const manualUpgradeDocs = `${paths.release}/docs/upgrading.md, "By package or by hand"`;
 
 /** Null if the server can change its release. */
 function checkServer(
@@ -106,19 +129,21 @@ function checkServer(
   }
   const { installation, release, problems } = status;
   if (installation === undefined) {
-    const hint = `for this upgrade only, install the new release on each server by hand: see ${byHand}`;
+    const hint = `for this upgrade only, install the new release on each server by hand: see ${manualUpgradeDocs}`;
     return finding(`release ${release} on ${ip} cannot install another one`, { hint });
   }
   if (installation.by === 'package') {
-    const hint = `install the package of the release on each server, one after the other, then run "krillmanager upgrade" without a file: see ${byHand}`;
+    const hint = `install the package of the release on each server, one after the other, then run "krillmanager upgrade" without a file: see ${manualUpgradeDocs}`;
     return finding(`${ip} has the Debian package, and apt owns its files`, { hint });
   }
   const { change, previous } = installation;
+  // An interrupted upgrade may continue.
   if (change && isUnderWay(change)) return null;
+  // A rollback is also allowed on a server that is drained or unhealthy.
   if (sha256 === null) {
     const hint = 'run "krillmanager upgrade FILE" with the archive of that release';
-    const lost = `${ip} does not have release ${to} any more`;
-    return previous === to ? null : finding(lost, { hint });
+    const message = `${ip} does not have release ${to} any more`;
+    return previous === to ? null : finding(message, { hint });
   }
   if (status.drained) {
     const hint = `run "krillmanager undrain ${ip}": each server needs the others while it changes`;
@@ -130,13 +155,13 @@ function checkServer(
 }
 
 /** For the archive, what it contains, the copy that is installed, and its images. */
-const neededMiB = 1024;
+const minFreeMiB = 1024;
 
-function checkRoom(ip: Ip, { facts }: Observed): readonly UserError[] {
-  const disk = facts.get(ip)?.disks.find(({ freeBytes }) => freeBytes < neededMiB * mebibyte);
+function checkFreeSpace(ip: Ip, { facts }: Observed): readonly UserError[] {
+  const disk = facts.get(ip)?.disks.find(({ freeBytes }) => freeBytes < minFreeMiB * mebibyte);
   if (disk === undefined) return [];
   const free = Math.floor(disk.freeBytes / mebibyte);
   return finding(`${ip} has only ${free} MiB free for ${disk.path}`, {
-    hint: `free at least ${neededMiB} MiB on that file system`,
+    hint: `free at least ${minFreeMiB} MiB on that file system`,
   });
 }

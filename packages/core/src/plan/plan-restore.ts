@@ -1,3 +1,17 @@
+/**
+ * The plan and the preflight check of `restore`, which replaces Krill's data by that of a backup.
+ *
+ * The data is staged (copied to the shared volume) while Krill still runs. Then Krill is stopped,
+ * the directories are swapped, and Krill starts again. Its CAs rejoin their parents if necessary,
+ * and the command waits until all nodes serve the new RRDP session.
+ *
+ * The caller plans repeatedly until the plan is empty, but the data does not show whether it was
+ * restored. So the steps record the run's id and the last completed step on the volume, in this
+ * order: data.stage, data.replace, configuration.save, parents.rejoin, session.await.
+ *
+ * Invariant: a run replaces the data only once, and the former data stays on the volume.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, type UserError } from '../model/user-error.ts';
@@ -8,23 +22,25 @@ import { planKrillTrials } from './plan-custom-settings.ts';
 import type { Plan, Step } from './step.ts';
 
 export interface WantedRestore {
-  /** Of this run. So a backup can be restored twice. */
+  /** Identifies this run. Another run starts from the beginning, even with the same backup. */
   readonly id: string;
   readonly from: UnpackedData;
-  /** What its files take on a disk. */
+  /** The disk space that the restored files take. */
   readonly bytes: number;
-  /** Its CAs with a parent elsewhere. */
+  /** The restored CAs whose parent is outside this Krill. */
   readonly cas: readonly string[];
-  /** It brings settings for Krill. They are published while Krill is stopped. */
+  /**
+   * Whether the data comes with settings from a krill.conf. They are applied while Krill is
+   * stopped.
+   */
   readonly hasSettings: boolean;
 }
 
-/** `restore`: other data for Krill, and all services run. */
-export const restoreOnly = (wanted: WantedRestore): CommandScope => ({
-  plan: (observed, desired) => planRestore(observed, desired, wanted),
+export const restoreOnly = (request: WantedRestore): CommandScope => ({
+  plan: (observed, desired) => planRestore(observed, desired, request),
   check: (observed, desired) => [
     ...checkServiceChange(observed, desired, { krill: true }),
-    ...checkRoom(observed, wanted),
+    ...checkFreeSpace(observed, request),
   ],
   asks: ['docker'],
 });
@@ -35,45 +51,51 @@ function planRestore(
   { id, from, cas, hasSettings }: WantedRestore,
 ): Plan {
   const record = observed.contents?.restore;
-  const done = record?.id === id ? record.done : null;
-  const isReplaced = done !== null && done !== 'data.stage';
-  const isServed = done === 'session.await' || desired.settings.krill.mode === 'third-party';
-  const start = planServices(isReplaced ? observed : replaced(observed), desired, { krill: true });
+  const lastStep = record?.id === id ? record.done : null;
+  const isReplaced = lastStep !== null && lastStep !== 'data.stage';
+  // In mode `third-party`, Krill publishes elsewhere, so there is no session to wait for.
+  const isServed = lastStep === 'session.await' || desired.settings.krill.mode === 'third-party';
+  const startPlan = planServices(isReplaced ? observed : stateAfterDataSwap(observed), desired, {
+    krill: true,
+  });
   const steps: Step[] = [];
-  if (done === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
-  if (done === null)
+  if (lastStep === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
+  if (lastStep === null)
     steps.push({ kind: 'roas.save', restored: from.data }, { kind: 'data.stage', id, from });
   if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
-  // If the command is killed after this, `init` knows that its file is outdated.
+  // Record the new settings at once. If the command is killed later, `init` can then tell that this
+  // server's configuration file is outdated.
   if (!isReplaced && hasSettings) steps.push({ kind: 'configuration.keep' });
-  steps.push(...start.steps);
-  // Only now it is clear that the settings stay.
-  if (hasSettings && (!isReplaced || done === 'data.replace'))
+  steps.push(...startPlan.steps);
+  // That file is rewritten only after Krill has started with the new settings.
+  if (hasSettings && (!isReplaced || lastStep === 'data.replace'))
     steps.push({ kind: 'configuration.save', id });
-  // Soon after its start, Krill revokes a key that it does not know. So this comes first.
-  if (cas.length > 0 && done !== 'parents.rejoin' && done !== 'session.await') {
+  // Rejoin before the long wait: soon after its start, Krill revokes keys that it does not know.
+  if (cas.length > 0 && lastStep !== 'parents.rejoin' && lastStep !== 'session.await') {
     steps.push({ kind: 'parents.rejoin', id, cas, destructive: true });
   }
   if (!isServed) steps.push({ kind: 'session.await', id });
   return { version: 1, steps };
 }
 
-/** After a restore whose Krill does not start: the data that it has replaced. */
+/** Rolls a restore back to the former data, if Krill does not start with the restored data. */
 export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope => ({
   plan: (observed, desired) => {
     if (observed.contents?.restore?.done === 'data.return')
       return planServices(observed, desired, { krill: true });
-    const { steps } = planServices(replaced(observed), desired, { krill: true });
-    const keep: readonly Step[] = hadSettings ? [{ kind: 'configuration.keep' }] : [];
-    return { version: 1, steps: [{ kind: 'data.return', id }, ...keep, ...steps] };
+    const { steps } = planServices(stateAfterDataSwap(observed), desired, { krill: true });
+    const configurationSteps: readonly Step[] = hadSettings ? [{ kind: 'configuration.keep' }] : [];
+    return { version: 1, steps: [{ kind: 'data.return', id }, ...configurationSteps, ...steps] };
   },
   check: () => [],
   asks: ['docker'],
 });
 
-/** The cluster as `data.replace` leaves it. */
-const replaced = ({ services, contents, ...others }: Observed): Observed => ({
-  ...others,
+/**
+ * Predicts the state after the swap: Krill is stopped, and its directory must be prepared again.
+ */
+const stateAfterDataSwap = ({ services, contents, ...rest }: Observed): Observed => ({
+  ...rest,
   services: services.filter(({ name }) => name !== 'krill'),
   contents: contents && {
     ...contents,
@@ -81,8 +103,8 @@ const replaced = ({ services, contents, ...others }: Observed): Observed => ({
   },
 });
 
-/** A full volume would also stop the Krill that still runs. */
-function checkRoom({ facts }: Observed, { bytes }: WantedRestore): readonly UserError[] {
+/** Checks each server with a brick (replica). A full volume would also stop the running Krill. */
+function checkFreeSpace({ facts }: Observed, { bytes }: WantedRestore): readonly UserError[] {
   // Krill writes its objects again when it publishes them.
   const neededMiB = Math.ceil((2 * bytes) / mebibyte);
   return [...facts].flatMap(([ip, { brick, disks }]) => {

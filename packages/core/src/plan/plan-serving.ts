@@ -1,3 +1,13 @@
+/**
+ * Plans the serving stack: the NGINX, rsyncd and krillsync containers of each node.
+ *
+ * A specification describes those containers, and its hash identifies it. A step assigns it to a
+ * node by writing it to the shared volume (`contents.wanted` has the assigned hashes). The node's
+ * agent applies it, and reports in its `status` what it serves.
+ *
+ * Invariant: available nodes change their specification one at a time, so the others keep serving.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { servingHash } from '../services/serving-spec.ts';
@@ -12,44 +22,49 @@ export function planFirstServing(
   { contents }: Observed,
   { nodes, serving, settings }: Desired,
 ): readonly Step[] {
-  const unassigned = nodes.filter((ip) => contents?.wanted.get(ip) === undefined);
-  if (unassigned.length === 0 || settings.stopped) return [];
-  return [{ kind: 'serving.assign', nodes: unassigned, hash: servingHash(serving) }];
+  const unassignedNodes = nodes.filter((ip) => contents?.wanted.get(ip) === undefined);
+  if (unassignedNodes.length === 0 || settings.stopped) return [];
+  return [{ kind: 'serving.assign', nodes: unassignedNodes, hash: servingHash(serving) }];
 }
 
-/** Whether it is useless to wait for a node now. */
+/** Whether a node cannot apply a specification now. */
 export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
 
-const isSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
+const isUnreachable: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
 
 /**
- * The steps for nodes that do not serve the desired specification, one by one in the order of the
- * list. A node that is away does not delay the others: it reads its specification from the volume
- * when it is back. If its agent still answers and reports the old one, the command has not
- * succeeded yet. It waits for such a node at the end.
+ * Plans a rolling update of the nodes that do not serve the desired specification.
+ *
+ * An unavailable node does not delay the others. `serving.leaveWord` assigns its specification
+ * without waiting, and the node applies it when it is back. If its agent answers but still reports
+ * the old one, the next plan waits for it, after all other nodes.
  */
 export function planServing(
   observed: Observed,
   { nodes, serving, settings }: Desired,
-  isAway: IsUnavailable = isSilent,
+  isUnavailable: IsUnavailable = isUnreachable,
 ): readonly Step[] {
   const hash = servingHash(serving);
-  const isTold = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;
-  const away = nodes.filter((ip) => isAway(observed, ip));
-  const untold = away.filter((ip) => !isTold(ip));
-  const behind = nodes
-    .filter((ip) => !untold.includes(ip))
+  const isAssigned = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;
+  const unavailableNodes = nodes.filter((ip) => isUnavailable(observed, ip));
+  const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip));
+  const outdatedNodes = nodes
+    .filter((ip) => !deferredNodes.includes(ip))
     .filter((ip) => {
       const status = observed.status.get(ip);
-      return !isTold(ip) || (status !== undefined && !serves(status, hash));
+      return !isAssigned(ip) || (status !== undefined && !serves(status, hash));
     })
-    .toSorted((a, b) => Number(away.includes(a)) - Number(away.includes(b)));
-  const stopped = settings.stopped && ({ stopped: true } as const);
+    .toSorted(
+      (a, b) => Number(unavailableNodes.includes(a)) - Number(unavailableNodes.includes(b)),
+    );
+  const stopFlag = settings.stopped && ({ stopped: true } as const);
   return [
-    ...(untold.length > 0 ? [{ kind: 'serving.leaveWord', nodes: untold, hash } as const] : []),
-    ...behind.map((node): Step => {
-      const other = (observed.contents?.wanted.get(node) ?? hash) !== hash;
-      return { kind: other ? 'serving.roll' : 'serving.await', node, hash, ...stopped };
+    ...(deferredNodes.length > 0
+      ? [{ kind: 'serving.leaveWord', nodes: deferredNodes, hash } as const]
+      : []),
+    ...outdatedNodes.map((node): Step => {
+      const hasOtherSpec = (observed.contents?.wanted.get(node) ?? hash) !== hash;
+      return { kind: hasOtherSpec ? 'serving.roll' : 'serving.await', node, hash, ...stopFlag };
     }),
   ];
 }

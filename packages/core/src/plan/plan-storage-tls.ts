@@ -1,3 +1,18 @@
+/**
+ * Plans and checks mutual TLS between the GlusterFS daemons of the nodes.
+ *
+ * Terms:
+ * - Trust list: the certificates that GlusterFS accepts, by node, with a serial number. It is on
+ *   the shared volume, and each node has a local copy. The step `trust.set` distributes a new list.
+ * - Newcomer: a configured server that is in no cluster yet. It starts with TLS on.
+ * - Switch: turning TLS on for a volume that is in use. All nodes do it together, and for good.
+ * - Facts: the report of a server's agent. A server without facts is unreachable.
+ *
+ * Invariant: a node is on the trust list before it joins, and stays there until it has left or is
+ * down and being removed. While TLS is on, a certificate that another member reports never replaces
+ * its listed one.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
 import {
@@ -17,18 +32,23 @@ import type { Step } from './step.ts';
 
 const tlsOf = ({ facts }: Observed, ip: Ip) => facts.get(ip)?.storageTls;
 
-/** Certificates that the operator has given to GlusterFS stay the operator's business. */
-const isOurs = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
+/** False if the operator has given GlusterFS other certificates. The plan then leaves TLS alone. */
+const isTlsManaged = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
 
-const isInUse = ({ volume }: Observed): boolean => volume !== null && volume.status !== 'created';
+const isVolumeInUse = ({ volume }: Observed): boolean =>
+  volume !== null && volume.status !== 'created';
 
-/** A volume in use stays as it is. Only {@link planTlsSwitch} changes it. */
+/** For a volume in use, its options decide. For a new volume, the settings do. */
 export const usesTls = (observed: Observed, { settings }: Desired): boolean =>
-  isOurs(observed) &&
-  (isInUse(observed) ? hasTlsOptions(observed.volume?.options) : (settings.storage.tls ?? true));
+  isTlsManaged(observed) &&
+  (isVolumeInUse(observed)
+    ? hasTlsOptions(observed.volume?.options)
+    : (settings.storage.tls ?? true));
 
 const wantsSwitch = (observed: Observed, { settings }: Desired): boolean =>
-  settings.storage.tls === true && isInUse(observed) && !hasTlsOptions(observed.volume?.options);
+  settings.storage.tls === true &&
+  isVolumeInUse(observed) &&
+  !hasTlsOptions(observed.volume?.options);
 
 export function withTlsOptions(observed: Observed, desired: Desired): Desired {
   if (!usesTls(observed, desired)) return desired;
@@ -36,106 +56,134 @@ export function withTlsOptions(observed: Observed, desired: Desired): Desired {
   return { ...desired, volume: { ...volume, options: { ...volume.options, ...tlsOptions } } };
 }
 
-const heldTrust = ({ trust, contents }: Observed) => newerTrust(trust, contents?.trust);
+const currentTrustList = ({ trust, contents }: Observed) => newerTrust(trust, contents?.trust);
 
-/** Servers that are in no cluster. They cannot read the list on the volume yet. */
 const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>
   nodes.filter((ip) => ip !== self && facts.get(ip)?.cluster === null);
 
-/** It may have the address of a lost node. Then the operator confirms that it takes its place. */
-function isBlank({ facts, peers }: Observed, ip: Ip): boolean {
-  const found = facts.get(ip);
-  const isAlone = found?.swarm.state === 'inactive' && found.gluster?.peers.length === 0;
-  return isAlone && found.cluster === null && !isMember(peers, ip);
+/**
+ * The server is in no cluster, Swarm or pool. It may have the address of a lost node, and then
+ * replaces that node's certificate. The operator confirms this in another step.
+ */
+function isFreshInstall({ facts, peers }: Observed, ip: Ip): boolean {
+  const nodeFacts = facts.get(ip);
+  const isAlone = nodeFacts?.swarm.state === 'inactive' && nodeFacts.gluster?.peers.length === 0;
+  return isAlone && nodeFacts.cluster === null && !isMember(peers, ip);
 }
 
-/** Facts come over plain HTTP. So they never replace the certificate of a member. */
-function certificatesOf(observed: Observed, nodes: readonly Ip[]): NodeCertificateList {
-  const held = heldTrust(observed)?.certificates ?? {};
-  const of = (ip: Ip): readonly string[] => {
-    const listed = held[ip] ?? [];
-    const told = tlsOf(observed, ip)?.certificate ?? null;
-    if (told === null || listed.includes(told)) return listed;
-    const isNew = listed.length === 0 || ip === observed.self || isBlank(observed, ip);
-    return isNew ? [told] : listed;
+/**
+ * Facts may come over plain HTTP. So a reported certificate is taken only from an unlisted server,
+ * from a fresh installation, or from this server itself.
+ */
+function buildTrustList(observed: Observed, nodes: readonly Ip[]): NodeCertificateList {
+  const currentList = currentTrustList(observed)?.certificates ?? {};
+  const certificatesFor = (ip: Ip): readonly string[] => {
+    const listedCertificates = currentList[ip] ?? [];
+    const reportedCertificate = tlsOf(observed, ip)?.certificate ?? null;
+    if (reportedCertificate === null || listedCertificates.includes(reportedCertificate))
+      return listedCertificates;
+    const mayReplace =
+      listedCertificates.length === 0 || ip === observed.self || isFreshInstall(observed, ip);
+    return mayReplace ? [reportedCertificate] : listedCertificates;
   };
-  return Object.fromEntries(nodes.map((ip) => [ip, of(ip)]));
+  return Object.fromEntries(nodes.map((ip) => [ip, certificatesFor(ip)]));
 }
 
-const answering = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
+const reachableNodes = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
   nodes.filter((ip) => facts.has(ip));
 
-/** Leaving nodes that are up. Their copies may be in use until they have left. */
-const partingNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
+/**
+ * Nodes that are being removed but are still up. Their bricks may be in use until they have left.
+ */
+const liveLeavingNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
   leavingNodes(observed, desired).filter(
     (ip) => observed.facts.has(ip) || isMember(observed.peers, ip),
   );
 
-/** The steps after which the GlusterFS of each node, old or new, accepts that of each other. */
+/** Plans the steps after which the GlusterFS daemons of all nodes, old and new, accept each other. */
 export function planTrust(observed: Observed, desired: Desired): readonly Step[] {
+  if (!usesTls(observed, desired)) return planTlsOff(observed, desired);
   const { self, nodes, joinSecret } = desired;
-  const fresh = newcomers(observed, desired);
-  if (!usesTls(observed, desired)) {
-    const asked = isInUse(observed) ? fresh : [self, ...fresh];
-    const closed = asked.filter((ip) => tlsOf(observed, ip)?.isOn);
-    return closed.length === 0 ? [] : [{ kind: 'tls.waive', nodes: closed }];
-  }
-  const held = heldTrust(observed);
+  const newNodes = newcomers(observed, desired);
+  const liveNodes = reachableNodes(observed, nodes);
+  const steps: Step[] = [];
+
+  // A member without TLS on a volume with TLS is in the middle of an interrupted switch.
+  const nodesWithoutTls = liveNodes.filter((ip) => tlsOf(observed, ip)?.isOn === false);
+  const switchingNodes = isVolumeInUse(observed)
+    ? nodesWithoutTls.filter((ip) => !newNodes.includes(ip))
+    : [];
+  if (switchingNodes.length > 0) steps.push({ kind: 'tls.await', nodes: switchingNodes });
+
+  // While the volume is unreadable, it is unknown which nodes leave, so all listed ones stay. Members
+  // cannot read a new list then, so only the newcomers are waited for.
+  const trustList = currentTrustList(observed);
   const isUnreadable = isVolumeUnreadable(observed);
-  // While the volume is unreadable, no node is known to leave.
-  const parting = isUnreadable
-    ? (Object.keys(held?.certificates ?? {}) as Ip[])
-    : partingNodes(observed, desired);
-  const certificates = certificatesOf(observed, [...new Set([...nodes, ...parting])]);
-  const awaited = isUnreadable ? fresh : answering(observed, nodes).filter((ip) => ip !== self);
-  const plain = answering(observed, nodes).filter((ip) => tlsOf(observed, ip)?.isOn === false);
-  const isSet =
-    canonicalJson(certificates) === canonicalJson(held?.certificates) &&
-    awaited.every((ip) => tlsOf(observed, ip)?.serial === held?.serial) &&
-    !plain.some((ip) => fresh.includes(ip) || !isInUse(observed));
-  const unproven = fresh.filter((ip) => joinSecret && !observed.facts.get(ip)?.recruit?.proof);
-  const isSwitching = isInUse(observed) && plain.some((ip) => !fresh.includes(ip));
+  const extraNodes = isUnreadable
+    ? (Object.keys(trustList?.certificates ?? {}) as Ip[])
+    : liveLeavingNodes(observed, desired);
+  const certificates = buildTrustList(observed, [...new Set([...nodes, ...extraNodes])]);
+  const awaitedNodes = isUnreadable ? newNodes : liveNodes.filter((ip) => ip !== self);
+
+  const isListCurrent = canonicalJson(certificates) === canonicalJson(trustList?.certificates);
+  const isDistributed = awaitedNodes.every(
+    (ip) => tlsOf(observed, ip)?.serial === trustList?.serial,
+  );
+  const mustTurnTlsOn = nodesWithoutTls.some((ip) => !switchingNodes.includes(ip));
+  if (isListCurrent && isDistributed && !mustTurnTlsOn) return steps;
+  // The step warns about newcomers that have not proved their certificate with the join secret.
+  const unproven = newNodes.filter((ip) => joinSecret && !observed.facts.get(ip)?.recruit?.proof);
   return [
-    ...(isSwitching
-      ? [{ kind: 'tls.await', nodes: plain.filter((ip) => !fresh.includes(ip)) } as const]
-      : []),
-    ...(isSet ? [] : [{ kind: 'trust.set', certificates, awaited, unproven, isOn: true } as const]),
+    ...steps,
+    { kind: 'trust.set', certificates, awaited: awaitedNodes, unproven, isOn: true },
   ];
 }
 
-/** After the leaving nodes have left. */
-export function planTrustRevocation(observed: Observed, desired: Desired): readonly Step[] {
-  const { self, nodes } = desired;
-  const parting = partingNodes(observed, desired);
-  if (parting.length === 0 || !usesTls(observed, desired)) return [];
-  const awaited = answering(observed, nodes).filter((ip) => ip !== self);
-  const certificates = certificatesOf(observed, nodes);
-  return [{ kind: 'trust.set', certificates, awaited, unproven: [], isOn: true }];
+/** A server has to turn TLS off before it founds or joins a cluster without TLS. */
+function planTlsOff(observed: Observed, desired: Desired): readonly Step[] {
+  const newNodes = newcomers(observed, desired);
+  const joiningNodes = isVolumeInUse(observed) ? newNodes : [desired.self, ...newNodes];
+  const nodes = joiningNodes.filter((ip) => tlsOf(observed, ip)?.isOn);
+  return nodes.length === 0 ? [] : [{ kind: 'tls.waive', nodes }];
 }
 
-/** The last steps of a plan, so that the nodes are those that stay. */
+/** Takes the removed nodes off the trust list. It must come after they have left. */
+export function planTrustRevocation(observed: Observed, desired: Desired): readonly Step[] {
+  const { self, nodes } = desired;
+  const departingNodes = liveLeavingNodes(observed, desired);
+  if (departingNodes.length === 0 || !usesTls(observed, desired)) return [];
+  const awaitedNodes = reachableNodes(observed, nodes).filter((ip) => ip !== self);
+  const certificates = buildTrustList(observed, nodes);
+  return [{ kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: true }];
+}
+
+/** Plans the switch. It comes last in a plan, so that only the remaining nodes take part. */
 export function planTlsSwitch(observed: Observed, desired: Desired): readonly Step[] {
-  if (!isOurs(observed) || !wantsSwitch(observed, desired)) return [];
+  if (!isTlsManaged(observed) || !wantsSwitch(observed, desired)) return [];
   const { self, nodes, release, settings } = desired;
-  const told = (ip: Ip) => [tlsOf(observed, ip)?.certificate ?? []].flat();
-  const certificates = Object.fromEntries(nodes.map((ip) => [ip, told(ip)]));
-  const awaited = nodes.filter((ip) => ip !== self);
+  const reportedCertificates = (ip: Ip) => [tlsOf(observed, ip)?.certificate ?? []].flat();
+  const certificates = Object.fromEntries(nodes.map((ip) => [ip, reportedCertificates(ip)]));
+  const awaitedNodes = nodes.filter((ip) => ip !== self);
   const krill = settings.stopped
     ? null
     : krillSpec(release, clusterOf(observed, desired).id, settings);
   return [
-    { kind: 'trust.set', certificates, awaited, unproven: [], isOn: false },
+    { kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: false },
     { kind: 'tls.switch', nodes, krill, destructive: true },
     ...(krill === null ? [] : [{ kind: 'krill.await', mode: settings.krill.mode } as const]),
   ];
 }
 
-/** A node that was down reads the new keys from the volume. For that, it must trust most bricks. */
+/**
+ * Refuses to give most bricks to newcomers while a member is down. That member would need the new
+ * trust list to mount the volume, but can read the list only from the volume.
+ */
 export function checkLockedOut(observed: Observed, desired: Desired): readonly UserError[] {
   if (!usesTls(observed, desired) || isVolumeUnreadable(observed)) return [];
   const bricks = wantedBricks(observed, desired);
   const newHosts = newcomers(observed, desired).map(hostName);
-  if (bricks.filter(({ host }) => newHosts.includes(host)).length * 2 <= bricks.length) return [];
+  const newBricks = bricks.filter(({ host }) => newHosts.includes(host));
+  if (newBricks.length * 2 <= bricks.length) return [];
   return desired.nodes
     .filter((ip) => !observed.facts.has(ip) && observed.contents?.members.has(ip))
     .flatMap((ip) =>
@@ -145,18 +193,21 @@ export function checkLockedOut(observed: Observed, desired: Desired): readonly U
     );
 }
 
+/** Refuses to turn TLS off, and checks that each server that begins to use TLS is able to. */
 export function checkStorageTls(observed: Observed, desired: Desired): readonly UserError[] {
   const { self, nodes, settings } = desired;
-  const switches = wantsSwitch(observed, desired);
-  if (settings.storage.tls === false && isInUse(observed) && usesTls(observed, desired)) {
+  const isSwitching = wantsSwitch(observed, desired);
+  if (settings.storage.tls === false && isVolumeInUse(observed) && usesTls(observed, desired)) {
     return finding('storage.tls is false, but the volume has TLS', {
       hint: 'it cannot be switched off: remove the key',
     });
   }
-  const founds = !isInUse(observed) && settings.storage.tls !== false;
-  if (!switches && !founds && !usesTls(observed, desired)) return [];
-  const asked = founds ? answering(observed, nodes) : newcomers(observed, desired);
-  return (switches ? nodes : asked).flatMap((ip) => {
+  const createsTlsVolume = !isVolumeInUse(observed) && settings.storage.tls !== false;
+  if (!isSwitching && !createsTlsVolume && !usesTls(observed, desired)) return [];
+  const joiningNodes = createsTlsVolume
+    ? reachableNodes(observed, nodes)
+    : newcomers(observed, desired);
+  return (isSwitching ? nodes : joiningNodes).flatMap((ip) => {
     const tls = tlsOf(observed, ip);
     if (!observed.facts.has(ip)) {
       return finding(`${ip} does not answer, and all nodes have to change to TLS together`, {

@@ -1,3 +1,18 @@
+/**
+ * Plans the GlusterFS storage: who may mount the volume, the pool, the volume, and its bricks.
+ *
+ * Terms:
+ * - Pool: the servers (peers) that GlusterFS knows. `isPooled` means that a server has joined it,
+ *   and `isMember` that it is also connected now.
+ * - Brick: one server's replica of the volume. A heal copies to a brick what it lacks.
+ * - Lost brick: one that is no longer wanted, and that glusterd reports as offline.
+ * - Surplus brick: one that is no longer wanted, but still runs.
+ * - Facts: the report of a server's agent. A server without facts is unreachable.
+ *
+ * Invariant: a surplus brick is removed only after all bricks are healed. No brick is added or
+ * removed while the volume is unreadable, because its records say which nodes leave.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import { healOptions } from '../policy.ts';
@@ -8,7 +23,6 @@ import { isReinstalledPeer, poolRecord } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 import { isConnected } from './steps/node.ts';
 
-/** The steps for storage: right to mount, pool, volume, its mount here, and its copies. */
 export function planStorage(observed: Observed, desired: Desired): readonly Step[] {
   return [
     ...planOptions(observed, desired),
@@ -20,141 +34,171 @@ export function planStorage(observed: Observed, desired: Desired): readonly Step
 function planPool(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
   const { peers, volume } = observed;
-  const others = nodes.filter((ip) => ip !== self);
-  // Once there is a volume, a disconnected peer is a node that is down. No step is planned for it.
-  const renewed = others.filter((ip) => isReinstalledPeer(observed, ip));
-  const missing = others
-    .filter((ip) => !(volume ? isPooled : isMember)(peers, ip))
-    .filter((ip) => !renewed.includes(ip));
-  const loose = volume ? missing : others.filter((ip) => isLoose(observed, ip, nodes));
-  // A new node cannot reach a node that is down either.
+  const otherNodes = nodes.filter((ip) => ip !== self);
+  const reinstalledNodes = otherNodes.filter((ip) => isReinstalledPeer(observed, ip));
+  // Creating the volume needs all peers connected. Once it exists, a disconnected peer is just a
+  // node that is down: it is not probed again, and no other node has to reach it.
+  const hasJoined = (ip: Ip): boolean => (volume ? isPooled(peers, ip) : isMember(peers, ip));
   const isDown = (ip: Ip): boolean => isPooled(peers, ip) && !isMember(peers, ip);
-  const met = volume ? nodes.filter((ip) => !isDown(ip) || renewed.includes(ip)) : nodes;
-  const known = met.filter((ip) => ip !== self && !missing.includes(ip));
+  const liveNodes = volume
+    ? nodes.filter((ip) => !isDown(ip) || reinstalledNodes.includes(ip))
+    : nodes;
+  const nodesToProbe = otherNodes.filter((ip) => !hasJoined(ip) && !reinstalledNodes.includes(ip));
+  const nodesToAwait = volume
+    ? nodesToProbe
+    : otherNodes.filter((ip) => lacksConnections(observed, ip, nodes));
+  const livePeers = liveNodes.filter((ip) => ip !== self && !nodesToProbe.includes(ip));
   return [
-    ...renewed.map((node): Step => ({ kind: 'pool.readmit', node, pool: poolRecord(observed) })),
-    ...(renewed.length === 0 ? [] : known).map(
-      (node): Step => ({
-        kind: 'peers.await',
-        node,
-        nodes: renewed.includes(node) ? known : renewed,
-      }),
-    ),
-    ...missing.map((peer): Step => ({ kind: 'pool.probe', peer })),
-    ...loose.map((node): Step => ({ kind: 'peers.await', node, nodes: met })),
-    ...planAcquaintance(observed, desired),
+    ...planPeerReadmission(observed, reinstalledNodes, livePeers),
+    ...nodesToProbe.map((peer): Step => ({ kind: 'pool.probe', peer })),
+    ...nodesToAwait.map((node): Step => ({ kind: 'peers.await', node, nodes: liveNodes })),
+    ...planBrickHostConnections(observed, desired),
   ];
 }
 
-/** GlusterFS refuses a new copy while any live peer cannot reach its host by name. */
-function planAcquaintance(observed: Observed, desired: Desired): readonly Step[] {
+/** Gives reinstalled servers their old place in the pool, and waits for connections both ways. */
+function planPeerReadmission(
+  observed: Observed,
+  reinstalledNodes: readonly Ip[],
+  livePeers: readonly Ip[],
+): readonly Step[] {
+  if (reinstalledNodes.length === 0) return [];
+  const peersToReach = (node: Ip) =>
+    reinstalledNodes.includes(node) ? livePeers : reinstalledNodes;
+  return [
+    ...reinstalledNodes.map(
+      (node): Step => ({ kind: 'pool.readmit', node, pool: poolRecord(observed) }),
+    ),
+    ...livePeers.map((node): Step => ({ kind: 'peers.await', node, nodes: peersToReach(node) })),
+  ];
+}
+
+/** Waits until each live peer reaches the hosts of new bricks by name, as GlusterFS requires. */
+function planBrickHostConnections(observed: Observed, desired: Desired): readonly Step[] {
   const { volume, peers, facts } = observed;
   if (volume === null || isVolumeUnreadable(observed)) return [];
   const { self } = desired;
-  const hosts = diffBricks(volume, observed, desired)
+  const newBrickNodes = diffBricks(volume, observed, desired)
     .added.map(({ host }) => ipOfHost(host))
     .filter((ip) => ip !== null)
     .filter((ip) => ip !== self);
-  if (hosts.length === 0) return [];
-  const gone = evictedNodes(observed, desired);
+  if (newBrickNodes.length === 0) return [];
+  const evictedPeers = evictedNodes(observed, desired);
   return [...facts.keys()]
-    .filter((ip) => ip !== self && isMember(peers, ip) && !gone.includes(ip))
-    .map((node) => ({ kind: 'peers.await', node, nodes: [node, ...hosts] }) as const)
-    .filter(({ node, nodes }) => isLoose(observed, node, nodes));
+    .filter((ip) => ip !== self && isMember(peers, ip) && !evictedPeers.includes(ip))
+    .map((node) => ({ kind: 'peers.await', node, nodes: [node, ...newBrickNodes] }) as const)
+    .filter(({ node, nodes }) => lacksConnections(observed, node, nodes));
 }
 
-function isLoose(observed: Observed, ip: Ip, nodes: readonly Ip[]): boolean {
+function lacksConnections(observed: Observed, ip: Ip, nodes: readonly Ip[]): boolean {
   const facts = observed.facts.get(ip);
   return facts === undefined || !isConnected(facts, ip, nodes);
 }
 
 function planVolume(observed: Observed, desired: Desired): readonly Step[] {
   const { volume } = desired;
-  const found = observed.volume;
+  const currentVolume = observed.volume;
   const steps: Step[] = [];
-  if (found === null) steps.push({ kind: 'volume.create', volume });
+  if (currentVolume === null) steps.push({ kind: 'volume.create', volume });
   // An earlier run may have died between the creation and its options.
-  if (found?.status === 'created' && found.replica > 1)
-    steps.push(...optionsToSet(observed, volume.name, healOptions));
-  if (found?.status !== 'started') {
+  if (currentVolume?.status === 'created' && currentVolume.replica > 1)
+    steps.push(...planOptionChanges(observed, volume.name, healOptions));
+  if (currentVolume?.status !== 'started') {
     steps.push({ kind: 'volume.start', volume: volume.name, bricks: volume.bricks.length });
   }
-  // If too few copies run, the volume cannot be read before they are started.
+  // The volume may be unreadable because too few bricks run. So start them before the mount.
   if (isVolumeUnreadable(observed)) steps.push(...planBrickRepair(observed, desired));
   if (!observed.mounted) steps.push({ kind: 'volume.mount', volume: volume.name });
-  // The volume shows which nodes leave, so no copy moves before it was read.
-  if (found === null || isVolumeUnreadable(observed)) return steps;
-  return [...steps, ...planBricks(found, observed, desired)];
+  if (currentVolume === null || isVolumeUnreadable(observed)) return steps;
+  return [...steps, ...planBricks(currentVolume, observed, desired)];
 }
 
 /**
- * New copies take the places of lost ones, and are filled while the cluster works. Further copies
- * are added and healed before an old one is removed, even if an earlier run added them and died.
- * Lost copies go first: their missing entries count as not healed, so that the wait for the heal
- * would never end. glusterd reports which copies are lost, because a silent agent does not mean a
- * lost copy.
+ * Changes the bricks in this order:
+ * - Lost bricks are replaced by new ones, which heal in the background, or else removed. This comes
+ *   first, because a wait for a heal never ends while a brick is offline.
+ * - Stopped bricks are repaired, and further bricks are added.
+ * - Surplus bricks are removed after a wait for the heal. The wait is planned even if this plan
+ *   adds no brick, because an interrupted run may have added one.
  */
-function planBricks(found: VolumeState, observed: Observed, desired: Desired): readonly Step[] {
-  const volume = found.name;
-  const moves = diffBricks(found, observed, desired);
-  const replaced = replacements(moves);
-  const added = moves.added.slice(replaced.length);
-  const lost = moves.lost.slice(replaced.length);
-  const { spare } = moves;
-  const left = found.bricks.length - lost.length;
-  const most = left + added.length;
-  const heal = (bricks: number): Step => {
+function planBricks(
+  currentVolume: VolumeState,
+  observed: Observed,
+  desired: Desired,
+): readonly Step[] {
+  const volume = currentVolume.name;
+  const diff = diffBricks(currentVolume, observed, desired);
+  const replacementPairs = replacements(diff);
+  const extraBricks = diff.added.slice(replacementPairs.length);
+  const lostBricks = diff.lost.slice(replacementPairs.length);
+  const { surplus: surplusBricks } = diff;
+  const remainingCount = currentVolume.bricks.length - lostBricks.length;
+  const peakCount = remainingCount + extraBricks.length;
+  const awaitHeal = (bricks: number): Step => {
     return { kind: 'volume.heal', volume, bricks, nodes: [...observed.facts.keys()] };
   };
   return [
-    ...replaced.map((pair): Step => ({ kind: 'volume.replaceBrick', volume, ...pair })),
-    ...planBrickRemoval(volume, lost, found.bricks.length, desired),
+    ...replacementPairs.map((pair): Step => ({ kind: 'volume.replaceBrick', volume, ...pair })),
+    ...planBrickRemoval(volume, lostBricks, currentVolume.bricks.length, desired),
     ...planBrickRepair(observed, desired),
-    ...added.flatMap((brick, at): readonly Step[] => {
-      const copies = left + at;
-      const add = { kind: 'volume.addBrick', volume, brick, replica: copies + 1 } as const;
-      // With one complete copy of three, Krill could neither read nor write.
-      return copies === 2 ? [heal(copies), add] : [add];
+    ...extraBricks.flatMap((brick, index): readonly Step[] => {
+      const brickCount = remainingCount + index;
+      const addStep = { kind: 'volume.addBrick', volume, brick, replica: brickCount + 1 } as const;
+      // The second brick must be healed before the third is added. One complete brick of three is
+      // no quorum, so Krill could neither read nor write.
+      return brickCount === 2 ? [awaitHeal(brickCount), addStep] : [addStep];
     }),
-    ...(added.length + spare.length > 0 ? [heal(most)] : []),
-    ...planBrickRemoval(volume, spare, most, desired),
+    ...(extraBricks.length + surplusBricks.length > 0 ? [awaitHeal(peakCount)] : []),
+    ...planBrickRemoval(volume, surplusBricks, peakCount, desired),
   ];
 }
 
-/** Removes copies one by one. If the node leaves, the operator confirms its eviction instead. */
+/**
+ * Removes bricks one by one. The step needs a confirmation (`destructive`) only if the node stays.
+ * For a leaving node, the operator confirms the removal of the node instead.
+ */
 export function planBrickRemoval(
   volume: string,
   bricks: readonly Brick[],
-  copies: number,
+  brickCount: number,
   { nodes }: Desired,
 ): readonly Step[] {
-  const stays = ({ host }: Brick): boolean => nodes.some((ip) => hostName(ip) === host);
-  return bricks.map((brick, at): Step => {
-    const step = { kind: 'volume.removeBrick', volume, brick, replica: copies - at - 1 } as const;
-    return stays(brick) ? { ...step, destructive: true } : step;
+  const isOnStayingNode = ({ host }: Brick): boolean => nodes.some((ip) => hostName(ip) === host);
+  return bricks.map((brick, index): Step => {
+    const step = {
+      kind: 'volume.removeBrick',
+      volume,
+      brick,
+      replica: brickCount - index - 1,
+    } as const;
+    return isOnStayingNode(brick) ? { ...step, destructive: true } : step;
   });
 }
 
 /**
- * `auth.allow` lists a node from before it joins until after it has left. A silent node is removed
- * at once: it has no data to hand over, and could come back during its removal.
+ * Sets the volume's options. `auth.allow` lists who may mount it: the configured nodes, and leaving
+ * nodes until they have left. An unreachable leaving node loses that right at once: it has no data
+ * to hand over, and could come back during its removal.
  */
 function planOptions(observed: Observed, desired: Desired): readonly Step[] {
   if (observed.volume === null) return [];
   const { name, options } = desired.volume;
-  // While the volume is unreadable, its members are unknown, and no removal was confirmed.
-  const parting = isVolumeUnreadable(observed)
-    ? otherPeers(observed, desired)
+  // While the volume is unreadable, no removal has been confirmed, so all peers keep their access.
+  const extraNodes = isVolumeUnreadable(observed)
+    ? unconfiguredPeers(observed, desired)
     : leavingNodes(observed, desired).filter((ip) => observed.facts.has(ip));
-  const allowed = options['auth.allow'];
-  if (parting.length === 0 || allowed === undefined) return optionsToSet(observed, name, options);
-  const also = parting.flatMap((ip) => [hostName(ip), ip]);
-  const wider = { ...options, 'auth.allow': [allowed, ...also].join(',') };
-  return optionsToSet(observed, name, wider);
+  const allowList = options['auth.allow'];
+  if (extraNodes.length === 0 || allowList === undefined)
+    return planOptionChanges(observed, name, options);
+  const extraEntries = extraNodes.flatMap((ip) => [hostName(ip), ip]);
+  const extendedOptions = { ...options, 'auth.allow': [allowList, ...extraEntries].join(',') };
+  return planOptionChanges(observed, name, extendedOptions);
 }
 
-/** Peers by any name: this server knows the node that added it only by its address. */
-const otherPeers = ({ peers }: Observed, { nodes }: Desired): readonly Ip[] =>
+/**
+ * Includes peers without one of our host names: glusterd knows the peer that probed it only by IP.
+ */
+const unconfiguredPeers = ({ peers }: Observed, { nodes }: Desired): readonly Ip[] =>
   peers
     .map(({ hosts }) => ipOfHost(hosts[0] ?? ''))
     .filter((ip) => ip !== null)
@@ -162,12 +206,12 @@ const otherPeers = ({ peers }: Observed, { nodes }: Desired): readonly Ip[] =>
     .toSorted();
 
 /** One step, or none if the volume has all these options. */
-function optionsToSet(
+function planOptionChanges(
   { volume }: Observed,
   name: string,
   wanted: Readonly<Record<string, string>>,
 ): readonly Step[] {
-  const differing = Object.entries(wanted).filter(([key, v]) => volume?.options[key] !== v);
-  if (differing.length === 0) return [];
-  return [{ kind: 'volume.set', volume: name, options: Object.fromEntries(differing) }];
+  const changes = Object.entries(wanted).filter(([key, value]) => volume?.options[key] !== value);
+  if (changes.length === 0) return [];
+  return [{ kind: 'volume.set', volume: name, options: Object.fromEntries(changes) }];
 }

@@ -1,3 +1,12 @@
+/**
+ * The checks that `init` makes before its first change. Each one is a pure function that returns
+ * errors with a remedy, or an empty list.
+ *
+ * `facts` and `status` are the reports of the agents that answer, and `contents` has the records on
+ * the shared GlusterFS volume. A brick is one server's replica of that volume. An arbiter is a
+ * brick that votes, but stores no file contents.
+ */
+
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, ipOfHost } from '../model/ip.ts';
 import { swarmLocked } from '../model/server-checks.ts';
@@ -24,16 +33,16 @@ type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 
 /** All faults on all nodes that would make the plan fail half-way, each with a remedy. */
 export const preflight: Check = (observed, desired) => {
-  // Each of these faults explains all others, so it is reported alone.
+  // A failure of one of these would make the other checks misleading, so it is reported alone.
   for (const check of [
     checkManager,
-    checkFilling,
+    checkIncompleteBricks,
     checkMembership,
     checkSettings,
     checkMemberAliases,
   ]) {
-    const found = check(observed, desired);
-    if (found.length > 0) return found;
+    const errors = check(observed, desired);
+    if (errors.length > 0) return errors;
   }
   const checks: readonly Check[] = [
     checkDuplicateServers,
@@ -57,10 +66,12 @@ const checkNodes: Check = (observed, desired) =>
       : checkNode(ip, facts, observed, desired);
   });
 
-/** Faults of this server itself. Waiting for other servers solves none of them. */
+/**
+ * The checks that run before `init` waits for the other servers, because waiting would not help.
+ */
 export const preflightHere: Check = (observed, desired) => {
-  const renamed = checkMemberAliases(observed, desired);
-  if (renamed.length > 0) return renamed;
+  const aliasErrors = checkMemberAliases(observed, desired);
+  if (aliasErrors.length > 0) return aliasErrors;
   const { self } = desired;
   const facts = observed.facts.get(self);
   return [
@@ -69,46 +80,66 @@ export const preflightHere: Check = (observed, desired) => {
   ];
 };
 
-/** GlusterFS fills no copy while another one is away, and a file that only one copy has is unreadable. */
-const checkFilling: Check = (observed) => {
+/**
+ * Explains a volume that is unreadable because one brick is down and another is still being filled.
+ * That does not resolve itself: GlusterFS fills no brick while another one is down, and a file that
+ * only one brick has lacks its quorum.
+ */
+const checkIncompleteBricks: Check = (observed) => {
   const { volume, status, facts } = observed;
-  const holders = (volume?.bricks ?? []).flatMap(({ host }) => ipOfHost(host) ?? []);
-  const away = holders.filter((ip) => !facts.has(ip));
-  const filling = holders.filter((ip) => status.get(ip)?.brick?.complete === false);
-  if (!isVolumeUnreadable(observed) || away.length === 0 || filling.length === 0) return [];
-  const complete = holders.filter((ip) => status.get(ip)?.brick?.complete);
+  const brickNodes = (volume?.bricks ?? []).flatMap(({ host }) => ipOfHost(host) ?? []);
+  const unreachableNodes = brickNodes.filter((ip) => !facts.has(ip));
+  const incompleteNodes = brickNodes.filter((ip) => status.get(ip)?.brick?.complete === false);
+  if (
+    !isVolumeUnreadable(observed) ||
+    unreachableNodes.length === 0 ||
+    incompleteNodes.length === 0
+  )
+    return [];
+  const completeNodes = brickNodes.filter((ip) => status.get(ip)?.brick?.complete);
   return finding(
-    `the volume lacks its quorum: ${away.join(', ')} does not answer, and the brick on ${filling.join(', ')} is not complete`,
+    `the volume lacks its quorum: ${unreachableNodes.join(', ')} does not answer, and the brick on ${incompleteNodes.join(', ')} is not complete`,
     {
-      hint: `start ${away.join(', ')} again. If that is impossible, run "krillmanager recover" on ${complete.join(' or ') || 'a server with a complete brick'}`,
+      hint: `start ${unreachableNodes.join(', ')} again. If that is impossible, run "krillmanager recover" on ${completeNodes.join(' or ') || 'a server with a complete brick'}`,
     },
   );
 };
 
-/** An initialisation that died is started over, so its permanent settings can change. */
+/**
+ * Some settings are fixed by Krill's initialisation, unless it has failed and will be started over.
+ */
 const checkSettings: Check = (observed, { settings }) =>
   observed.contents === null || hasKrillInitFailed(observed)
     ? []
     : checkPermanent(observed.contents, settings);
 
-/** GlusterFS cannot turn a copy into an arbiter or back while other copies depend on it. */
+/**
+ * GlusterFS cannot turn a data brick into an arbiter, or back. So a volume cannot gain or lose its
+ * arbiter. If it has one, a brick may go only if it is lost and a new one of the same role replaces
+ * it.
+ */
 function checkArbiter(observed: Observed, desired: Desired): UserError[] {
-  const { volume: found } = observed;
-  const { nodes, volume } = desired;
-  if (found === null) return [];
-  const has = found.arbiter === true;
-  if (has !== (volume.arbiter === true)) {
-    const [is, wanted] = has ? ['has an', 'is not set'] : ['has no', 'is set'];
-    return finding(`the volume ${is} arbiter, but storage.arbiter ${wanted}`, {
+  const { volume: currentVolume } = observed;
+  const { nodes, volume: desiredVolume } = desired;
+  if (currentVolume === null) return [];
+  const hasArbiter = currentVolume.arbiter === true;
+  if (hasArbiter !== (desiredVolume.arbiter === true)) {
+    const [volumeText, settingText] = hasArbiter ? ['has an', 'is not set'] : ['has no', 'is set'];
+    return finding(`the volume ${volumeText} arbiter, but storage.arbiter ${settingText}`, {
       hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
     });
   }
-  const replaced = replacements(diffBricks(found, observed, desired)).filter(
-    (pair) => isArbiter(found, pair.lost) === isArbiter(volume, pair.brick),
+  const sameRoleReplacements = replacements(diffBricks(currentVolume, observed, desired)).filter(
+    (pair) => isArbiter(currentVolume, pair.lost) === isArbiter(desiredVolume, pair.brick),
   );
-  const staying = [...nodes.map(hostName), ...replaced.map(({ lost }) => lost.host)];
-  const gone = found.bricks.filter(({ host }) => has && !staying.includes(host));
-  return gone.map(
+  const allowedHosts = [
+    ...nodes.map(hostName),
+    ...sameRoleReplacements.map(({ lost }) => lost.host),
+  ];
+  const removedBricks = currentVolume.bricks.filter(
+    ({ host }) => hasArbiter && !allowedHosts.includes(host),
+  );
+  return removedBricks.map(
     ({ host }) =>
       new UserError(`${ipOfHost(host) ?? host} has a brick of a volume with an arbiter`, {
         hint: 'such a brick moves only if its server is down and another one takes its place: keep the node, or switch it off and list a new server instead',

@@ -1,33 +1,48 @@
+/**
+ * Recognises a freshly installed server that has the IP address of a lost node.
+ *
+ * The cluster still lists the lost node in its records on the shared volume (`contents`), in Docker
+ * Swarm and in the GlusterFS pool (`peers`). But the agent at that address reports in its `facts`
+ * that it belongs to none of these.
+ */
+
 import type { Desired, Observed } from '../model/cluster.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
 import { isMember, isPeer, type PoolRecord } from '../ports/storage-pool.ts';
 
-/** New servers at the addresses of lost nodes: they are in no Swarm and know no cluster. */
+/** The configured addresses at which a new server has replaced a recorded node. */
 export function replacedNodes({ self, contents, facts }: Observed, { nodes }: Desired) {
   return nodes.filter((ip) => {
-    const found = facts.get(ip);
-    const isBlank = found?.cluster === null && found.swarm.state === 'inactive';
+    const nodeFacts = facts.get(ip);
+    const isFreshInstall = nodeFacts?.cluster === null && nodeFacts.swarm.state === 'inactive';
     const isRecorded = contents?.members.has(ip) || contents?.evicted.includes(ip);
-    return ip !== self && isBlank && found?.leaving !== true && isRecorded === true;
+    return ip !== self && isFreshInstall && nodeFacts?.leaving !== true && isRecorded === true;
   });
 }
 
-/** What is observed, without the lost nodes. So the new servers are added like any others. */
+/**
+ * Hides the lost nodes' records from the planner, so that it adds the new servers like any others.
+ */
 export function withoutLostNodes(observed: Observed, desired: Desired): Observed {
-  const lost = replacedNodes(observed, desired);
+  const lostNodes = replacedNodes(observed, desired);
   const { contents, swarmNodes } = observed;
-  if (lost.length === 0 || contents === null) return observed;
-  const others = <V>(all: ReadonlyMap<Ip, V>) => new Map([...all].filter(([ip]) => !isLost(ip)));
-  const isLost = (ip: Ip): boolean => lost.includes(ip);
-  const ids = lost.map((ip) => contents.members.get(ip)?.swarmNodeId);
+  if (lostNodes.length === 0 || contents === null) return observed;
+  const omitLost = <V>(byNode: ReadonlyMap<Ip, V>) =>
+    new Map([...byNode].filter(([ip]) => !isLost(ip)));
+  const isLost = (ip: Ip): boolean => lostNodes.includes(ip);
+  const lostSwarmIds = lostNodes.map((ip) => contents.members.get(ip)?.swarmNodeId);
   return {
     ...observed,
-    swarmNodes: swarmNodes.filter(({ id }) => !ids.includes(id)),
-    contents: { ...contents, members: others(contents.members), wanted: others(contents.wanted) },
+    swarmNodes: swarmNodes.filter(({ id }) => !lostSwarmIds.includes(id)),
+    contents: {
+      ...contents,
+      members: omitLost(contents.members),
+      wanted: omitLost(contents.wanted),
+    },
   };
 }
 
-/** The pool lists this server, but its glusterd knows no pool: it was installed anew. */
+/** Our pool lists the server as a peer that is not connected, and its own glusterd has no peers. */
 export const isReinstalledPeer = ({ self, volume, peers, facts }: Observed, ip: Ip): boolean =>
   ip !== self &&
   volume !== null &&
@@ -35,13 +50,15 @@ export const isReinstalledPeer = ({ self, volume, peers, facts }: Observed, ip: 
   peers.some((peer) => isPeer(peer, ip)) &&
   !isMember(peers, ip);
 
-/** The pool's members, as this server's glusterd knows them. */
+/**
+ * The UUIDs of all pool members. A reinstalled server needs them to take the lost peer's identity.
+ */
 export function poolRecord({ self, peers, facts }: Observed): PoolRecord {
   const { uuid, opVersion = null } = facts.get(self)?.gluster ?? {};
-  const own = uuid === undefined ? [] : [{ ip: self, uuid }];
-  const others = peers.flatMap(({ hosts, uuid: id }) => {
-    const ip = hosts.map(ipOfHost).find((each) => each !== null);
+  const ownEntry = uuid === undefined ? [] : [{ ip: self, uuid }];
+  const peerEntries = peers.flatMap(({ hosts, uuid: id }) => {
+    const ip = hosts.map(ipOfHost).find((address) => address !== null);
     return ip == null ? [] : [{ ip, uuid: id }];
   });
-  return { opVersion, members: [...own, ...others] };
+  return { opVersion, members: [...ownEntry, ...peerEntries] };
 }

@@ -1,3 +1,9 @@
+/**
+ * A plan is a list of steps. A step is plain data with a `kind`, and the handler of that kind
+ * describes and executes it. `--json` prints steps, so their kinds and fields must not be renamed.
+ * A step with `destructive: true` needs the operator's confirmation.
+ */
+
 import type { Desired } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { StepPorts } from '../ports/ports.ts';
@@ -33,6 +39,7 @@ export interface Plan {
 }
 
 export interface StepContext {
+  /** The adapters to Docker, GlusterFS, the volume, the agents and this server. */
   readonly ports: StepPorts;
   readonly desired: Desired;
   /** Shows a line to the operator if it differs from the last one. */
@@ -46,23 +53,24 @@ export interface Handler<S> {
   readonly describe: (step: S) => string;
   readonly apply: (step: S, context: StepContext) => Promise<void>;
   /** The step runs at the same time as preceding steps of these kinds. */
-  readonly beside?: readonly Step['kind'][];
+  readonly concurrentWith?: readonly Step['kind'][];
   readonly ask?: Ask;
 }
 
-/** The question before data is lost; asked once for all such steps of a plan. */
+/** A confirmation prompt. It is shown once, even if several steps of a plan need it. */
 export interface Question {
   readonly title: string;
+  /** What the operator has to type. */
   readonly word: string;
 }
 
-/** @param nodes that the destructive steps of the plan remove */
+/** Builds the prompt. `nodes` are the nodes that the plan's destructive steps name. */
 export type Ask = (nodes: readonly Ip[]) => Question;
 
-type Asking<S> = 'destructive' extends keyof S ? { readonly ask: Ask } : object;
+type AskIfDestructive<S> = 'destructive' extends keyof S ? { readonly ask: Ask } : object;
 
 /** A missing handler is a compile error. So is a destructive step without its question. */
 export type Handlers<S extends { readonly kind: string }> = {
   readonly [K in S['kind']]: Handler<Extract<S, { readonly kind: K }>> &
-    Asking<Extract<S, { readonly kind: K }>>;
+    AskIfDestructive<Extract<S, { readonly kind: K }>>;
 };

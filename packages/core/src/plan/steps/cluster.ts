@@ -1,3 +1,12 @@
+/**
+ * The steps that write the cluster's own records: its id, settings, TLS certificates and ACME
+ * account. `files` is the shared volume. To "publish" something is to write it there, from where
+ * each node's agent copies it. The "authority" is the cluster's private TLS CA, not an RPKI CA.
+ *
+ * Invariant: of two files that belong together, the one that the planner looks at is written last.
+ * So the next run repeats a step that has crashed in between.
+ */
+
 import { servicesOf } from '../../config/service-settings.ts';
 import { until } from '../../execute/until.ts';
 import type { AcmeFiles, ClusterRecord, ClusterSettings } from '../../model/cluster.ts';
@@ -14,8 +23,10 @@ import { acmeAccountSchema, clusterSchema } from '../../records/stored-records.t
 import type { Handlers } from '../step.ts';
 
 export type ClusterStep = Readonly<
+  /** Founds a new cluster. */
   | { kind: 'cluster.found'; cluster: ClusterRecord }
   | { kind: 'mirror.prepare' }
+  /** Raises the cluster's epoch during `recover`, which makes all agents leave the old Swarm. */
   | { kind: 'cluster.renew'; cluster: ClusterRecord }
   | { kind: 'settings.publish'; settings: ClusterSettings }
   | { kind: 'authority.replace'; destructive: true }
@@ -27,15 +38,15 @@ export type ClusterStep = Readonly<
   | { kind: 'recovery.end' }
 >;
 
-const authorityName = 'Krill Manager';
+const tlsCaName = 'Krill Manager';
 
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
     describe: ({ cluster }) => `record the new id ${cluster.id}`,
     apply: async ({ cluster }, { ports: { files } }) => {
-      const present = await readRecord(files, onVolume.cluster, clusterSchema);
-      if (present !== null && present.id !== cluster.id) {
-        throw new UserError(`the volume belongs to cluster ${present.id} already`, {
+      const existingCluster = await readRecord(files, onVolume.cluster, clusterSchema);
+      if (existingCluster !== null && existingCluster.id !== cluster.id) {
+        throw new UserError(`the volume belongs to cluster ${existingCluster.id} already`, {
           hint: 'run the same command again',
         });
       }
@@ -45,7 +56,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   'mirror.prepare': {
     describe: () => `make this server a mirror, with its settings in ${paths.mirror}`,
     apply: async (_step, { ports: { units, becomeMirror } }) => {
-      // An agent learns its role at its start.
+      // An agent reads its role only at its start. Stop it here; a later step starts it again.
       if (await units.isActive(agentUnit)) await units.disable(agentUnit);
       await becomeMirror();
     },
@@ -56,12 +67,12 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     apply: async ({ cluster }, { ports: { files, agents, clock }, desired, progress }) => {
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
       // This server's agent leaves the old Swarm before it takes over the epoch.
-      const follows = async (): Promise<boolean> => {
+      const hasAdoptedEpoch = async (): Promise<boolean> => {
         const status = await agents.status(desired.self);
         progress(status?.doing);
         return status?.cluster?.epoch === cluster.epoch;
       };
-      await until(follows, {
+      await until(hasAdoptedEpoch, {
         clock,
         timeoutMs: timeoutsMs.newEpoch,
         what: `this server's agent to take over epoch ${cluster.epoch}`,
@@ -80,7 +91,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     describe: () =>
       "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
     ask: () => ({ title: "Replacing the cluster's keys and Krill's token", word: 'replace keys' }),
-    apply: async (_step, { ports }) => void (await newAuthority(ports)),
+    apply: async (_step, { ports }) => void (await createTlsCa(ports)),
   },
   'certificate.issue': {
     describe: ({ names }) => `issue a certificate for ${names.join(', ')}`,
@@ -89,14 +100,15 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   'certificate.copy': {
     describe: ({ names }) => `use your certificate for ${names.join(', ')}`,
     apply: async (_step, { ports, desired: { certificate } }) => {
-      // NGINX always verifies Krill by a certificate of the cluster's own authority.
+      // The TLS CA is needed even with the operator's certificate, because NGINX verifies Krill by
+      // it.
       await ensureTlsCa(ports);
       if (certificate !== undefined) await publishCertificate(certificate, ports);
     },
   },
   'acme.prepare': {
     describe: ({ directory }) => `prepare the account at ${directory.split('/')[2]}`,
-    apply: (_step, { ports, desired: { acmeFiles } }) => prepareAccount(acmeFiles, ports),
+    apply: (_step, { ports, desired: { acmeFiles } }) => prepareAcmeAccount(acmeFiles, ports),
   },
   'acme.order': {
     describe: () => 'try to get the certificate by ACME',
@@ -113,27 +125,27 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     },
   },
   'recovery.end': {
-    // A later one must ask, and begin another epoch.
+    // Without this marker, a later `recover` asks for confirmation again, and begins a new epoch.
     describe: () => 'record that the interrupted recovery is complete',
     apply: (_step, { ports }) => ports.local.remove(paths.recovery),
   },
 };
 
 /** Keeps the key of an existing account, which may have authorizations and rate limits. */
-async function prepareAccount(
-  given: AcmeFiles = { authority: null, eabKey: null },
+async function prepareAcmeAccount(
+  acmeFiles: AcmeFiles = { authority: null, eabKey: null },
   { files, certificates }: CertificatePorts,
 ): Promise<void> {
-  const present = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
-  let key = present?.key;
+  const existingAccount = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
+  let key = existingAccount?.key;
   if (key === undefined) {
-    const made = await certificates.accountKey();
-    key = made.key.reveal();
+    const newKey = await certificates.accountKey();
+    key = newKey.key.reveal();
     // Written first, because the account marks both as complete.
-    const text = `set $thumbprint "${made.thumbprint}";\n`;
-    await files.write(onVolume.acmeThumbprint, text, readableToAll);
+    const nginxLine = `set $thumbprint "${newKey.thumbprint}";\n`;
+    await files.write(onVolume.acmeThumbprint, nginxLine, readableToAll);
   }
-  await files.write(onVolume.acmeAccount, JSON.stringify({ ...given, key }), rootOnly);
+  await files.write(onVolume.acmeAccount, JSON.stringify({ ...acmeFiles, key }), rootOnly);
 }
 
 /** Krill's container sees only its own directory on the volume, so it gets a copy there. */
@@ -166,23 +178,25 @@ export async function ensureTlsCa(ports: CertificatePorts): Promise<KeyPair> {
   const certificate = await ports.files.read(onVolume.authority);
   const key = await ports.files.read(onVolume.authorityKey);
   if (certificate !== null && key !== null) return { certificate, key: new Secret(key) };
-  return newAuthority(ports);
+  return createTlsCa(ports);
 }
 
-async function newAuthority({ files, certificates }: CertificatePorts): Promise<KeyPair> {
-  // The certificate marks the pair as complete.
+async function createTlsCa({ files, certificates }: CertificatePorts): Promise<KeyPair> {
+  // Remove the old certificate first, so that a crash cannot leave it beside the new key.
   await files.remove(onVolume.authority);
-  const made = await certificates.authority(authorityName, certificateDays.authority);
-  await files.write(onVolume.authorityKey, made.key.reveal(), rootOnly);
-  await files.write(onVolume.authority, made.certificate, readableToAll);
-  return made;
+  const pair = await certificates.authority(tlsCaName, certificateDays.authority);
+  await files.write(onVolume.authorityKey, pair.key.reveal(), rootOnly);
+  await files.write(onVolume.authority, pair.certificate, readableToAll);
+  return pair;
 }
 
-/** Keeps key and name, so that clients trust the cluster until their old certificate expires. */
+/**
+ * Renews the TLS CA's certificate with the same key and name, so clients can still use the old one.
+ */
 export async function renewAuthority({ files, certificates }: CertificatePorts): Promise<void> {
   const key = await files.read(onVolume.authorityKey);
   if (key === null) return;
   const { authority: days } = certificateDays;
-  const { certificate } = await certificates.authority(authorityName, days, new Secret(key));
+  const { certificate } = await certificates.authority(tlsCaName, days, new Secret(key));
   await files.write(onVolume.authority, certificate, readableToAll);
 }

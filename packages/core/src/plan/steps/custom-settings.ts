@@ -1,3 +1,15 @@
+/**
+ * The steps for custom settings: lines that the operator adds to the configuration of NGINX, rsyncd
+ * or Krill, and Krill's secrets file. `files` is the shared volume.
+ *
+ * A trial (`*.try`) runs the program with the new settings in a throw-away container. If it fails,
+ * the plan stops, and the running services are untouched. For Krill, the settings go to the node's
+ * agent in a trial order on the volume. The order has secrets, so it is always removed afterwards.
+ *
+ * With an HSM, the first node's trial may create a key, which is noted in `trialSigners`. The other
+ * nodes must find that key. This proves that Krill could still sign after a failover.
+ */
+
 import { openSettings } from '../../config/service-settings.ts';
 import type { Desired, FormerKrill, KrillTrial } from '../../model/cluster.ts';
 import type { Ip } from '../../model/ip.ts';
@@ -14,10 +26,10 @@ export type CustomSettingsStep = Readonly<
   | { kind: 'krill.secrets' }
 >;
 
-const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
-const krillOnly = { ...krills, mode: 0o600 } as const;
+const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
+const krillOnly = { ...privateDirectory, mode: 0o600 } as const;
 
-const keysOf = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
+const configurationKeys = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
 
 export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   'serving.try': {
@@ -27,7 +39,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
       if (refusal === null) return;
       throw usageError(
         `${service} refuses your lines: ${refusal}`,
-        `correct ${keysOf[service]}, and run the command again; no node has got these lines`,
+        `correct ${configurationKeys[service]}, and run the command again; no node has got these lines`,
       );
     },
   },
@@ -35,7 +47,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
     describe: ({ nodes }) => `let a second Krill try your settings on ${nodes.join(', ')}`,
     apply: async ({ nodes, hash }, context) => {
       const { files } = context.ports;
-      await files.directory(onVolume.trialSigners, krills);
+      await files.directory(onVolume.trialSigners, privateDirectory);
       try {
         // One after the other: an HSM may lock its user after a few wrong PINs.
         for (const node of nodes) {
@@ -52,8 +64,8 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
     apply: async (_step, { ports: { files } }) => {
       const { krill, proxy, limits } = openSettings((await readSettings(files)) ?? {});
       const secrets = await files.read(onVolume.krillSecrets);
-      const former: FormerKrill = { settings: { krill, proxy, limits }, secrets };
-      await files.write(onVolume.krillFormer, JSON.stringify(former), rootOnly);
+      const fallback: FormerKrill = { settings: { krill, proxy, limits }, secrets };
+      await files.write(onVolume.krillFormer, JSON.stringify(fallback), rootOnly);
     },
   },
   'krill.secrets': {
@@ -66,6 +78,9 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   },
 };
 
+/**
+ * Null if no secrets file is configured. If this command has not read it, the stored secrets stay.
+ */
 const wantedSecrets = async ({ settings, krillSecrets }: Desired, files: VolumeFiles) =>
   settings.krill.secretsFile === undefined
     ? null
@@ -79,7 +94,8 @@ async function tryKrillOn(node: Ip, isFirst: boolean, { ports, desired, progress
   await files.write(onVolume.trialOrder, JSON.stringify(trial), rootOnly);
   const refusal = await ports.tryKrill(node, desired.self);
   if (refusal === null) return;
-  // If the nodes have different HSMs, the next trial must not know a key in each of them.
+  // This node may use a different HSM, and have created its own key there. Forget the keys, or the
+  // next trial would find one in each HSM, and wrongly pass.
   if (!isFirst) await files.remove(onVolume.trialSigners);
   throw usageError(
     `Krill does not work with your settings on ${node}: ${refusal}`,

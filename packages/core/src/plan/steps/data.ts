@@ -1,3 +1,15 @@
+/**
+ * The steps that back up, restore and reissue Krill's data. `files` is the shared volume.
+ *
+ * A restore stages the data (copies it beside Krill's directory) while Krill runs, and then swaps
+ * the directories. `data.return` is its rollback. The steps save their progress in the restore
+ * record, under the `id` of the run: `done` is the last completed step, and `before` is the path of
+ * the former data.
+ *
+ * Invariant: the directories are swapped only while this command holds Krill's locks, so no Krill
+ * can run on any node. Replaced data is moved aside, and never deleted.
+ */
+
 import { acceptUpdate, awaitPublished, awaitServed } from '../../execute/await-clients.ts';
 import { until } from '../../execute/until.ts';
 import type { RestoreRecord } from '../../model/cluster.ts';
@@ -18,14 +30,14 @@ import { krillOnly, listFormerData, moveDataAside } from './krill.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }
-  /** @param restored the data directory that replaces Krill's */
+  /** `restored` is the data directory that will replace Krill's. */
   | { kind: 'roas.save'; restored: string }
   | { kind: 'configuration.save'; id: string }
   | { kind: 'data.stage'; id: string; from: UnpackedData }
   | { kind: 'data.replace'; id: string; from: UnpackedData; destructive: true }
   | { kind: 'session.await'; id: string }
   | { kind: 'objects.reissue'; id: string }
-  /** @param id of a restore, which records this step */
+  /** `id` is absent if the step is not part of a restore. */
   | { kind: 'parents.rejoin'; id?: string; cas: readonly string[]; destructive: true }
   | { kind: 'data.return'; id: string }
 >;
@@ -34,12 +46,12 @@ export const dataHandlers: Handlers<DataStep> = {
   'backup.make': {
     describe: ({ directory }) => `make a backup in ${directory}`,
     apply: async ({ directory }, { ports, progress }) => {
-      const isMade = async (): Promise<boolean> => {
+      const tryBackup = async (): Promise<boolean> => {
         if ((await ports.backUp(directory)) === 'made') return true;
         progress('another backup is being made');
         return false;
       };
-      await until(isMade, {
+      await until(tryBackup, {
         clock: ports.clock,
         timeoutMs: timeoutsMs.otherBackup,
         everyMs: 5000,
@@ -54,26 +66,29 @@ export const dataHandlers: Handlers<DataStep> = {
   'configuration.save': {
     describe: () => "write the settings of the krill.conf to this server's configuration",
     apply: async ({ id }, { ports: { saveConfiguration, files }, desired, warn }) => {
-      // The parents have to be joined next, in any case.
+      // A failure is only a warning, because the next step, `parents.rejoin`, is urgent.
       await saveConfiguration(desired).catch((error: unknown) =>
         warn?.(`! ${paths.configuration} may be outdated: ${messageOf(error)}`),
       );
-      await record(files, { ...(await recorded(files, id)), done: 'configuration.save' });
+      await writeRestoreRecord(files, {
+        ...(await readRestoreRecord(files, id)),
+        done: 'configuration.save',
+      });
     },
   },
   'data.stage': {
     describe: () => "copy the data to the volume, beside Krill's own",
     apply: async ({ id, from }, { ports: { krillData, files, clock }, desired, progress }) => {
       const stagedAtMs = clock.now();
-      let toldAtMs = stagedAtMs;
+      let reportedAtMs = stagedAtMs;
       const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
-      await krillData.stage(from, times, (copied, of, phase) => {
-        if (phase) return progress(`${phase} ${of} files in the bricks`);
-        if (clock.now() - toldAtMs < 2000) return;
-        toldAtMs = clock.now();
-        progress(`${copied} of ${of} files`);
+      await krillData.stage(from, times, (copiedCount, totalCount, phase) => {
+        if (phase) return progress(`${phase} ${totalCount} files in the bricks`);
+        if (clock.now() - reportedAtMs < 2000) return;
+        reportedAtMs = clock.now();
+        progress(`${copiedCount} of ${totalCount} files`);
       });
-      await record(files, { id, done: 'data.stage', stagedAtMs, before: null });
+      await writeRestoreRecord(files, { id, done: 'data.stage', stagedAtMs, before: null });
     },
   },
   'data.replace': {
@@ -86,7 +101,10 @@ export const dataHandlers: Handlers<DataStep> = {
     apply: async ({ id }, context) => {
       await awaitSession(context);
       const { files } = context.ports;
-      await record(files, { ...(await recorded(files, id)), done: 'session.await' });
+      await writeRestoreRecord(files, {
+        ...(await readRestoreRecord(files, id)),
+        done: 'session.await',
+      });
     },
   },
   'parents.rejoin': {
@@ -96,7 +114,10 @@ export const dataHandlers: Handlers<DataStep> = {
     apply: async ({ id, cas }, { ports: { rejoinParents, files }, progress }) => {
       await rejoinParents(cas, progress);
       if (id === undefined) return;
-      await record(files, { ...(await recorded(files, id)), done: 'parents.rejoin' });
+      await writeRestoreRecord(files, {
+        ...(await readRestoreRecord(files, id)),
+        done: 'parents.rejoin',
+      });
     },
   },
   'objects.reissue': {
@@ -105,49 +126,55 @@ export const dataHandlers: Handlers<DataStep> = {
   },
   'data.return': {
     describe: () => 'stop Krill and give it its former data',
-    apply: ({ id }, context) => returnData(id, context),
+    apply: ({ id }, context) => rollBackData(id, context),
   },
 };
 
-/** One step, because Krill's locks are held throughout. `init` and `start` start Krill again. */
+/**
+ * This is a single step, because it holds Krill's locks throughout. Later steps start Krill again.
+ */
 async function replaceData(
   id: string,
   from: UnpackedData,
   { ports, desired }: StepContext,
 ): Promise<void> {
   const { swarm, files, krillData } = ports;
-  const staged = await recorded(files, id);
+  const record = await readRestoreRecord(files, id);
   await swarm.removeService('krill');
   const locks = await ports.holdKrill(timeoutsMs.krillEnded);
   try {
-    await krillData.outdateChanged(staged.stagedAtMs);
-    const before = await moveDataAside(ports);
+    // Krill kept running during the staging, so it may have issued newer manifests since.
+    await krillData.outdateChanged(record.stagedAtMs);
+    const formerDataPath = await moveDataAside(ports);
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
-    await (before === null ? files.remove(onVolume.formerSecrets) : saveSecretsForRollback(files));
+    await (formerDataPath === null
+      ? files.remove(onVolume.formerSecrets)
+      : saveSecretsForRollback(files));
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillOnly);
-    await record(files, { ...staged, done: 'data.replace', before });
+    await writeRestoreRecord(files, { ...record, done: 'data.replace', before: formerDataPath });
   } finally {
     await locks.release();
   }
 }
 
-async function returnData(id: string, { ports, desired, progress }: StepContext): Promise<void> {
+async function rollBackData(id: string, { ports, desired, progress }: StepContext): Promise<void> {
   const { swarm, files, krillData, clock } = ports;
-  const replaced = await recorded(files, id);
-  if (replaced.before === null) throw new Error('Krill had no data before');
-  // Krill owns the directory of that record.
-  if (!(await listFormerData(ports)).includes(replaced.before))
+  const record = await readRestoreRecord(files, id);
+  if (record.before === null) throw new Error('Krill had no data before');
+  // Krill's user could have forged the record, so the path in it has to be validated.
+  if (!(await listFormerData(ports)).includes(record.before))
     throw new Error(`${onVolume.restore} names no former data of Krill`);
   await swarm.removeService('krill');
   const locks = await ports.holdKrill(timeoutsMs.krillEnded);
   try {
-    // Krill may have published before it crashed. Relying parties then refuse lower numbers.
+    // The restored Krill may have published before it crashed. Relying parties would then refuse
+    // the lower manifest numbers of the former data, so these are raised.
     const times = { nowMs: clock.now(), issuedBeforeMs: manifestRenewalMs(desired.settings) };
     await krillData
-      .raiseFormer(replaced.before, times)
+      .raiseFormer(record.before, times)
       .catch((error: unknown) =>
         progress(`its manifest numbers are not raised: ${messageOf(error)}`),
       );
@@ -155,30 +182,39 @@ async function returnData(id: string, { ports, desired, progress }: StepContext)
     await moveDataAside(ports);
     locks.requireHeld();
     await rollBackSecrets(files);
-    await files.rename(replaced.before, 'data');
-    await record(files, { ...replaced, done: 'data.return', before: null });
+    await files.rename(record.before, 'data');
+    await writeRestoreRecord(files, { ...record, done: 'data.return', before: null });
   } finally {
     await locks.release();
   }
 }
 
-/** The nodes hold an update that removes much. The operator has already agreed to this one. */
+/**
+ * Waits until all nodes serve the restored repository. Nodes hold back an update that removes many
+ * objects. This accepts such an update of the new session, because the operator has confirmed the
+ * restore.
+ */
 async function awaitSession({ ports, desired, progress }: StepContext): Promise<void> {
   const version = await awaitPublished(ports, progress);
   await awaitServed(version, ports, {
     nodes: desired.nodes,
     hint: 'Krill runs with the restored data; see "krillmanager status"',
     progress,
-    onPoll: async (answers) => {
-      const holding = [...answers].filter(([, { held }]) => held?.session === version.session);
-      const held = heldTogether(new Map(holding));
+    onPoll: async (statusByNode) => {
+      const holdingNodes = [...statusByNode].filter(
+        ([, { held }]) => held?.session === version.session,
+      );
+      const held = heldTogether(new Map(holdingNodes));
       if (held === null) return;
       await acceptUpdate(ports.files, held.update);
     },
   });
 }
 
-/** Krill's supervisor does it, because it goes on long after this command (docs/adr/0035). */
+/**
+ * Orders Krill's supervisor to reissue all manifests, and waits until the nodes serve the result.
+ * The supervisor does the work, because it continues long after this command (docs/adr/0035).
+ */
 async function reissue(id: string, { ports, desired, progress }: StepContext): Promise<void> {
   const { files, clock } = ports;
   const hint = 'see "krillmanager status"';
@@ -197,8 +233,8 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
     nodes: desired.nodes,
     hint,
     progress,
-    onPoll: (answers) => {
-      if (heldTogether(answers) === null) return;
+    onPoll: (statusByNode) => {
+      if (heldTogether(statusByNode) === null) return;
       throw new UserError(
         'the nodes serve no new manifests, because they hold an update that removes many objects',
         { hint },
@@ -207,11 +243,11 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
   });
 }
 
-const record = (files: VolumeFiles, restore: RestoreRecord): Promise<void> =>
+const writeRestoreRecord = (files: VolumeFiles, restore: RestoreRecord): Promise<void> =>
   files.write(onVolume.restore, JSON.stringify(restore), rootOnly);
 
-async function recorded(files: VolumeFiles, id: string): Promise<RestoreRecord> {
-  const found = await readRecord(files, onVolume.restore, restoreSchema);
-  if (found?.id === id) return found;
+async function readRestoreRecord(files: VolumeFiles, id: string): Promise<RestoreRecord> {
+  const record = await readRecord(files, onVolume.restore, restoreSchema);
+  if (record?.id === id) return record;
   throw new Error('another restore has replaced the copied data');
 }

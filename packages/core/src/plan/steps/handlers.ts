@@ -1,3 +1,5 @@
+/** Maps each kind of step to its handler, which describes and executes it. */
+
 import type { Ip } from '../../model/ip.ts';
 import type { Handler, Handlers, Question, Step } from '../step.ts';
 import { clusterHandlers } from './cluster.ts';
@@ -26,7 +28,7 @@ const handlers: Handlers<Step> = {
   ...volumeHandlers,
 };
 
-/** The only place that assigns a handler to a step. The mapped type has checked that they fit. */
+/** The cast is safe, because the type of `handlers` matches each kind with its own handler. */
 export const handlerOf = (step: Step): Handler<Step> => handlers[step.kind] as Handler<Step>;
 
 export const describe = (step: Step): string => handlerOf(step).describe(step);
@@ -36,7 +38,9 @@ const isDestructive = (step: Step): boolean => 'destructive' in step && step.des
 export const destructiveSteps = (steps: readonly Step[]): readonly Step[] =>
   steps.filter(isDestructive);
 
-/** The questions to the operator before these destructive steps, each once. */
+/**
+ * The confirmation prompts for these destructive steps. Prompts with the same answer are merged.
+ */
 export function questionsOf(steps: readonly Step[]): readonly Question[] {
   const nodes: readonly Ip[] = steps.flatMap((step) => ('node' in step ? [step.node] : []));
   const questions = steps.flatMap((step) => handlerOf(step).ask?.([...new Set(nodes)]) ?? []);

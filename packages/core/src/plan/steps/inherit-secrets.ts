@@ -1,3 +1,13 @@
+/**
+ * Takes over the secrets in a backup during a restore, so that the clients of the backed-up cluster
+ * keep working: Krill's admin token, the cluster's private TLS CA (the "authority"), the TLS
+ * certificate and the ACME account. The current secrets are saved first, for a rollback.
+ *
+ * `files` is this cluster's shared volume. `readBackup` reads the same paths from the backup.
+ * `tls.mode` says where the certificate comes from: the operator (`own`), `acme`, or the TLS CA
+ * (`private`).
+ */
+
 import type { AcmeAccount, ClusterSettings } from '../../model/cluster.ts';
 import { Secret } from '../../model/secret.ts';
 import { dayMs } from '../../model/units.ts';
@@ -15,10 +25,10 @@ import { issueCertificate, publishCertificate } from './cluster.ts';
 import { krillOnly } from './krill.ts';
 
 type SecretPorts = Pick<Ports, 'files' | 'certificates' | 'clock'>;
-type Read = (path: string) => Promise<string | null>;
+type ReadBackup = (path: string) => Promise<string | null>;
 
-/** What a restore may replace beside Krill's data. A key comes before its certificate. */
-const replaced = {
+/** The files that a restore may replace, with their permissions. A key precedes its certificate. */
+const replaceableFiles = {
   [onVolume.krillToken]: krillOnly,
   [onVolume.authorityKey]: rootOnly,
   [onVolume.authority]: readableToAll,
@@ -31,58 +41,62 @@ const replaced = {
   [`${onVolume.trustAnchor}/ta.tal`]: readableToAll,
 };
 
-/** For the rollback of this restore. The next restore replaces them. */
+/** Saves them all in one file. Null stands for a missing file, which a rollback removes again. */
 export async function saveSecretsForRollback(files: Ports['files']): Promise<void> {
-  const kept: Record<string, string | null> = {};
-  for (const path of Object.keys(replaced)) kept[path] = await files.read(path);
-  await files.write(onVolume.formerSecrets, JSON.stringify(kept), rootOnly);
+  const savedFiles: Record<string, string | null> = {};
+  for (const path of Object.keys(replaceableFiles)) savedFiles[path] = await files.read(path);
+  await files.write(onVolume.formerSecrets, JSON.stringify(savedFiles), rootOnly);
 }
 
 export async function rollBackSecrets(files: Ports['files']): Promise<void> {
-  const kept = await readRecord(files, onVolume.formerSecrets, formerSecretsSchema);
-  if (kept === null) return;
-  for (const [path, access] of Object.entries(replaced)) {
-    const text = kept[path] ?? null;
+  const savedFiles = await readRecord(files, onVolume.formerSecrets, formerSecretsSchema);
+  if (savedFiles === null) return;
+  for (const [path, access] of Object.entries(replaceableFiles)) {
+    const text = savedFiles[path] ?? null;
     await (text === null ? files.remove(path) : files.write(path, text, access));
   }
   await files.remove(onVolume.formerSecrets);
 }
 
-/**
- * Gives a new cluster what clients know of the one before it: token, authority, certificate and ACME
- * account. The agents then ask the new authority for certificates of their own.
- * @param read gets a path on the former cluster's volume
- */
-export async function inheritSecrets(read: Read, settings: ClusterSettings, ports: SecretPorts) {
+/** Afterwards, the agents get new certificates for themselves from the inherited TLS CA. */
+export async function inheritSecrets(
+  readBackup: ReadBackup,
+  settings: ClusterSettings,
+  ports: SecretPorts,
+) {
   const { files } = ports;
-  const token = await read(onVolume.krillToken);
+  const token = await readBackup(onVolume.krillToken);
   if (token !== null) await files.write(onVolume.krillToken, token, krillOnly);
-  const [authority, key] = [await read(onVolume.authority), await read(onVolume.authorityKey)];
+  const [authority, key] = [
+    await readBackup(onVolume.authority),
+    await readBackup(onVolume.authorityKey),
+  ];
   if (authority === null || key === null) return;
   await files.write(onVolume.authorityKey, key, rootOnly);
   await files.write(onVolume.authority, authority, readableToAll);
   const { mode } = settings.tls;
-  const acme = await readRecord(files, onVolume.acmeState, acmeStateSchema);
-  // Clients trust the present certificate already.
-  if (mode === 'own' || (mode === 'acme' && acme?.issued !== undefined)) return;
-  if (mode === 'acme') await inheritAccount(read, ports);
-  await inheritCertificate(read, authority, settings, ports);
+  const acmeState = await readRecord(files, onVolume.acmeState, acmeStateSchema);
+  // Keep a current certificate from the operator or from ACME, because clients trust it already.
+  if (mode === 'own' || (mode === 'acme' && acmeState?.issued !== undefined)) return;
+  if (mode === 'acme') await inheritAcmeAccount(readBackup, ports);
+  await inheritCertificate(readBackup, authority, settings, ports);
 }
 
-async function inheritAccount(read: Read, { files }: SecretPorts): Promise<void> {
+async function inheritAcmeAccount(readBackup: ReadBackup, { files }: SecretPorts): Promise<void> {
   const [account, thumbprint] = [
-    await read(onVolume.acmeAccount),
-    await read(onVolume.acmeThumbprint),
+    await readBackup(onVolume.acmeAccount),
+    await readBackup(onVolume.acmeThumbprint),
   ];
   if (account === null || thumbprint === null) return;
-  const present = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
+  const currentAccount = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   const { key }: AcmeAccount = JSON.parse(account);
   await files.write(onVolume.acmeThumbprint, thumbprint, readableToAll);
-  await files.write(onVolume.acmeAccount, JSON.stringify({ ...present, key }), rootOnly);
+  await files.write(onVolume.acmeAccount, JSON.stringify({ ...currentAccount, key }), rootOnly);
 }
 
+/** Uses the backup's certificate if it is still suitable. Otherwise the TLS CA issues a new one. */
 async function inheritCertificate(
-  read: Read,
+  readBackup: ReadBackup,
   authority: string,
   { domains, tls }: ClusterSettings,
   ports: SecretPorts,
@@ -90,19 +104,19 @@ async function inheritCertificate(
   const { certificates, clock, files } = ports;
   const names = [...new Set(Object.values(domains))].sort();
   const [certificate, key] = [
-    await read(onVolume.certificate),
-    await read(onVolume.certificateKey),
+    await readBackup(onVolume.certificate),
+    await readBackup(onVolume.certificateKey),
   ];
   if (certificate === null || key === null) return issueCertificate(names, ports);
-  const found = await certificates.inspect(certificate);
-  const fits =
-    found.notAfterMs > clock.now() + dayMs &&
-    names.every((name) => covers(found.names, name)) &&
+  const details = await certificates.inspect(certificate);
+  const isUsable =
+    details.notAfterMs > clock.now() + dayMs &&
+    names.every((name) => covers(details.names, name)) &&
     (tls.mode === 'acme' || (await certificates.isSignedBy(authority, certificate)));
-  if (!fits) return issueCertificate(names, ports);
+  if (!isUsable) return issueCertificate(names, ports);
   await publishCertificate({ certificate, key: new Secret(key) }, ports);
-  // With it, the certificate is renewed at its time, and not at once.
-  const state = tls.mode === 'acme' ? await read(onVolume.acmeState) : null;
+  // Copy the record of the ACME issuance, too. Without it, the agents would order again at once.
+  const state = tls.mode === 'acme' ? await readBackup(onVolume.acmeState) : null;
   if (state === null) return;
   const { issued } = JSON.parse(state);
   await files.write(onVolume.acmeState, JSON.stringify({ issued }), readableToAll);

@@ -1,3 +1,16 @@
+/**
+ * The steps that add servers to the GlusterFS pool and to Docker Swarm.
+ *
+ * A server joins the pool first, so that it can mount the shared volume (`files`). `join.open` puts
+ * the Swarm's join token there. The server's agent joins with it, and writes its Swarm node id to
+ * its member record on the volume. `join.close` then revokes the token.
+ *
+ * The operator may give both sides a join secret. A seal is an HMAC with that secret, by which the
+ * cluster and the new server authenticate each other.
+ *
+ * Invariant: a Swarm node is promoted or labelled only by the id in its member record.
+ */
+
 import { until } from '../../execute/until.ts';
 import type { ClusterRecord, Desired, JoinMaterial } from '../../model/cluster.ts';
 import { count } from '../../model/count.ts';
@@ -36,15 +49,15 @@ export const joinHandlers: Handlers<JoinStep> = {
     apply: async ({ managers, nodes }, { ports, desired }) => {
       const { swarm, files } = ports;
       const token = (await swarm.joinToken()).reveal();
-      const open: JoinMaterial = { managers, nodes, token };
-      const seals = await sealsFor(open, ports, desired);
-      const material: JoinMaterial = { ...open, ...(seals && { seals }) };
+      const unsealedMaterial: JoinMaterial = { managers, nodes, token };
+      const seals = await sealsFor(unsealedMaterial, ports, desired);
+      const material: JoinMaterial = { ...unsealedMaterial, ...(seals && { seals }) };
       await files.write(onVolume.joinMaterial, JSON.stringify(material), rootOnly);
     },
   },
   'member.await': {
     describe: ({ node }) => `wait for ${node} to join the Swarm`,
-    beside: ['member.await'],
+    concurrentWith: ['member.await'],
     apply: async ({ node, deadlineSeconds }, { ports, progress }) => {
       const { agents, clock, files, swarm } = ports;
       const hasJoined = async (): Promise<boolean> => {
@@ -92,10 +105,10 @@ export const joinHandlers: Handlers<JoinStep> = {
       { ports: { pool, agents, clock }, desired, progress },
     ) => {
       // Its agent answers when its glusterd, which restarts twice, is ready.
-      const isBack = async (): Promise<boolean> =>
+      const hasRejoined = async (): Promise<boolean> =>
         (await agents.recruit(node, desired.nodes, record)) !== null &&
         isMember(await pool.peers(), node);
-      await until(isBack, {
+      await until(hasRejoined, {
         clock,
         timeoutMs: timeoutsMs.peerReturn,
         everyMs: 1000,
@@ -135,11 +148,11 @@ async function sealsFor(
   const cluster = await readRecord(files, onVolume.cluster, clusterSchema);
   if (joinSecret === undefined || cluster === null) return undefined;
   const images = Object.values(release.images);
-  const sealed = nodes.map((node) => {
-    const about = sealedText({ cluster, node, images, managers, token });
-    return [node, seal(joinSecret, about)] as const;
+  const seals = nodes.map((node) => {
+    const text = sealedText({ cluster, node, images, managers, token });
+    return [node, seal(joinSecret, text)] as const;
   });
-  return Object.fromEntries(sealed);
+  return Object.fromEntries(seals);
 }
 
 export interface Recruitment {
@@ -152,8 +165,8 @@ export interface Recruitment {
 }
 
 /**
- * The text that a join secret seals: this cluster adds this server, by this token of these
- * managers, to run these images. The seal is valid for this recruitment only.
+ * The text that the cluster seals for one joining server. It names the server, the token, the
+ * managers and the images, so the seal cannot be reused with others.
  */
 export const sealedText = ({ cluster, node, images, managers, token }: Recruitment): string =>
   canonicalJson({
@@ -165,14 +178,14 @@ export const sealedText = ({ cluster, node, images, managers, token }: Recruitme
     token,
   });
 
-/** The text that a server with a join secret seals. The seal is valid for this one answer only. */
+/** The text that a new server seals in its reply. It binds the seal to its time and certificate. */
 export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'storageTls'>): string {
   const { hostname, clockMs, storageTls } = facts;
   const certificate = storageTls?.certificate;
   return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs, certificate });
 }
 
-/** A server's Swarm node, by a record that only a server with access to the volume can write. */
+/** Reads a server's Swarm node id. Only a server with access to the volume can have written it. */
 export async function recordedNodeId({ files }: Ports, node: Ip): Promise<string> {
   const record = await readRecord(files, onVolume.member(node), memberSchema);
   if (record === null) {

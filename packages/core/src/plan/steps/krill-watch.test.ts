@@ -21,7 +21,7 @@ async function looks(said: Partial<KrillRefusal>): Promise<unknown> {
   const watch = watchKrill({ agents: { status }, clock: { now: () => nowMs, sleep } } as never, [
     h1,
   ]);
-  for (; nowMs < 60 * secondMs; nowMs += secondMs) await watch.look();
+  for (; nowMs < 60 * secondMs; nowMs += secondMs) await watch.poll();
   return 'looked on';
 }
 

@@ -1,78 +1,87 @@
+/**
+ * Polls the agents of all nodes while a command waits for Krill to start. It ends that wait early
+ * if Krill is in a crash loop, or if its supervisor (our program that launches Krill) keeps
+ * refusing to start it.
+ */
+
 import type { Ip } from '../../model/ip.ts';
 import { hasPart, type KrillRefusal, type NodeStatus } from '../../model/node-status.ts';
 import { UserError } from '../../model/user-error.ts';
 import type { Ports } from '../../ports/ports.ts';
 
-/** For each answer, an agent checks everything that it serves. */
-const askEveryMs = 1000;
-/** An agent that serves nothing yet takes about a second to answer, which is too long here. */
+/** A status request is costly, because the agent checks all its services for it. */
+const pollIntervalMs = 1000;
+/** An agent may take a second to answer. `poll` returns after this time, with the last result. */
 const answerTimeoutMs = 250;
-/** A refusal counts only if the supervisor repeats it. A supervisor that has ended does not. */
-const timesToBelieve = 3;
+/** A refusal counts after this many distinct timestamps. A single one may be a stale report. */
+const minRefusals = 3;
 
-/** A Krill that ends again and again makes progress at each start, so no wait for it would end. */
+/** Each start in a crash loop looks like progress, so the wait would never time out. */
 const maxStarts = 8;
 
-/** Its supervisor refuses it, or the wait for it has ended. */
+/** The supervisor refuses to start Krill, Krill keeps crashing, or the wait has timed out. */
 export class KrillDoesNotStart extends UserError {}
 
-/** What the agents report about Krill on their nodes, while `init` waits for it. */
 export function watchKrill(
   { agents, clock }: Pick<Ports, 'agents' | 'clock'>,
   nodes: readonly Ip[],
 ) {
-  const heard = new Map<Ip, Set<number>>();
-  const containers = new Map<Ip, Set<string>>();
-  let starts = 0;
-  let askedAtMs = Number.NEGATIVE_INFINITY;
-  let asking: Promise<void> | null = null;
-  let answers = false;
-  let start: string | undefined;
-  let refused: UserError | null = null;
+  const refusalTimes = new Map<Ip, Set<number>>();
+  const containerIds = new Map<Ip, Set<string>>();
+  let startCount = 0;
+  let requestedAtMs = Number.NEGATIVE_INFINITY;
+  let pendingRequest: Promise<void> | null = null;
+  let isKrillUp = false;
+  let startupProgress: string | undefined;
+  let failure: UserError | null = null;
 
-  const believe = (ip: Ip, { because, todo, atMs, waits }: KrillRefusal): void => {
-    if (waits) return;
-    const times = heard.get(ip) ?? new Set();
-    heard.set(ip, times.add(atMs));
-    if (times.size < timesToBelieve) return;
-    refused = new KrillDoesNotStart(`Krill is not started on ${ip}: ${because}`, { hint: todo });
+  const countRefusal = (
+    ip: Ip,
+    { because, todo, atMs, waits: isTemporary }: KrillRefusal,
+  ): void => {
+    if (isTemporary) return;
+    const times = refusalTimes.get(ip) ?? new Set();
+    refusalTimes.set(ip, times.add(atMs));
+    if (times.size < minRefusals) return;
+    failure = new KrillDoesNotStart(`Krill is not started on ${ip}: ${because}`, { hint: todo });
   };
-  const countStarts = (ip: Ip, { parts }: NodeStatus): void => {
-    const ids = new Set(parts.filter(({ name }) => name === 'krill').map(({ id }) => id));
-    const known = containers.get(ip) ?? ids;
-    starts += [...ids].filter((id) => !known.has(id)).length;
-    containers.set(ip, new Set([...known, ...ids]));
-    if (starts <= maxStarts) return;
-    refused ??= new KrillDoesNotStart(`Krill has crashed ${maxStarts} times`, {
+  const countStarts = (ip: Ip, { parts: containers }: NodeStatus): void => {
+    const ids = new Set(containers.filter(({ name }) => name === 'krill').map(({ id }) => id));
+    // Each new container is one start. Those in a node's first reply are not counted.
+    const knownIds = containerIds.get(ip) ?? ids;
+    startCount += [...ids].filter((id) => !knownIds.has(id)).length;
+    containerIds.set(ip, new Set([...knownIds, ...ids]));
+    if (startCount <= maxStarts) return;
+    failure ??= new KrillDoesNotStart(`Krill has crashed ${maxStarts} times`, {
       hint: 'see "krillmanager logs krill"',
     });
   };
-  const ask = async (): Promise<void> => {
-    const found = await Promise.all(nodes.map((ip) => agents.status(ip)));
-    for (const [at, ip] of nodes.entries()) {
-      const status = found[at];
-      if (status?.krillRefusal) believe(ip, status.krillRefusal);
+  const fetchStatuses = async (): Promise<void> => {
+    const statuses = await Promise.all(nodes.map((ip) => agents.status(ip)));
+    for (const [index, ip] of nodes.entries()) {
+      const status = statuses[index];
+      if (status?.krillRefusal) countRefusal(ip, status.krillRefusal);
       if (status) countStarts(ip, status);
     }
-    start = found.find((status) => status?.krillStart)?.krillStart;
-    answers = found.some((status) => hasPart(status, 'krill'));
-    asking = null;
+    startupProgress = statuses.find((status) => status?.krillStart)?.krillStart;
+    isKrillUp = statuses.some((status) => hasPart(status, 'krill'));
+    pendingRequest = null;
   };
   return {
     /** The progress of a starting Krill, in words. The text changes with each progress. */
-    start: () => start,
+    startupProgress: () => startupProgress,
     /**
      * Whether Krill answers on one of the nodes, by their answers so far.
      * @throws UserError with the reason if Krill is refused repeatedly
      */
-    look: async (): Promise<boolean> => {
-      if (asking === null && clock.now() - askedAtMs >= askEveryMs) {
-        askedAtMs = clock.now();
-        asking = ask();
+    poll: async (): Promise<boolean> => {
+      if (pendingRequest === null && clock.now() - requestedAtMs >= pollIntervalMs) {
+        requestedAtMs = clock.now();
+        pendingRequest = fetchStatuses();
       }
-      await Promise.race([asking, clock.sleep(answerTimeoutMs)]);
-      if (refused !== null) throw refused;
-      return answers;
+      await Promise.race([pendingRequest, clock.sleep(answerTimeoutMs)]);
+      if (failure !== null) throw failure;
+      return isKrillUp;
     },
   };
 }

@@ -1,3 +1,18 @@
+/**
+ * The steps that prepare, start and stop Krill. It runs as a Swarm service with one replica, and
+ * has its data on the shared volume (`files`).
+ *
+ * Terms:
+ * - Initialisation: Krill's first start, which creates its keys and CAs.
+ * - Permit: a file that allows one initialisation. So missing data never leads to new keys unasked.
+ * - Sentinel: a file with the cluster's id, which shows Krill's container that it has the right
+ *   volume.
+ * - Authority: the cluster's private TLS CA. NGINX verifies Krill's certificate by it.
+ *
+ * Invariant: the sentinel exists only while Krill's directories are completely prepared. It is
+ * written last, and removed first.
+ */
+
 import { until } from '../../execute/until.ts';
 import type { ClusterRecord, ClusterSettings, Desired, KrillState } from '../../model/cluster.ts';
 import { exitCodes, UserError } from '../../model/user-error.ts';
@@ -24,10 +39,10 @@ export type KrillStep = Readonly<
   | { kind: 'krill.await'; mode: ClusterSettings['krill']['mode'] }
 >;
 
-const krills = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
+const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
 export const krillOnly = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
-const listable = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
-const published = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
+const traversableDirectory = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
+const publicDirectory = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
 
 export const krillHandlers: Handlers<KrillStep> = {
   'krill.prepare': {
@@ -35,11 +50,9 @@ export const krillHandlers: Handlers<KrillStep> = {
     apply: async ({ cluster }, { ports, desired }) => {
       await makeDirectories(ports);
       if ((await ports.files.read(onVolume.krillToken)) === null) await writeToken(ports, desired);
-      await giveCertificate(ports);
-      // The data may have been restored from another cluster.
+      await ensureKrillCertificate(ports);
+      // Write the settings again, because the data may have been restored from another cluster.
       await writeKrillSettings(desired.settings, ports.files);
-      // The copy of the sentinel for Krill's container. It is written last, because it marks
-      // Krill's directories as prepared.
       await ports.files.write(onVolume.krillSentinel, JSON.stringify(cluster), krillOnly);
     },
   },
@@ -81,56 +94,63 @@ export const krillHandlers: Handlers<KrillStep> = {
   'krill.await': {
     describe: ({ mode }) => `wait for Krill (mode ${mode}) to be initialised and to run`,
     apply: async (_step, { ports, desired: { nodes }, progress }) => {
-      const before = watchKrill(ports, nodes);
-      const initialised = async (): Promise<boolean> => {
+      const initWatch = watchKrill(ports, nodes);
+      const isInitialised = async (): Promise<boolean> => {
         if ((await readKrillState(ports)) === 'initialised') return true;
-        progress(before.start() ?? (await krillService(ports))?.lastError ?? undefined);
-        await before.look();
+        progress(
+          initWatch.startupProgress() ?? (await krillService(ports))?.lastError ?? undefined,
+        );
+        // This throws if Krill is refused or keeps crashing.
+        await initWatch.poll();
         return false;
       };
-      await until(initialised, {
+      await until(isInitialised, {
         clock: ports.clock,
-        progress: before.start,
+        progress: initWatch.startupProgress,
         timeoutMs: timeoutsMs.krillInitialised,
         what: 'Krill to be initialised',
         hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
       });
       progress('initialised');
-      const watch = watchKrill(ports, nodes);
-      const answers = async (): Promise<boolean> => {
-        const answered = await watch.look();
-        progress(watch.start());
-        return answered && (await krillService(ports))?.running === 1;
+      const startWatch = watchKrill(ports, nodes);
+      const isRunning = async (): Promise<boolean> => {
+        const isKrillUp = await startWatch.poll();
+        progress(startWatch.startupProgress());
+        return isKrillUp && (await krillService(ports))?.running === 1;
       };
-      await until(answers, {
+      await until(isRunning, {
         clock: ports.clock,
-        progress: watch.start,
+        progress: startWatch.startupProgress,
         timeoutMs: timeoutsMs.krillRunning,
         what: 'Krill to run and to answer',
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       }).catch((error: unknown) => {
-        const isLate = error instanceof UserError && error.exitCode === exitCodes.notConverged;
-        throw isLate
+        const isTimeout = error instanceof UserError && error.exitCode === exitCodes.notConverged;
+        throw isTimeout
           ? new KrillDoesNotStart(error.message, {
               hint: String(error.hint),
               exitCode: exitCodes.notConverged,
             })
           : error;
       });
+      // Krill works with the new settings, so the fallback to the former ones is no longer needed.
       await ports.files.remove(onVolume.krillFormer);
     },
   },
 };
 
 /** What `krill.prepare` makes. A Krill that never ran has nothing else. */
-const preparedOnly: readonly string[] = ['repo', 'ssl', '.locks'];
+const preparedEntries: readonly string[] = ['repo', 'ssl', '.locks'];
 
-/** @returns where Krill's data is now; null if it had none */
+/**
+ * Renames Krill's data directory to data-TIMESTAMP. If Krill never ran, it removes the directory.
+ * @returns the new path, or null if there was no data
+ */
 export async function moveDataAside({ files, clock }: Ports): Promise<string | null> {
   // Without the sentinel, Krill's directories count as not prepared. So the next plan makes them
   // again, also after a crash.
   await files.remove(onVolume.krillSentinel);
-  if ((await files.list(onVolume.krillData)).every((name) => preparedOnly.includes(name))) {
+  if ((await files.list(onVolume.krillData)).every((name) => preparedEntries.includes(name))) {
     await files.remove(onVolume.krillData);
     return null;
   }
@@ -147,16 +167,19 @@ export const listFormerData = async ({ files }: Pick<Ports, 'files'>) =>
 
 /** krillsync runs as another user. It must reach the repository and nothing else. */
 async function makeDirectories({ files }: Ports): Promise<void> {
-  await files.directory(onVolume.krill, published);
-  await files.directory(onVolume.krillData, listable);
-  await files.directory(onVolume.krillGuard, krills);
-  await files.directory(`${onVolume.krillData}/ssl`, krills);
-  await files.directory(onVolume.trustAnchor, published);
-  await files.directory(`${onVolume.krillData}/repo`, published);
-  await files.directory(`${onVolume.krillData}/repo/rrdp`, published);
-  // A tmpfs gets the mode of the directory that it covers.
-  for (const covered of ['repo/rsync', '.locks']) {
-    await files.directory(`${onVolume.krillData}/${covered}`, { ...published, mode: 0o1777 });
+  await files.directory(onVolume.krill, publicDirectory);
+  await files.directory(onVolume.krillData, traversableDirectory);
+  await files.directory(onVolume.krillGuard, privateDirectory);
+  await files.directory(`${onVolume.krillData}/ssl`, privateDirectory);
+  await files.directory(onVolume.trustAnchor, publicDirectory);
+  await files.directory(`${onVolume.krillData}/repo`, publicDirectory);
+  await files.directory(`${onVolume.krillData}/repo/rrdp`, publicDirectory);
+  // Krill's container mounts a tmpfs on each of these, which inherits the mode of its mount point.
+  for (const mountPoint of ['repo/rsync', '.locks']) {
+    await files.directory(`${onVolume.krillData}/${mountPoint}`, {
+      ...publicDirectory,
+      mode: 0o1777,
+    });
   }
 }
 
@@ -164,12 +187,15 @@ async function makeDirectories({ files }: Ports): Promise<void> {
 const writeToken = ({ files, randomToken }: Ports, { adminToken }: Desired): Promise<void> =>
   files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillOnly);
 
-/** Krill keeps an existing key pair. Its own would have no name that NGINX could verify. */
-async function giveCertificate(ports: Ports): Promise<void> {
+/** Without a certificate, Krill would generate a self-signed one, which NGINX could not verify. */
+async function ensureKrillCertificate(ports: Ports): Promise<void> {
   if (!(await isKrillCertified(ports))) await issueKrillCertificate(ports);
 }
 
-/** Data from another cluster contains that cluster's certificate, which NGINX would refuse. */
+/**
+ * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
+ * one.
+ */
 export async function isKrillCertified({ files, certificates }: CertificatePorts) {
   const certificate = await files.read(onVolume.krillCertificate);
   const authority = await files.read(onVolume.authority);

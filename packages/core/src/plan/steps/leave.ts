@@ -1,3 +1,12 @@
+/**
+ * The steps that remove a node. A plan has them in this order: move Krill away, demote the node,
+ * evict it (order its agent to leave), remove it from Docker Swarm and from the GlusterFS pool, and
+ * delete its records from the shared volume (`files`).
+ *
+ * Invariant: the records are deleted last, so the next run finds and completes an interrupted
+ * removal.
+ */
+
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
@@ -11,7 +20,7 @@ import type { Ask, Handlers } from '../step.ts';
 import { recordedNodeId } from './join.ts';
 
 export type LeaveStep = Readonly<
-  /** A new server with the same address has come. */
+  /** Forgets a lost node, so that a new server with the same address can join. */
   | { kind: 'node.replace'; node: Ip; destructive: true }
   | { kind: 'krill.vacate'; node: Ip }
   | { kind: 'swarm.demote'; node: Ip }
@@ -24,13 +33,15 @@ export type LeaveStep = Readonly<
 interface PoolMember {
   readonly node: Ip;
   readonly host: string;
-  /** Set if its agent is silent. "up" if glusterd or Swarm reports that the server runs. */
+  /**
+   * Set if the node's agent does not answer. It is "up" if glusterd or Swarm still sees the server.
+   */
   readonly silent?: 'down' | 'up';
   readonly destructive: true;
 }
 
 /** Shown to the operator before a running server is removed by force. */
-const isUp =
+const stillRunningWarning =
   'it is up, but its agent does not answer; it goes on serving old data until its agent runs again';
 
 const askRemoval: Ask = (nodes) => ({
@@ -55,7 +66,6 @@ export const leaveHandlers: Handlers<LeaveStep> = {
         await swarm.setRole(id, 'worker');
         await swarm.removeNode(id);
       }
-      // Removed last: while it exists, another run finds that this is not complete.
       await files.remove(onVolume.node(node));
     },
   },
@@ -65,11 +75,11 @@ export const leaveHandlers: Handlers<LeaveStep> = {
     apply: async ({ node }, { ports }) => {
       const id = await recordedNodeId(ports, node);
       await ports.swarm.setLabel(id, krillLabel, null);
-      const elsewhere = async (): Promise<boolean> => {
+      const hasFailedOver = async (): Promise<boolean> => {
         const krill = (await ports.swarm.services()).find(({ name }) => name === 'krill');
         return krill === undefined || (krill.running === 1 && krill.nodeId !== id);
       };
-      await until(elsewhere, {
+      await until(hasFailedOver, {
         clock: ports.clock,
         timeoutMs: timeoutsMs.krillRunning,
         what: `Krill to move from ${node} to another node`,
@@ -87,11 +97,11 @@ export const leaveHandlers: Handlers<LeaveStep> = {
     ask: askRemoval,
     apply: async ({ node }, { ports: { files, agents, clock } }) => {
       await files.write(onVolume.evicted(node), '{}', readableToAll);
-      const gone = async (): Promise<boolean> => {
+      const hasLeft = async (): Promise<boolean> => {
         const facts = await fetchEnrolmentFacts(agents, node);
         return facts !== null && facts.cluster === null && facts.swarm.state === 'inactive';
       };
-      await until(gone, {
+      await until(hasLeft, {
         clock,
         timeoutMs: timeoutsMs.eviction,
         what: `${node} to leave`,
@@ -106,16 +116,17 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   },
   'pool.detach': {
     describe: ({ node, silent }) =>
-      `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? isUp : 'it does not answer'}` : ''}`,
+      `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : 'it does not answer'}` : ''}`,
     ask: askRemoval,
     apply: ({ host }, { ports: { pool } }) => pool.detach(host),
   },
   'member.forget': {
     describe: ({ node }) => `forget ${node} on the volume`,
     apply: async ({ node }, { ports: { files, swarm } }) => {
-      // Also by address: the server may have joined without a record, or after the plan was made.
-      const left = (await swarm.nodes()).filter(({ address }) => address === node);
-      for (const { id } of left) await swarm.removeNode(id);
+      // `swarm.remove` misses a server that has joined without a record, or after the plan was
+      // made. So look for its address, too.
+      const staleEntries = (await swarm.nodes()).filter(({ address }) => address === node);
+      for (const { id } of staleEntries) await swarm.removeNode(id);
       await files.remove(onVolume.node(node));
     },
   },

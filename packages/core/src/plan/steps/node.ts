@@ -1,3 +1,9 @@
+/**
+ * The steps that set up a node's agent and host names, and take the node out of service or back in.
+ * The agent is our daemon on each server. Most of these steps ask it for something, and then poll
+ * its reports (`facts`, `status`). `agents.recruit` asks it to prepare its server for joining.
+ */
+
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { answersOf } from '../../model/answers-of.ts';
@@ -14,9 +20,14 @@ export type NodeStep = Readonly<
   | { kind: 'names.assign'; nodes: readonly Ip[] }
   | { kind: 'glusterd.speak'; node: Ip; family: IpFamily }
   | { kind: 'peers.await'; node: Ip; nodes: readonly Ip[] }
-  /** The node's agent does this when it has read the settings. */
+  /**
+   * These two only wait. The agent acts by itself on the settings that an earlier step has stored.
+   */
   | { kind: 'node.drain'; node: Ip }
   | { kind: 'node.undrain'; node: Ip }
+  /**
+   * Ends a shut-out, by which the other nodes have isolated a node with a degraded disk or link.
+   */
   | { kind: 'node.readmit'; node: Ip }
 >;
 
@@ -34,7 +45,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
       await Promise.all(others.map((ip) => agents.recruit(ip, nodes)));
     },
   },
-  // The node's agent sets the family of the address by which the master calls it.
+  // The request needs no argument: the agent sets glusterd to the IP version by which it is called.
   'glusterd.speak': {
     describe: ({ node, family }) =>
       `set GlusterFS on ${node} to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
@@ -49,7 +60,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
   // GlusterFS refuses a volume if one peer cannot reach another by name.
   'peers.await': {
     describe: ({ node }) => `wait until ${node} is connected to its peers by name`,
-    beside: ['peers.await'],
+    concurrentWith: ['peers.await'],
     apply: ({ node, nodes }, { ports: { agents, clock } }) => {
       const reachesAll = async (): Promise<boolean> => {
         const facts = await fetchEnrolmentFacts(agents, node);
@@ -114,10 +125,10 @@ export async function startAgent(
 
 /** The node can resolve every node's name, and its glusterd is connected to every other. */
 export function isConnected(facts: NodeFacts, node: Ip, nodes: readonly Ip[]): boolean {
-  const connected = facts.gluster?.connected ?? [];
+  const connectedPeers = facts.gluster?.connected ?? [];
   return nodes.every(
     (ip) =>
       facts.named.includes(ip) &&
-      (ip === node || connected.includes(ip) || connected.includes(hostName(ip))),
+      (ip === node || connectedPeers.includes(ip) || connectedPeers.includes(hostName(ip))),
   );
 }

@@ -1,3 +1,9 @@
+/**
+ * The steps of a rolling upgrade of Krill Manager. The command puts the archive and an order for
+ * one node on the shared volume (`files`). That node's agent installs release `to`, and tests it.
+ * If it does not work, the node goes back to release `from`, and reports the state `returned`.
+ */
+
 import { observeDrainSafety } from '../../execute/observe-drain-safety.ts';
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
@@ -39,8 +45,9 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
       `install release ${to} on ${node}, in place of ${from}`,
     apply: async ({ node, order }, context) => {
       const { files } = context.ports;
-      // An earlier release may come back because the others do not work.
-      if (order.sha256 !== null) await awaitSpare(node, context);
+      // An order without a checksum is a rollback. It does not wait for the other nodes to be
+      // healthy, because their failure may be its reason.
+      if (order.sha256 !== null) await awaitDrainSafety(node, context);
       await files.write(onVolume.releaseOrder(node), JSON.stringify(order), rootOnly);
       await awaitRelease(node, order, context);
       await files.remove(onVolume.releaseOrder(node));
@@ -48,13 +55,13 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
   },
 };
 
-/** The server has the release and does not try it any more. */
+/** Whether the server runs the release, and has finished testing it. */
 export const hasRelease = ({ release, installation }: NodeStatus, wanted: string): boolean =>
   release === wanted && !(installation?.change && isUnderWay(installation.change));
 
 async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: StepContext) {
   const { agents, clock } = ports;
-  const hasIt = async (): Promise<boolean> => {
+  const isInstalled = async (): Promise<boolean> => {
     const status = await agents.status(node);
     const change = status?.installation?.change;
     if (change?.id === order.id && change.state === 'returned') {
@@ -65,7 +72,7 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
     progress(change && isUnderWay(change) ? `${change.state} ${change.to}` : undefined);
     return status !== null && hasRelease(status, order.to);
   };
-  await until(hasIt, {
+  await until(isInstalled, {
     clock,
     timeoutMs: timeoutsMs.releaseChange,
     everyMs: 1000,
@@ -74,14 +81,17 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
   });
 }
 
-/** The agent of a server is away for a moment, and a faulty release may do more harm. */
-async function awaitSpare(node: Ip, { ports, desired, progress }: StepContext): Promise<void> {
-  const isSpare = async (): Promise<boolean> => {
+/** Waits until the cluster can do without the node, in case the new release breaks it. */
+async function awaitDrainSafety(
+  node: Ip,
+  { ports, desired, progress }: StepContext,
+): Promise<void> {
+  const isSafe = async (): Promise<boolean> => {
     const { problems } = checkDrainSafety(node, await observeDrainSafety(ports, desired));
     progress(problems[0]?.message);
     return problems.length === 0;
   };
-  await until(isSpare, {
+  await until(isSafe, {
     clock: ports.clock,
     timeoutMs: timeoutsMs.heal,
     everyMs: 2000,

@@ -1,3 +1,16 @@
+/**
+ * Seeds a new brick (a server's replica of the GlusterFS volume) before it replaces a lost one.
+ *
+ * GlusterFS would heal an empty brick file by file, which is slow. A seed is a bulk copy of Krill's
+ * files from a complete brick. The command writes an order to the shared volume. The source node's
+ * agent packs the files, the target's agent unpacks them, and both record their progress there. The
+ * other bricks have tracked every change since the loss, so the heal adds what the seed lacks
+ * (docs/adr/0038).
+ *
+ * Invariant: a brick joins either empty, or with a complete seed from this run. GlusterFS would
+ * take an outdated or partial seed for healed data.
+ */
+
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { answersOf } from '../../model/answers-of.ts';
@@ -17,10 +30,8 @@ import { isArbiter } from '../bricks.ts';
 import type { StepContext } from '../step.ts';
 
 /**
- * Copies Krill's files to a brick before it takes the place of a lost one, because GlusterFS would heal
- * them one by one. The other bricks have recorded each change since that loss, so the heal adds what
- * the seed lacks (docs/adr/0038). If seeding fails, the heal does all the work.
- * @throws UserError if a failure has left a seed
+ * Tries to seed the brick. A failure is only a warning, because the heal then does all the work.
+ * @throws UserError if an unusable seed is left in the brick
  */
 export async function seedBrick(
   { volume, lost, brick }: { readonly volume: string; readonly lost: Brick; readonly brick: Brick },
@@ -35,16 +46,16 @@ export async function seedBrick(
   await refuseStaleSeed(brick, context);
 }
 
-/** GlusterFS would take a seed that is outdated or incomplete for healed data. */
+/** Throws unless the brick's agent confirms that the brick has no seed. */
 export async function refuseStaleSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
   const node = ipOfHost(host);
   if (node === null) return;
   let facts = null as NodeFacts | null;
-  const answers = async (): Promise<boolean> => {
+  const hasAnswered = async (): Promise<boolean> => {
     facts = await fetchEnrolmentFacts(ports.agents, node);
     return facts !== null;
   };
-  await until(answers, {
+  await until(hasAnswered, {
     clock: ports.clock,
     timeoutMs: timeoutsMs.seedBegun,
     what: `the agent on ${node} to say whether its brick has a seed`,
@@ -56,7 +67,7 @@ export async function refuseStaleSeed({ host }: Brick, { ports }: StepContext): 
   });
 }
 
-/** @returns false if such a brick is not seeded */
+/** @returns false if seeding does not apply, e.g. to an arbiter, which stores no file contents */
 async function orderSeed(
   volume: string,
   lost: Brick,
@@ -65,24 +76,26 @@ async function orderSeed(
 ): Promise<boolean> {
   const { files, pool, agents, clock } = context.ports;
   const { nodes, settings } = context.desired;
-  const [to, former] = [ipOfHost(brick.host), ipOfHost(lost.host)];
-  const found = await pool.volume(volume);
-  if (to === null || former === null || found === null || isArbiter(found, lost)) return false;
-  const answers = await statusOfAll(nodes, agents);
-  const from = nodes.find(
-    (ip) => ip !== to && ip !== settings.storage.arbiter && copyState(ip, answers) === 'good',
+  const [target, lostNode] = [ipOfHost(brick.host), ipOfHost(lost.host)];
+  const volumeState = await pool.volume(volume);
+  if (target === null || lostNode === null || volumeState === null || isArbiter(volumeState, lost))
+    return false;
+  const statusByNode = await statusOfAll(nodes, agents);
+  const source = nodes.find(
+    (ip) =>
+      ip !== target && ip !== settings.storage.arbiter && copyState(ip, statusByNode) === 'good',
   );
-  if (from === undefined) throw new Error('no other brick is known to be complete');
-  const order: SeedOrder = { id: String(clock.now()), from, to, lost: former };
+  if (source === undefined) throw new Error('no other brick is known to be complete');
+  const order: SeedOrder = { id: String(clock.now()), from: source, to: target, lost: lostNode };
   try {
     await files.remove(onVolume.seed);
     await files.directory(onVolume.seed, { ...rootOnly, mode: 0o700 });
     await files.write(onVolume.seedOrder, JSON.stringify(order), rootOnly);
-    context.progress(`${from} packs Krill's files`);
-    await awaitAgent(order, from, 'packed', context);
-    context.progress(`${to} unpacks them`);
-    await awaitAgent(order, to, 'done', context);
-    await awaitAgent(order, from, 'done', context);
+    context.progress(`${source} packs Krill's files`);
+    await awaitSeedState(order, source, 'packed', context);
+    context.progress(`${target} unpacks them`);
+    await awaitSeedState(order, target, 'done', context);
+    await awaitSeedState(order, source, 'done', context);
     return true;
   } finally {
     // A leftover only takes space, until the next seed.
@@ -90,27 +103,32 @@ async function orderSeed(
   }
 }
 
-async function awaitAgent(
+/**
+ * Waits until the node reports this state. The agent has `seedBegun` to begin. After that, each of
+ * its replies restarts this timeout, until the overall limit `seeded` has passed.
+ */
+async function awaitSeedState(
   { id }: SeedOrder,
   node: Ip,
-  wanted: SeedProgress['state'],
+  wantedState: SeedProgress['state'],
   { ports: { files, agents, clock }, desired }: StepContext,
 ): Promise<void> {
-  const endMs = clock.now() + timeoutsMs.seeded;
-  let signs = 0;
+  const deadline = clock.now() + timeoutsMs.seeded;
+  let signsOfLife = 0;
   const isDone = async (): Promise<boolean> => {
-    // The question lets all agents look at once. An answer only prolongs the wait.
-    const answers = await answersOf(desired.nodes, agents.plainStatus);
-    const told = await readRecord(files, onVolume.seedProgress(node), seedProgressSchema);
-    if (told?.id !== id) return false;
-    if (told.state === 'failed') throw new Error(`${node}: ${told.why}`);
-    if (answers.has(node) && clock.now() < endMs) signs += 1;
-    return told.state === wanted || told.state === 'done';
+    // A status request wakes the agents, so that they see the order at once. The replies are not
+    // authenticated, which is safe because they can only prolong the wait.
+    const statusByNode = await answersOf(desired.nodes, agents.plainStatus);
+    const report = await readRecord(files, onVolume.seedProgress(node), seedProgressSchema);
+    if (report?.id !== id) return false;
+    if (report.state === 'failed') throw new Error(`${node}: ${report.why}`);
+    if (statusByNode.has(node) && clock.now() < deadline) signsOfLife += 1;
+    return report.state === wantedState || report.state === 'done';
   };
   await until(isDone, {
     clock,
     timeoutMs: timeoutsMs.seedBegun,
-    progress: () => signs,
+    progress: () => signsOfLife,
     everyMs: 500,
     what: `the agent on ${node}`,
   });

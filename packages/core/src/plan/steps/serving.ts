@@ -1,3 +1,9 @@
+/**
+ * The steps that update the serving stack: the NGINX, rsyncd and krillsync containers of each node.
+ * A specification describes them, and `hash` identifies it. A step assigns it to a node by writing
+ * it to the shared volume. The node's agent applies it, and reports the hash in its status.
+ */
+
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
 import type { NodeStatus } from '../../model/node-status.ts';
@@ -12,18 +18,19 @@ export type ServingStep = Readonly<
   /** For nodes that do not answer. They apply it when they are back; no step waits for them. */
   | { kind: 'serving.leaveWord'; nodes: readonly Ip[]; hash: string }
   /** For a node that serves another specification. The next node follows when this one serves. */
-  | ({ kind: 'serving.roll' } & Served)
+  | ({ kind: 'serving.roll' } & ServingTarget)
   /** For a node that already has its specification, or that serves nothing. */
-  | ({ kind: 'serving.await' } & Served)
+  | ({ kind: 'serving.await' } & ServingTarget)
 >;
 
-interface Served {
+interface ServingTarget {
   readonly node: Ip;
   readonly hash: string;
+  /** The specification has no containers, because the operator has stopped the services. */
   readonly stopped?: true;
 }
 
-const krillsyncs = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid } as const;
+const krillsyncDirectory = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid } as const;
 
 export const servingHandlers: Handlers<ServingStep> = {
   'serving.assign': {
@@ -35,23 +42,31 @@ export const servingHandlers: Handlers<ServingStep> = {
       `record the change on the volume for ${nodes.join(', ')}: no answer now, the change is applied after recovery`,
     apply: assignAll,
   },
-  'serving.roll': { describe: serveInWords, apply: serve },
-  'serving.await': { describe: serveInWords, apply: serve, beside: ['serving.await'] },
+  'serving.roll': { describe: describeServing, apply: assignAndAwait },
+  'serving.await': {
+    describe: describeServing,
+    apply: assignAndAwait,
+    concurrentWith: ['serving.await'],
+  },
 };
 
-function serveInWords({ node, stopped }: Served): string {
+function describeServing({ node, stopped }: ServingTarget): string {
   return stopped ? `stop serving on ${node}` : `serve RRDP and rsync on ${node}`;
 }
 
-async function serve({ node, hash, stopped }: Served, context: StepContext): Promise<void> {
+async function assignAndAwait(
+  { node, hash, stopped }: ServingTarget,
+  context: StepContext,
+): Promise<void> {
   const { ports, progress } = context;
   const { agents, clock } = ports;
   await assign(node, hash, context);
   const isReady = async (): Promise<boolean> => {
     const status = await agents.status(node);
-    // A mirror waits for its origin, which may be wrong.
-    const idle = status?.origins && status.faults?.find(({ code }) => code === 'nothing-new');
-    progress(idle ? idle.what : status?.doing);
+    // A mirror cannot serve before it has copied from its origin. Show why that fails, if it does.
+    const originFault =
+      status?.origins && status.faults?.find(({ code }) => code === 'nothing-new');
+    progress(originFault ? originFault.what : status?.doing);
     return status !== null && serves(status, hash);
   };
   await until(isReady, {
@@ -70,9 +85,10 @@ async function assignAll(
 }
 
 async function assign(node: Ip, hash: string, { ports, desired }: StepContext): Promise<void> {
-  await ports.files.directory(onVolume.barrier, krillsyncs);
-  const wanted = JSON.stringify({ hash, spec: desired.serving });
-  await ports.files.write(onVolume.wanted(node), wanted, rootOnly);
+  // The nodes' krillsyncs coordinate through this directory, so it must exist before they start.
+  await ports.files.directory(onVolume.barrier, krillsyncDirectory);
+  const record = JSON.stringify({ hash, spec: desired.serving });
+  await ports.files.write(onVolume.wanted(node), record, rootOnly);
 }
 
 /** The node runs the desired specification, is healthy, and has content. */

@@ -1,3 +1,17 @@
+/**
+ * The steps that manage mutual TLS between the GlusterFS daemons of the nodes.
+ *
+ * Terms:
+ * - Trust list: the certificates that GlusterFS accepts, by node. The list with the highest serial
+ *   wins. Each agent reports in its facts which serial it has.
+ * - Switch: turning TLS on for a volume that is in use. All nodes remount, so Krill is stopped.
+ * - Join secret: an optional secret that the cluster shares with a new server. A seal is an HMAC
+ *   with it.
+ *
+ * Invariant: during a key rollover, every node trusts the key that every other node uses. So the
+ * rollover may be interrupted at any point.
+ */
+
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
@@ -23,16 +37,19 @@ import type { Handlers, StepContext } from '../step.ts';
 export type StorageTlsStep = Readonly<
   | {
       kind: 'trust.set';
-      /** This server adds its own, which may not exist yet. */
+      /** The step adds this server's certificate, which may not exist when the plan is made. */
       certificates: NodeCertificateList;
       /** The other servers that must have the list before anything else happens. */
       awaited: readonly Ip[];
-      /** New servers without the join secret that this master has. */
+      /**
+       * New servers that have not proved their certificate with the join secret. Only for a
+       * warning.
+       */
       unproven: readonly Ip[];
       /** False before a switch: the nodes have the list, and do not use it yet. */
       isOn: boolean;
     }
-  /** A server is installed with TLS, so that no stranger reaches its glusterd. */
+  /** Turns TLS off on new servers, for a cluster without TLS. They are installed with TLS on. */
   | { kind: 'tls.waive'; nodes: readonly Ip[] }
   | { kind: 'tls.switch'; nodes: readonly Ip[]; krill: SingletonSpec | null; destructive: true }
   /** For a switch that was interrupted. The agents complete it. */
@@ -46,12 +63,17 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       `let GlusterFS trust the keys of ${count(Object.keys(certificates).length, 'node')}, and no others${unproven.length === 0 ? '' : `. Nothing proves that of ${unproven.join(', ')}, which has no join secret`}`,
     apply: async ({ certificates, awaited, isOn }, context) => {
       const { ports, desired } = context;
-      const own = await ports.storageTls.prepare();
-      const listed = certificates[desired.self] ?? [];
-      const all = { ...certificates, [desired.self]: listed.includes(own) ? listed : [own] };
-      // A member is switched by its agent, which also mounts the volume again.
+      const certificate = await ports.storageTls.prepare();
+      const listedCertificates = certificates[desired.self] ?? [];
+      const completeList = {
+        ...certificates,
+        [desired.self]: listedCertificates.includes(certificate)
+          ? listedCertificates
+          : [certificate],
+      };
+      // If the volume is mounted, the agent turns TLS on instead, because that needs a remount.
       if (isOn && !(await ports.mount.state()).mounted) await ports.storageTls.turn(true);
-      await spread({ certificates: all }, awaited, context);
+      await distributeTrust({ certificates: completeList }, awaited, context);
     },
   },
   'tls.waive': {
@@ -60,14 +82,20 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const { ports, desired } = context;
       const { self } = desired;
       if (nodes.includes(self)) await ports.storageTls.turn(false);
-      const waive = async (ip: Ip): Promise<NodeFacts | null> => {
-        const own = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
-        if (own == null) return null;
-        const certificates = { [self]: [], [ip]: [own] };
-        return offer(ip, { serial: 0, tls: false, certificates }, context);
+      const requestTlsOff = async (ip: Ip): Promise<NodeFacts | null> => {
+        const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
+        if (certificate == null) return null;
+        const certificates = { [self]: [], [ip]: [certificate] };
+        return sendTrust(ip, { serial: 0, tls: false, certificates }, context);
       };
-      const others = nodes.filter((ip) => ip !== self);
-      await awaitAll(others, 'to work without TLS', waive, ({ isOn }) => !isOn, context);
+      const otherNodes = nodes.filter((ip) => ip !== self);
+      await awaitTlsState(
+        otherNodes,
+        'to work without TLS',
+        requestTlsOff,
+        ({ isOn }) => !isOn,
+        context,
+      );
     },
   },
   'tls.switch': {
@@ -78,12 +106,15 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const { swarm, holdKrill } = context.ports;
       try {
         if (krill !== null) await swarm.removeService(krill.name);
-        await (await holdKrill(timeoutsMs.krillEnded)).release();
+        // Getting Krill's locks proves that it has exited.
+        const locks = await holdKrill(timeoutsMs.krillEnded);
+        await locks.release();
         // From here on the agents complete the switch, whatever happens to this command.
         await setTlsOptions(context);
         await awaitSwitch(nodes, context);
       } finally {
-        // Also after Ctrl-C. It starts as soon as the volume is back.
+        // Restore Krill's service even after a failure or Ctrl-C. Krill starts once the volume is
+        // back.
         if (krill !== null) await swarm.applyService(krill);
       }
     },
@@ -92,94 +123,95 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
     describe: ({ nodes }) => `wait until GlusterFS on ${nodes.join(', ')} has changed to TLS`,
     apply: ({ nodes }, context) => awaitSwitch(nodes, context),
   },
-  // After each part, every node trusts the key that every other one uses. So it may end anywhere.
   'trust.renew': {
     describe: ({ nodes }) => `give GlusterFS a new key on each of ${count(nodes.length, 'node')}`,
-    apply: async ({ nodes }, context) => {
-      const { ports } = context;
-      const present = (await heldTrust(context))?.certificates ?? {};
-      const renewal = ports.randomToken().reveal();
-      await spread({ certificates: present, renewal }, nodes, context);
-      const next = await offeredKeys(renewal, nodes, context);
-      const listing = (order: (old: readonly string[], added: readonly string[]) => string[]) => ({
-        certificates: Object.fromEntries(
-          nodes.map((ip) => [ip, order(present[ip] ?? [], next[ip] ?? [])]),
-        ),
-      });
-      await spread(
-        listing((old, added) => [...old, ...added]),
-        nodes,
-        context,
-      );
-      // A node changes to its next key when that comes first.
-      await spread(
-        listing((old, added) => [...added, ...old]),
-        nodes,
-        context,
-      );
-      await spread({ certificates: next }, nodes, context);
-    },
+    apply: ({ nodes }, context) => rollOverKeys(nodes, context),
   },
 };
 
-async function heldTrust({ ports }: StepContext): Promise<StorageTrust | null> {
-  const published = (await isWritable(ports))
-    ? await readRecord(ports.files, onVolume.storageTrust, trustSchema)
-    : null;
-  return newerTrust(await ports.storageTls.trust(), published);
+/** Each phase waits until all nodes have its list. A node uses the first key of its own entry. */
+async function rollOverKeys(nodes: readonly Ip[], context: StepContext): Promise<void> {
+  const concat = (first: NodeCertificateList, second: NodeCertificateList) =>
+    Object.fromEntries(nodes.map((ip) => [ip, [...(first[ip] ?? []), ...(second[ip] ?? [])]]));
+  const oldKeys = (await readCurrentTrust(context))?.certificates ?? {};
+  // 1. A list with a renewal id asks each node to create a new key.
+  const renewal = context.ports.randomToken().reveal();
+  await distributeTrust({ certificates: oldKeys, renewal }, nodes, context);
+  const newKeys = await collectNewKeys(renewal, nodes, context);
+  // 2. All nodes trust the new keys, and still use the old ones.
+  await distributeTrust({ certificates: concat(oldKeys, newKeys) }, nodes, context);
+  // 3. They use the new keys.
+  await distributeTrust({ certificates: concat(newKeys, oldKeys) }, nodes, context);
+  // 4. They stop trusting the old keys.
+  await distributeTrust({ certificates: newKeys }, nodes, context);
 }
 
-const isWritable = async ({ mount }: StepContext['ports']): Promise<boolean> =>
+async function readCurrentTrust({ ports }: StepContext): Promise<StorageTrust | null> {
+  const trustOnVolume = (await isVolumeAvailable(ports))
+    ? await readRecord(ports.files, onVolume.storageTrust, trustSchema)
+    : null;
+  return newerTrust(await ports.storageTls.trust(), trustOnVolume);
+}
+
+const isVolumeAvailable = async ({ mount }: StepContext['ports']): Promise<boolean> =>
   (await mount.state()).answering;
 
-/** Members read the list on the volume. Servers that are in no cluster are told it. */
-async function spread(
+/**
+ * Distributes a new trust list, and waits until the nodes have it. Members read it from the volume.
+ * New servers cannot mount that yet, so the list is sent to their agents.
+ */
+async function distributeTrust(
   content: Pick<StorageTrust, 'certificates' | 'renewal'>,
-  awaited: readonly Ip[],
+  awaitedNodes: readonly Ip[],
   context: StepContext,
 ): Promise<void> {
   const { ports } = context;
-  // By the clock, so that it also overrides a list that a killed run left on its own server only.
-  const serial = Math.max(((await heldTrust(context))?.serial ?? 0) + 1, ports.clock.now());
+  // The serial is at least the current time. So it also exceeds that of a list which an interrupted
+  // run has stored only on another server.
+  const serial = Math.max(((await readCurrentTrust(context))?.serial ?? 0) + 1, ports.clock.now());
   const trust: StorageTrust = { ...content, serial, tls: true };
-  if (await isWritable(ports)) {
+  if (await isVolumeAvailable(ports)) {
     await ports.files.write(onVolume.storageTrust, JSON.stringify(trust), rootOnly);
   }
   await ports.storageTls.adopt(trust);
-  const tell = async (ip: Ip): Promise<NodeFacts | null> => {
+  const deliver = async (ip: Ip): Promise<NodeFacts | null> => {
     const facts = await fetchEnrolmentFacts(ports.agents, ip);
-    return facts?.cluster === null ? offer(ip, trust, context) : facts;
+    return facts?.cluster === null ? sendTrust(ip, trust, context) : facts;
   };
-  await awaitAll(
-    awaited,
+  await awaitTlsState(
+    awaitedNodes,
     'to take the list of keys',
-    tell,
+    deliver,
     (tls) => tls.serial === serial,
     context,
   );
 }
 
-async function offer(ip: Ip, trust: StorageTrust, { ports, desired: { joinSecret } }: StepContext) {
+async function sendTrust(
+  ip: Ip,
+  trust: StorageTrust,
+  { ports, desired: { joinSecret } }: StepContext,
+) {
   const seal = joinSecret && ports.seal(joinSecret, trustText(trust));
   return (await ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) }))?.unverified ?? null;
 }
 
-async function awaitAll(
+async function awaitTlsState(
   nodes: readonly Ip[],
   what: string,
-  ask: (ip: Ip) => Promise<NodeFacts | null>,
+  fetchFacts: (ip: Ip) => Promise<NodeFacts | null>,
   isDone: (tls: StorageTlsFacts) => boolean,
   { ports: { clock }, progress }: StepContext,
   timeoutMs: number = timeoutsMs.trust,
 ): Promise<void> {
-  let left = nodes;
+  let pendingNodes = nodes;
   const areDone = async (): Promise<boolean> => {
-    const facts = await Promise.all(left.map(ask));
-    left = left.filter((_ip, at) => {
-      const { gluster, storageTls } = facts[at] ?? {};
+    const facts = await Promise.all(pendingNodes.map(fetchFacts));
+    pendingNodes = pendingNodes.filter((_ip, index) => {
+      const { gluster, storageTls } = facts[index] ?? {};
       return !gluster || !storageTls || !isDone(storageTls);
     });
-    if (left.length > 0) throw new Error(`waiting for ${left.join(', ')}`);
+    if (pendingNodes.length > 0) throw new Error(`waiting for ${pendingNodes.join(', ')}`);
     return true;
   };
   await until(areDone, {
@@ -191,7 +223,10 @@ async function awaitAll(
   });
 }
 
-/** An agent restarts its glusterd as soon as it sees the options. That may cut off the answer. */
+/**
+ * This retries, because agents restart glusterd when they see the options, which may cut off its
+ * reply.
+ */
 async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext): Promise<void> {
   const areSet = async (): Promise<boolean> => {
     const volume = await pool.volume(volumeName);
@@ -209,11 +244,18 @@ async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext):
 
 async function awaitSwitch(nodes: readonly Ip[], context: StepContext): Promise<void> {
   const { agents, mount, files, clock } = context.ports;
-  // This gives up the lock on the volume, which would be lost with the mount.
+  // Unmounting releases this command's lock on the volume. The remount would lose it anyway.
   if (nodes.includes(context.desired.self)) await mount.unmount();
   const { tlsSwitch: timeoutMs } = timeoutsMs;
-  const ask = (ip: Ip) => agents.facts(ip);
-  await awaitAll(nodes, 'to change to TLS', ask, ({ isOn }) => isOn, context, timeoutMs);
+  const fetchFacts = (ip: Ip) => agents.facts(ip);
+  await awaitTlsState(
+    nodes,
+    'to change to TLS',
+    fetchFacts,
+    ({ isOn }) => isOn,
+    context,
+    timeoutMs,
+  );
   const isBack = async (): Promise<boolean> => {
     await mount.mount(volumeName);
     return (await files.read(onVolume.cluster)) !== null;
@@ -228,20 +270,20 @@ async function awaitSwitch(nodes: readonly Ip[], context: StepContext): Promise<
   });
 }
 
-async function offeredKeys(
+async function collectNewKeys(
   renewal: string,
   nodes: readonly Ip[],
   { ports: { files, agents, clock } }: StepContext,
 ): Promise<NodeCertificateList> {
-  const next = new Map<Ip, readonly string[]>();
+  const newKeys = new Map<Ip, readonly string[]>();
   const areOffered = async (): Promise<boolean> => {
-    for (const ip of nodes.filter((each) => !next.has(each))) {
-      // The question lets the agent look at once.
+    for (const ip of nodes.filter((node) => !newKeys.has(node))) {
+      // A request wakes the agent, so that it sees the renewal at once.
       await agents.facts(ip);
-      const found = await readRecord(files, onVolume.keyOffer(ip), keyOfferSchema);
-      if (found?.renewal === renewal) next.set(ip, [found.certificate]);
+      const offer = await readRecord(files, onVolume.keyOffer(ip), keyOfferSchema);
+      if (offer?.renewal === renewal) newKeys.set(ip, [offer.certificate]);
     }
-    return next.size === nodes.length;
+    return newKeys.size === nodes.length;
   };
   await until(areOffered, {
     clock,
@@ -249,5 +291,5 @@ async function offeredKeys(
     what: 'all nodes to make a new key',
     hint: 'see "krillmanager status", then run this command again',
   });
-  return Object.fromEntries(next);
+  return Object.fromEntries(newKeys);
 }

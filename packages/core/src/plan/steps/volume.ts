@@ -1,3 +1,16 @@
+/**
+ * The steps that create the GlusterFS volume and change its bricks.
+ *
+ * Terms:
+ * - Brick: the directory with one server's replica of the volume.
+ * - Client: a node's mount of the volume. It writes to all bricks itself.
+ * - Heal: GlusterFS copies to a brick the files that it lacks.
+ * - Seed: a bulk copy into a new brick before it joins, which shortens the heal.
+ *
+ * Invariant: `volume.heal` succeeds only when the clients are connected to every brick, all bricks
+ * run, and nothing is left to heal. Plans rely on that before they remove a running brick.
+ */
+
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
 import { type Ip, isIp } from '../../model/ip.ts';
@@ -11,23 +24,29 @@ import type { Handlers, StepContext } from '../step.ts';
 import { refuseStaleSeed, seedBrick } from './seed-brick.ts';
 
 export type VolumeStep = Readonly<
+  /**
+   * Replaces one corrupt file. `right` identifies the correct version, which the other bricks have.
+   */
   | { kind: 'brick.repair'; node: Ip; path: string; right: string }
   | { kind: 'volume.create'; volume: VolumeSpec }
   | { kind: 'volume.set'; volume: string; options: Readonly<Record<string, string>> }
   | { kind: 'volume.start'; volume: string; bricks: number }
   | { kind: 'volume.restartBricks'; volume: string; bricks: readonly Brick[] }
   /**
-   * If the old disk is intact and only unmounted, its copy becomes outdated permanently. For a new
-   * server, the operator confirms its arrival instead.
+   * Refills a brick whose directory is empty. It is destructive on a member: if the old disk is
+   * just unmounted, its data is outdated for good. For a new server, the operator confirms another
+   * step.
    */
   | { kind: 'volume.resetBrick'; volume: string; brick: Brick; destructive?: true }
   | { kind: 'volume.replaceBrick'; volume: string; lost: Brick; brick: Brick }
   | { kind: 'volume.mount'; volume: string }
-  /** `replica` is the number of copies after this step. */
+  /** `replica` is the number of bricks after this step. */
   | { kind: 'volume.addBrick'; volume: string; brick: Brick; replica: number }
-  /** For all nodes that answer. Their volume clients must know every copy. */
+  /** `bricks` is how many bricks must run. `nodes` are those whose clients are checked. */
   | { kind: 'volume.heal'; volume: string; bricks: number; nodes: readonly Ip[] }
-  /** Destructive if the node stays: the cluster has fewer copies then, or has them elsewhere. */
+  /**
+   * Destructive if the node stays. For a leaving node, the operator confirms its removal instead.
+   */
   | {
       kind: 'volume.removeBrick';
       volume: string;
@@ -55,13 +74,13 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     describe: ({ volume, options }) =>
       `set ${count(Object.keys(options).length, 'option')} of volume ${volume}`,
     apply: async ({ volume, options }, { ports }) => {
-      await admit(options['auth.allow'], ports);
+      await admitToFirewalls(options['auth.allow'], ports);
       await ports.pool.setOptions(volume, options);
     },
   },
   'volume.start': {
     describe: ({ volume }) => `start volume ${volume}`,
-    beside: ['swarm.init'],
+    concurrentWith: ['swarm.init'],
     apply: async ({ volume, bricks }, { ports: { pool, clock }, progress }) => {
       await pool.startVolume(volume);
       await until(async () => (await pool.onlineBricks(volume)).length >= bricks, {
@@ -78,7 +97,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
       `start the bricks of volume ${volume} that do not run: ${bricks.map(formatBrick).join(', ')}`,
     apply: async ({ volume, bricks }, context) => {
       await context.ports.pool.restartBricks(volume);
-      await allRun(volume, bricks, context);
+      await awaitBricksOnline(volume, bricks, context);
     },
   },
   'volume.resetBrick': {
@@ -89,11 +108,12 @@ export const volumeHandlers: Handlers<VolumeStep> = {
       const { pool } = context.ports;
       await seedBrick({ volume, lost: brick, brick }, context);
       await pool.resetBrick(volume, brick).catch(async (error: unknown) => {
-        // glusterd finishes the command of a killed run. So the copy may have started meanwhile.
+        // glusterd may have completed the reset of a killed run. If the brick runs, that is no
+        // error.
         const online = await pool.onlineBricks(volume).catch(() => []);
         if (!online.map(formatBrick).includes(formatBrick(brick))) throw error;
       });
-      await allRun(volume, [brick], context);
+      await awaitBricksOnline(volume, [brick], context);
     },
   },
   'volume.replaceBrick': {
@@ -102,7 +122,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     apply: async ({ volume, lost, brick }, context) => {
       await seedBrick({ volume, lost, brick }, context);
       await context.ports.pool.replaceBrick(volume, lost, brick);
-      await allRun(volume, [brick], context);
+      await awaitBricksOnline(volume, [brick], context);
     },
   },
   'volume.mount': {
@@ -117,12 +137,11 @@ export const volumeHandlers: Handlers<VolumeStep> = {
       await context.ports.pool.addBricks(volume, replica, [brick]);
     },
   },
-  // A copy counts once it is complete and every client writes to it. Then another one may go.
   'volume.heal': {
     describe: ({ volume }) => `wait until every brick of volume ${volume} is in use and healed`,
     apply: async ({ volume, bricks, nodes }, context) => {
-      await allConnected(volume, nodes, context);
-      await allWhole(volume, bricks, context);
+      await awaitClientsConnected(volume, nodes, context);
+      await awaitHealed(volume, bricks, context);
     },
   },
   'volume.removeBrick': {
@@ -134,16 +153,16 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
 };
 
-function allRun(
+function awaitBricksOnline(
   volume: string,
   bricks: readonly Brick[],
   { ports: { pool, clock }, progress }: StepContext,
 ): Promise<void> {
-  const run = async (): Promise<boolean> => {
+  const areOnline = async (): Promise<boolean> => {
     const online = (await pool.onlineBricks(volume)).map(formatBrick);
     return bricks.every((brick) => online.includes(formatBrick(brick)));
   };
-  return until(run, {
+  return until(areOnline, {
     clock,
     timeoutMs: timeoutsMs.brickOnline,
     what: `the brick of volume ${volume} on ${bricks.map(({ host }) => host).join(', ')} to run`,
@@ -152,40 +171,45 @@ function allRun(
   });
 }
 
-/** Opens the nodes' firewalls to the servers that may mount the volume, before these try. */
-async function admit(allowed: string | undefined, { files, mount }: Ports): Promise<void> {
-  if (allowed === undefined || !(await mount.state()).answering) return;
-  const admitted = JSON.stringify(allowed.split(',').filter(isIp));
-  await files.write(onVolume.admitted, admitted, readableToAll);
+/**
+ * Lists the servers that may mount the volume in a file, by which the agents open their firewalls.
+ */
+async function admitToFirewalls(
+  allowList: string | undefined,
+  { files, mount }: Ports,
+): Promise<void> {
+  if (allowList === undefined || !(await mount.state()).answering) return;
+  const addresses = JSON.stringify(allowList.split(',').filter(isIp));
+  await files.write(onVolume.admitted, addresses, readableToAll);
 }
 
 /**
- * A client that does not know a copy continues to write without it, and no heal counts the missing
- * entries (docs/adr/0018). Therefore all clients are asked. A client that mounts the volume later
- * knows all copies.
+ * A client that does not know a brick keeps writing without it, and the heal count does not show
+ * those writes (docs/adr/0018). So every client is checked. One that mounts later knows all bricks.
  */
-async function allConnected(
+async function awaitClientsConnected(
   volume: string,
   nodes: readonly Ip[],
   { ports: { pool, agents, files, clock }, progress }: StepContext,
 ): Promise<void> {
-  // A new server has no certificate yet. Nor does it write to the volume, so its answer risks no data.
-  const statusOf = async (ip: Ip): Promise<NodeStatus | null> => {
+  // A new server has no certificate yet, so its unauthenticated status is accepted. That risks no
+  // data, because it does not write to the volume.
+  const fetchStatus = async (ip: Ip): Promise<NodeStatus | null> => {
     const status = await agents.status(ip);
     if (status !== null || (await files.read(onVolume.member(ip))) !== null) return status;
-    const claim = (await agents.plainStatus(ip))?.unverified;
-    return claim?.cluster === null ? claim : null;
+    const unverifiedStatus = (await agents.plainStatus(ip))?.unverified;
+    return unverifiedStatus?.cluster === null ? unverifiedStatus : null;
   };
-  const connected = async (): Promise<boolean> => {
-    const copies = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
-    const lacking = await Promise.all(
-      nodes.map(async (ip) => whatLacks(ip, await statusOf(ip), copies)),
+  const areConnected = async (): Promise<boolean> => {
+    const bricks = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
+    const problems = await Promise.all(
+      nodes.map(async (ip) => findConnectionProblem(ip, await fetchStatus(ip), bricks)),
     );
-    const [first] = lacking.filter((lack) => lack !== null);
-    if (first !== undefined) throw new Error(first);
+    const [firstProblem] = problems.filter((problem) => problem !== null);
+    if (firstProblem !== undefined) throw new Error(firstProblem);
     return true;
   };
-  await until(connected, {
+  await until(areConnected, {
     clock,
     timeoutMs: timeoutsMs.copyConnected,
     everyMs: 1000,
@@ -195,37 +219,42 @@ async function allConnected(
   });
 }
 
-/** Why a node may not use all copies; null if it uses all, or has no mount. */
-function whatLacks(ip: Ip, status: NodeStatus | null, copies: readonly string[]): string | null {
+/** Returns null if the node's client is connected to all bricks, or if the node has no mount. */
+function findConnectionProblem(
+  ip: Ip,
+  status: NodeStatus | null,
+  bricks: readonly string[],
+): string | null {
   if (status === null) return `the agent on ${ip} does not answer`;
-  const { copies: used = copies } = status;
-  // An empty list means that the client does not answer, not that it has no copies. A frozen volume
-  // cannot report about itself either.
-  if (used.length === 0) return `the volume on ${ip} does not say which bricks it uses`;
-  const missing = copies.find((copy) => !used.includes(copy));
-  return missing === undefined ? null : `${ip} has not connected to ${missing}`;
+  const { copies: connectedBricks = bricks } = status;
+  // An empty list means that the client does not answer, e.g. because the volume is frozen.
+  if (connectedBricks.length === 0) return `the volume on ${ip} does not say which bricks it uses`;
+  const missingBrick = bricks.find((brick) => !connectedBricks.includes(brick));
+  return missingBrick === undefined ? null : `${ip} has not connected to ${missingBrick}`;
 }
 
-async function allWhole(
+async function awaitHealed(
   volume: string,
-  bricks: number,
+  brickCount: number,
   { ports: { pool, clock }, progress }: StepContext,
 ): Promise<void> {
-  // Without a seed, years of history take hours. Krill's writes make the count flicker, so only a new one is progress.
-  const counts = new Set<number>();
-  const whole = async (): Promise<boolean> => {
-    const online = (await pool.onlineBricks(volume)).length;
-    if (online < bricks) throw new Error(`only ${online} of ${bricks} bricks run`);
-    const pending = await pool.healPending(volume);
-    if (pending === null) throw new Error('a brick does not say what it lacks');
-    counts.add(pending);
-    progress(pending === 0 ? undefined : `${pending} entries to heal`);
-    return pending === 0;
+  // A heal may take hours, so progress restarts the timeout. Krill's writes make the count go up
+  // and down, so only a count that was not seen before is progress.
+  const seenCounts = new Set<number>();
+  const isHealed = async (): Promise<boolean> => {
+    const onlineCount = (await pool.onlineBricks(volume)).length;
+    if (onlineCount < brickCount)
+      throw new Error(`only ${onlineCount} of ${brickCount} bricks run`);
+    const pendingCount = await pool.healPending(volume);
+    if (pendingCount === null) throw new Error('a brick does not say what it lacks');
+    seenCounts.add(pendingCount);
+    progress(pendingCount === 0 ? undefined : `${pendingCount} entries to heal`);
+    return pendingCount === 0;
   };
-  await until(whole, {
+  await until(isHealed, {
     clock,
     timeoutMs: timeoutsMs.heal,
-    progress: () => counts.size,
+    progress: () => seenCounts.size,
     everyMs: 1000,
     longestPauseMs: 8000,
     what: `the bricks of volume ${volume} to heal`,
