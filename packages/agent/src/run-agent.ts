@@ -1,13 +1,6 @@
 import { hostname } from 'node:os';
 import type { NodeStatus } from '@krillmanager/core';
-import {
-  agentPort,
-  agentReports,
-  damagedRecord,
-  fault,
-  ownAddress,
-  paths,
-} from '@krillmanager/core';
+import { agentPort, agentReports, fault, ownAddress, paths } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import {
   keepMemorySmall,
@@ -267,7 +260,7 @@ export async function runAgent(
 function learn(known: Known, done: Tick | FailedObservation, doing: string): void {
   known.doing = doing;
   known.blind =
-    done.view === null ? (damagedRecord(doing) ?? fault('look-fails', doing, seeLog)) : null;
+    done.view === null ? (done.recordFault ?? fault('look-fails', doing, seeLog)) : null;
   if (done.view !== null) known.tick = done;
 }
 

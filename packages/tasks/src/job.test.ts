@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { UserError } from '@krillmanager/core';
+import { DamagedRecordError, damagedRecord, paths, UserError } from '@krillmanager/core';
 import { answerJob, type Job, jobRunner } from './job.ts';
 
 const run = <Input, Output>(work: Job<Input, Output, string>['run'], input: Input) => {
@@ -31,4 +31,10 @@ test('an error keeps its message, hint and exit code', async () => {
     message: 'bug',
     exitCode: 1,
   });
+});
+
+test('a damaged record in a job is still recognised by its caller', async () => {
+  const path = `${paths.volume}/a.json`;
+  const job = run(() => Promise.reject(new DamagedRecordError(path)), 0);
+  expect(await job.catch(damagedRecord)).toMatchObject({ what: `${path} is damaged` });
 });

@@ -1,4 +1,10 @@
-import { exitCodes, messageOf, UserError } from '@krillmanager/core';
+import {
+  DamagedRecordError,
+  exitCodes,
+  findDamagedRecord,
+  messageOf,
+  UserError,
+} from '@krillmanager/core';
 import { ourselves, runCommand } from '@krillmanager/host';
 
 /**
@@ -28,7 +34,10 @@ export interface Jobs {
   readonly run: <Input, Output>(job: Job<Input, Output>, input: Input) => Promise<Output>;
 }
 
-type Failure = Pick<UserError, 'message' | 'hint' | 'exitCode'>;
+type Failure = Pick<UserError, 'message' | 'hint' | 'exitCode'> & {
+  /** The record whose damage has caused the failure. */
+  readonly damagedPath?: string | undefined;
+};
 type Answer = { readonly output?: unknown } | { readonly failure: Failure };
 
 /** @param call passes a request to `answerJob`, and returns its answer */
@@ -38,8 +47,9 @@ export const jobRunner = (
   run: async <Input, Output>(job: Job<Input, Output>, input: Input) => {
     const answer: Answer = JSON.parse(await call(job, JSON.stringify({ input })));
     if (!('failure' in answer)) return answer.output as Output;
-    const { message, hint, exitCode } = answer.failure;
-    throw new UserError(message, { exitCode, ...(hint !== undefined && { hint }) });
+    const { message, hint, exitCode, damagedPath } = answer.failure;
+    const cause = damagedPath === undefined ? undefined : new DamagedRecordError(damagedPath);
+    throw new UserError(message, { exitCode, cause, ...(hint !== undefined && { hint }) });
   },
 });
 
@@ -69,4 +79,5 @@ const failureOf = (error: unknown): Failure => ({
   message: messageOf(error),
   hint: error instanceof UserError ? error.hint : undefined,
   exitCode: error instanceof UserError ? error.exitCode : exitCodes.failed,
+  damagedPath: findDamagedRecord(error)?.path,
 });

@@ -14,7 +14,7 @@ export function volumeFault(error: unknown): Fault | null {
       'see with "gluster volume status" which bricks are down, and whether this node reaches the others',
     );
   }
-  if (!/ESTALE: |Unknown system error -116\b/.test(message)) return damagedRecord(message);
+  if (!/ESTALE: |Unknown system error -116\b/.test(message)) return damagedRecord(error);
   const [, path = 'a file'] = /, \w+ '([^']+)'/.exec(message) ?? [];
   return fault(
     'volume-file-stale',

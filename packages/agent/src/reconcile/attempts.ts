@@ -6,6 +6,7 @@
  * starve the others. The next round tries it again.
  */
 
+import type { Fault } from '@krillmanager/core';
 import { type Action, describeAction, isIdle } from './action.ts';
 import type { AttemptHistory, FailedAction, View } from './view.ts';
 
@@ -13,7 +14,7 @@ export type Attempts = ReturnType<typeof newAttempts>;
 
 /** @param monotonicMs a monotonic clock, because the wall clock may jump */
 export function newAttempts(monotonicMs: () => number) {
-  const errorByAction = new Map<string, string>();
+  const failures = new Map<string, FailedAction>();
   const startedAt = new Map<string, number>();
   const restartedAt = new Map<string, number>();
   const catchUpAt = new Map<string, number>();
@@ -24,7 +25,7 @@ export function newAttempts(monotonicMs: () => number) {
   };
   return {
     history: (): AttemptHistory => ({
-      failed: [...errorByAction].map(([what, error]) => ({ what, error })),
+      failed: [...failures.values()],
       startedAgoMs: toAgesMs(startedAt),
       restartedAgoMs: toAgesMs(restartedAt),
       catchUpAgoMs: toAgesMs(catchUpAt),
@@ -33,11 +34,11 @@ export function newAttempts(monotonicMs: () => number) {
     recordObservation: ({ lacksRepository }: Pick<View, 'lacksRepository'>): void => {
       repositoryLostAtMs = lacksRepository ? (repositoryLostAtMs ?? monotonicMs()) : null;
     },
-    recordAction: (action: Action, error: string | null): void => {
+    recordAction: (action: Action, error: string | null, recordFault?: Fault | null): void => {
       const what = describeAction(action);
       // A new round begins: either all other actions had their turn, or only this one was left.
-      if (isIdle(action) || errorByAction.has(what)) errorByAction.clear();
-      if (error !== null) errorByAction.set(what, error);
+      if (isIdle(action) || failures.has(what)) failures.clear();
+      if (error !== null) failures.set(what, { what, error, ...(recordFault && { recordFault }) });
       const now = monotonicMs();
       if (action.do === 'startContainer') startedAt.set(action.container.name, now);
       if (action.do === 'restart') {

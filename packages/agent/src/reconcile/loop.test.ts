@@ -1,11 +1,13 @@
 import { expect, test } from '@jest/globals';
-import type { Clock } from '@krillmanager/core';
+import { type Clock, fault } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
+import { newAttempts } from './attempts.ts';
 import {
   describeTick,
   isFailure,
   loopWatchdog,
   pauseAfter,
+  recordFaultOf,
   runLoop,
   type Tick,
   WakeUp,
@@ -167,4 +169,13 @@ test.each([
   const { clock, sleeping } = clockInHand();
   void new WakeUp().pause(5000, clock, lookMs);
   expect(sleeping[0]?.ms).toBe(pauseMs);
+});
+
+test("a failed action's damaged record is still reported while the loop rests", () => {
+  const damage = fault('record-damaged', 'a.json is damaged', 'correct it');
+  const attempts = newAttempts(() => 0);
+  attempts.recordAction({ do: 'mount' }, damage.what, damage);
+  const afterFailure = view(attempts.history());
+  expect(recordFaultOf(tick({ view: afterFailure }))).toBe(damage);
+  expect(recordFaultOf(tick({ view: afterFailure, error: 'another failure' }))).toBeNull();
 });

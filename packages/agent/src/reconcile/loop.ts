@@ -6,7 +6,7 @@
  * changed.
  */
 
-import { type Clock, messageOf } from '@krillmanager/core';
+import { type Clock, damagedRecord, type Fault, messageOf } from '@krillmanager/core';
 import type { LocalStore } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
@@ -21,12 +21,20 @@ export interface Tick {
   readonly view: View;
   readonly action: Action;
   readonly error: string | null;
+  /** Set if a damaged record has caused the error. */
+  readonly recordFault?: Fault | null;
 }
 
 export interface FailedObservation {
   readonly view: null;
   readonly error: string;
+  readonly recordFault: Fault | null;
 }
+
+const toFailure = (cause: unknown) => ({
+  error: messageOf(cause),
+  recordFault: damagedRecord(cause),
+});
 
 /** Observes the node once, and runs one action. */
 export async function tick(
@@ -35,18 +43,21 @@ export async function tick(
   attempts: Attempts,
   onObserved: () => void = () => undefined,
 ): Promise<Tick | FailedObservation> {
-  const decision = await observeAndDecide(ports, store, attempts).catch(messageOf);
-  if (typeof decision === 'string') return { view: null, error: decision };
+  const decision = await observeAndDecide(ports, store, attempts).catch(toFailure);
+  if ('error' in decision) return { view: null, ...decision };
   onObserved();
   const { view, action } = decision;
-  const error = await perform(action, ports, store).then(() => null, messageOf);
-  attempts.recordAction(action, error);
+  const { error, recordFault } = await perform(action, ports, store).then(
+    () => ({ error: null, recordFault: null }),
+    toFailure,
+  );
+  attempts.recordAction(action, error, recordFault);
   // A failed restart has still interrupted a service, so it belongs in the operator's timeline.
   // Other failures repeat within seconds, and are reported as faults instead.
   const hadEffect = error === null || ['restart', 'catchUp'].includes(action.do);
   const event = hadEffect ? eventOf(action, view) : null;
   if (event !== null) ports.actions.record(...event);
-  return { view, action, error };
+  return { view, action, error, recordFault };
 }
 
 async function observeAndDecide(
@@ -118,6 +129,12 @@ export function describeTick(result: Tick | FailedObservation): string {
   if (error !== null) return describeFailure({ what, error });
   const [failure] = view.attempts.failed;
   return action.do === 'rest' && failure !== undefined ? describeFailure(failure) : what;
+}
+
+/** The damaged record, if any, behind the failure that `describeTick` reports. */
+export function recordFaultOf({ view, action, error, recordFault }: Tick): Fault | null {
+  if (error !== null) return recordFault ?? null;
+  return action.do === 'rest' ? (view.attempts.failed[0]?.recordFault ?? null) : null;
 }
 
 /** Longer than any action may take. Loading images may take 10 minutes. */

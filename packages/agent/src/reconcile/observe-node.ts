@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import {
   addressesSchema,
   clusterSchema,
+  damagedRecord,
   type HostFiles,
   hasTlsOptions,
   type Ip,
@@ -128,13 +129,19 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     lag,
     lacksRepository,
     volumeProblem: volumeRead.volumeProblem ?? volumeProblem,
+    recordFault: volumeRead.recordFault,
   };
 }
 
-const volumeSuccess = (volume: VolumeView | null) => ({ volume, volumeProblem: null });
+const volumeSuccess = (volume: VolumeView | null) => ({
+  volume,
+  volumeProblem: null,
+  recordFault: null,
+});
 const volumeFailure = (error: unknown) => ({
   volume: null,
   volumeProblem: messageOf(error),
+  recordFault: damagedRecord(error),
 });
 
 async function readVolumeRecords(

@@ -7,6 +7,7 @@
 import type {
   ActionName,
   ClusterRecord,
+  Fault,
   FileEncoding,
   Ip,
   IpFamily,
@@ -93,6 +94,8 @@ export interface ImageReload {
 export interface FailedAction {
   readonly what: string;
   readonly error: string;
+  /** Set if a damaged record has caused the error. */
+  readonly recordFault?: Fault;
 }
 
 /** What the loop has tried before, for skipping failed actions and rate-limiting restarts. */
@@ -132,6 +135,8 @@ export interface View extends NodeView {
   readonly volume: VolumeView | null;
   /** Why a file on the volume could not be read although the volume answers. */
   readonly volumeProblem: string | null;
+  /** Set if that file is a damaged record. */
+  readonly recordFault?: Fault | null;
   /**
    * Krill's RRDP files cannot be read on the volume. Checked only if the node can copy from its
    * peers.

@@ -35,7 +35,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
   ].filter((each) => each !== null);
   // Most failures are already reported above, with their effect on the node.
   const isUntold = stuck && !found.some(({ what }) => what.includes(doing));
-  return isUntold ? [...found, actionFault(doing)] : found;
+  return isUntold ? [...found, sources.recordFault ?? actionFault(doing)] : found;
 }
 
 const doubtedBy = (ip: Ip): Fault =>
@@ -93,7 +93,10 @@ function imagesFault({ view: { missingImages, attempts }, doing }: StatusSources
   return fault('images-missing', what, `if it stays so, ${seeLogs('agent')}`);
 }
 
-function mountFault({ view: { mount, volumeProblem }, doing }: StatusSources): Fault | null {
+function mountFault({
+  view: { mount, volumeProblem, recordFault },
+  doing,
+}: StatusSources): Fault | null {
   if (!mount.mounted) {
     const todo = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
     return fault('volume-not-mounted', `the volume is not mounted, ${doing}`, todo);
@@ -110,7 +113,9 @@ function mountFault({ view: { mount, volumeProblem }, doing }: StatusSources): F
   if (volumeProblem === null) return null;
   const todo = 'if it stays so, see "gluster volume heal krillmanager info"';
   return (
-    volumeFault(volumeProblem) ?? fault('volume-unreadable', `the volume: ${volumeProblem}`, todo)
+    recordFault ??
+    volumeFault(volumeProblem) ??
+    fault('volume-unreadable', `the volume: ${volumeProblem}`, todo)
   );
 }
 

@@ -31,6 +31,8 @@ export interface StatusSources {
   readonly doing: string;
   /** The current action fails or is refused. */
   readonly stuck?: boolean;
+  /** Set if it fails because of a damaged record. */
+  readonly recordFault?: Fault | null;
   /** Most nodes of its list are in another cluster, so it serves outdated content. */
   readonly foreign?: boolean;
   /** What other parts of the agent have found. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { readRecord } from './read-record.ts';
+import { damagedRecord, readRecord } from './read-record.ts';
 import { clusterSchema } from './stored-records.ts';
 
 const read = (text: string | null) =>
@@ -20,3 +20,13 @@ test.each(['', '{"id":', 'null', '[]', '{"id":"c"}', '{"id":"c","epoch":"1"}'])(
     });
   },
 );
+
+test('a damaged record is recognised by the type of its error, and not by a message', async () => {
+  const cause = await read('{').catch((error: unknown) => error);
+  const what = '/var/lib/krillmanager/volume/a.json is damaged';
+  expect(damagedRecord(new Error('other words', { cause }))).toMatchObject({
+    code: 'record-damaged',
+    what,
+  });
+  expect(damagedRecord(new Error(what))).toBeNull();
+});

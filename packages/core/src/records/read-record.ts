@@ -2,7 +2,7 @@ import { openSettings } from '../config/service-settings.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import type { Fault } from '../model/fault.ts';
 import { fault } from '../model/fault.ts';
-import { messageOf, UserError } from '../model/user-error.ts';
+import { UserError, type UserErrorDetails } from '../model/user-error.ts';
 import { onVolume, paths } from '../paths.ts';
 import type { HostFiles, VolumeFiles } from '../ports/files.ts';
 import type { RecordSchema } from './record-schema.ts';
@@ -13,12 +13,22 @@ export interface RecordFiles extends Pick<VolumeFiles, 'read'> {
   readonly root?: string;
 }
 
-/** An agent reads the same records at each look, from the volume and from its disk. */
-const lastOf = new WeakMap<object, { readonly text: string; readonly value: unknown }>();
+/** A stored file is not valid JSON, or does not match its schema. */
+export class DamagedRecordError extends UserError {
+  readonly path: string;
+
+  constructor(path: string, details?: UserErrorDetails) {
+    super(`${path} is damaged`, details);
+    this.path = path;
+  }
+}
+
+/** The last record of each schema. An agent reads the same records in every pass of its loop. */
+const cacheBySchema = new WeakMap<object, { readonly text: string; readonly value: unknown }>();
 
 /**
  * The record in a JSON text; null if there is no text.
- * @throws UserError if it is damaged. Treating it as missing could undo what it records.
+ * @throws DamagedRecordError if it is damaged. Treating it as missing could undo what it records.
  */
 export function parseRecord<T>(
   text: string | null,
@@ -27,18 +37,18 @@ export function parseRecord<T>(
   hint: string,
 ): T | null {
   if (text === null) return null;
-  const last = lastOf.get(isRecord);
+  const last = cacheBySchema.get(isRecord);
   if (last?.text === text) return last.value as T;
   try {
     const value: unknown = JSON.parse(text);
     if (isRecord(value)) {
-      lastOf.set(isRecord, { text, value });
+      cacheBySchema.set(isRecord, { text, value });
       return value;
     }
   } catch {
     // The parser's message would quote the text, which may be a secret.
   }
-  throw new UserError(`${path} is damaged`, { hint });
+  throw new DamagedRecordError(path, { hint });
 }
 
 /** For a record whose loss does no harm: null if the text is missing or damaged. */
@@ -80,10 +90,16 @@ export async function readSettings(files: RecordFiles): Promise<ClusterSettings 
 const onVolumeHint = 'correct this file, or restore it from a backup';
 const localHint = 'move it away: the agent writes it again';
 
-/** The fault, if this is the error of a damaged record. Often only its words arrive. */
+/** Searches the error and its chain of causes. */
+export function findDamagedRecord(error: unknown): DamagedRecordError | null {
+  if (error instanceof DamagedRecordError) return error;
+  return error instanceof Error ? findDamagedRecord(error.cause) : null;
+}
+
+/** The fault to report, if a damaged record of this node or its cluster has caused the error. */
 export function damagedRecord(error: unknown): Fault | null {
-  const [what, path = ''] = /(\/\S+) is damaged$/.exec(messageOf(error)) ?? [];
-  if (what === undefined || !path.startsWith(paths.state)) return null;
-  const isShared = path.startsWith(paths.volume) || path.startsWith(paths.mirror);
-  return fault('record-damaged', what, isShared ? onVolumeHint : localHint);
+  const damage = findDamagedRecord(error);
+  if (damage === null || !damage.path.startsWith(paths.state)) return null;
+  const isShared = damage.path.startsWith(paths.volume) || damage.path.startsWith(paths.mirror);
+  return fault('record-damaged', damage.message, isShared ? onVolumeHint : localHint);
 }
