@@ -23,7 +23,7 @@ import {
   refusalsIn,
 } from './testing/cached-validators.ts';
 import { Life } from './testing/life-events.ts';
-import { openUpsets } from './testing/life-upsets.ts';
+import { openIncidents } from './testing/life-incidents.ts';
 import { fullRun, localShell, rsyncShell } from './testing/programs.ts';
 import { repository } from './testing/test-bed.ts';
 import { startTwoKrills, type TwoKrills } from './testing/two-krills.ts';
@@ -47,7 +47,7 @@ const seen = {
 };
 let krills: TwoKrills;
 let life: Life;
-let upsets: Awaited<ReturnType<typeof openUpsets>>;
+let upsets: Awaited<ReturnType<typeof openIncidents>>;
 let web: CachedValidators;
 let validators: readonly RelyingParty[];
 let places = 0;
@@ -66,7 +66,11 @@ beforeAll(async () => {
   validators = web.start();
   life = new Life(krills, seed);
   await life.begin();
-  upsets = await openUpsets(life, krills, { state, look, lookAtTrouble });
+  upsets = await openIncidents(life, krills, {
+    state,
+    validate: look,
+    validateAllowingRefusal: lookAtTrouble,
+  });
 }, 10 * minuteMs);
 
 afterAll(() => ends.disposeAsync());
@@ -244,10 +248,10 @@ async function check(): Promise<ReadonlySet<string>> {
 }
 
 async function playEvent(): Promise<string> {
-  const name = life.deal(Object.keys(upsets.events));
+  const name = life.drawEvent(Object.keys(upsets.events));
   const upset = upsets.events[name as keyof typeof upsets.events];
   if (upset) return `${name}: ${await upset()}`;
-  const meanwhile = lookMeanwhile(life.below(800), life.below(validators.length));
+  const meanwhile = lookMeanwhile(life.randomBelow(800), life.randomBelow(validators.length));
   const [detail] = await Promise.all([life.play(name), meanwhile]);
   return `${name}: ${detail}`;
 }

@@ -87,10 +87,13 @@ export function pendingChangeTest({
  * The nearest ancestor that is rejected for a reason of its own. The set guards against issuer
  * loops.
  */
-function findRejectedAncestor(key: CertifiedKey, follow: ChangeContext['resultOf']): CertifiedKey {
+function findRejectedAncestor(
+  key: CertifiedKey,
+  resultOf: ChangeContext['resultOf'],
+): CertifiedKey {
   const lineage = new Set([key]);
   for (const ancestor of lineage) {
-    const { issuer, rejected } = follow(ancestor);
+    const { issuer, rejected } = resultOf(ancestor);
     if (issuer && rejected?.reason === 'parent') lineage.add(issuer);
   }
   return [...lineage].at(-1) ?? key;

@@ -41,7 +41,7 @@ export interface OwnRepository {
   readonly serialMs?: number;
 }
 
-const largestBytes = 64 * mebibyte;
+const maxFileBytes = 64 * mebibyte;
 
 /**
  * Each input line has the number of a local directory, and the URIs to fetch into it. Each output
@@ -49,7 +49,7 @@ const largestBytes = 64 * mebibyte;
  * validators use, because servers refuse others.
  */
 const script = `timeout 300 sh -c 'set -f; while read -r number uris; do
-  said=$(rsync -r --no-motd --contimeout=10 --timeout=30 --max-size=${largestBytes} -- $uris $number/ 2>&1 </dev/null)
+  said=$(rsync -r --no-motd --contimeout=10 --timeout=30 --max-size=${maxFileBytes} -- $uris $number/ 2>&1 </dev/null)
   echo "$number $? $(echo "$said" | head -1 | cut -c-300)"
 done'`;
 
@@ -167,7 +167,7 @@ function readRegularFile(path: string): Buffer | null {
   }
   try {
     const stats = fstatSync(file);
-    return stats.isFile() && stats.size <= largestBytes ? readFileSync(file) : null;
+    return stats.isFile() && stats.size <= maxFileBytes ? readFileSync(file) : null;
   } finally {
     closeSync(file);
   }

@@ -82,10 +82,11 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       return result;
     };
     const firstResult = await audit().catch(() => null);
-    const isConfirmed = firstResult !== null && !hasNewProblems(firstResult.cas, previousRecord);
-    if (!isConfirmed) await clock.sleep(2000);
-    if (!isConfirmed && firstResult !== null) fetchedAtMs = clock.now();
-    const { cas, keys } = isConfirmed ? firstResult : await audit();
+    const isFirstPassEnough =
+      firstResult !== null && !hasNewProblems(firstResult.cas, previousRecord);
+    if (!isFirstPassEnough) await clock.sleep(2000);
+    if (!isFirstPassEnough && firstResult !== null) fetchedAtMs = clock.now();
+    const { cas, keys } = isFirstPassEnough ? firstResult : await audit();
     const keysHash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
     await saveRecord(findings);

@@ -83,7 +83,7 @@ export function watchHold(ports: HoldPorts): Task {
   let maxDelayMs = 0;
   let leaseEndMs = 0;
   const recordEvents = holdEventRecorder(ports);
-  let lastReview = { atMs: -Infinity, restMs: 0, askedAtMs: -Infinity };
+  let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
   let lastAcceptance = { serial: 0, atMs: -Infinity };
 
   /** Infinity if no payload waits, or if the delay is unlimited (0). */
@@ -110,11 +110,15 @@ export function watchHold(ports: HoldPorts): Task {
       record?.session === session &&
       record.serial === serial &&
       isFresh(atMs - record.atMs, reviewEveryMs);
-    if (isReviewCurrent || isFresh(atMs - lastReview.atMs, lastReview.restMs)) return;
-    const asksParents = !isFresh(atMs - lastReview.askedAtMs, askParentsEveryMs);
+    if (isReviewCurrent || isFresh(atMs - lastReview.atMs, lastReview.cooldownMs)) return;
+    const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
     const review = await ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
-      const restMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
-      lastReview = { atMs, restMs, askedAtMs: asksParents ? atMs : lastReview.askedAtMs };
+      const cooldownMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
+      lastReview = {
+        atMs,
+        cooldownMs,
+        parentsAskedAtMs: asksParents ? atMs : lastReview.parentsAskedAtMs,
+      };
     });
     notes = [];
     if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');

@@ -16,56 +16,56 @@ export function redate(
   data: string,
   keyId: string,
 ): void {
-  const all = rootElement(der) as Element;
-  const [signed] = children(der, all);
-  const time = path.reduce((element, at) => childAt(der, element, at), signed) as Element;
+  const root = rootElement(der) as Element;
+  const [signedPart] = children(der, root);
+  const time = path.reduce((element, index) => childAt(der, element, index), signedPart) as Element;
   const text = `${new Date(atMs).toISOString().replaceAll(/\D/g, '').slice(0, 14)}Z`;
   der.write(text.slice(time.start - time.end), time.start);
-  const stored = JSON.parse(readFileSync(join(data, 'keys', keyId.toUpperCase()), 'utf8'));
+  const storedKey = JSON.parse(readFileSync(join(data, 'keys', keyId.toUpperCase()), 'utf8'));
   const key = createPrivateKey({
-    key: Buffer.from(stored, 'base64'),
+    key: Buffer.from(storedKey, 'base64'),
     format: 'der',
     type: 'pkcs1',
   });
-  const signature = sign('sha256', der.subarray(all.start, signed?.end), key);
+  const signature = sign('sha256', der.subarray(root.start, signedPart?.end), key);
   signature.copy(der, der.length - signature.length);
 }
 
-type Break = (tree: string, data: string) => void;
+type InjectFault = (tree: string, data: string) => void;
 
 const [crls, certificates] = ['testbed/0/*.crl', '*.cer'];
 
-const each =
-  (pattern: string, change: (file: string, data: string) => void): Break =>
+const forEachFile =
+  (pattern: string, change: (file: string, data: string) => void): InjectFault =>
   (tree, data) => {
     for (const file of globSync(join(tree, pattern))) change(file, data);
   };
 
-const edited =
+const editDer =
   (edit: (der: Buffer, data: string, file: string) => void) => (file: string, data: string) => {
     const der = readFileSync(file);
     edit(der, data, file);
     writeFileSync(file, der);
   };
 
-const missigned = edited((der) => der.fill(1, der.length - 8));
+const corruptSignature = editDer((der) => der.fill(1, der.length - 8));
 const justNow = () => Date.now() - 5000;
 
 /** What can go wrong with the CA "testbed", in a copy of its repository. */
 export const parentFaults = {
-  'CRL is missing': each(crls, (file) => rmSync(file)),
-  'CRL is empty': each(crls, (file) => writeFileSync(file, '')),
-  'CRL has a wrong signature': each(crls, missigned),
-  'CRL has expired': each(
+  'CRL is missing': forEachFile(crls, (file) => rmSync(file)),
+  'CRL is empty': forEachFile(crls, (file) => writeFileSync(file, '')),
+  'CRL has a wrong signature': forEachFile(crls, corruptSignature),
+  'CRL has expired': forEachFile(
     crls,
-    edited((der, data, file) => redate(der, [4], justNow(), data, basename(file, '.crl'))),
+    editDer((der, data, file) => redate(der, [4], justNow(), data, basename(file, '.crl'))),
   ),
-  'certificate is empty': each(certificates, (file) => writeFileSync(file, '')),
-  'certificate has a wrong signature': each(certificates, missigned),
-  'certificate has expired': each(
+  'certificate is empty': forEachFile(certificates, (file) => writeFileSync(file, '')),
+  'certificate has a wrong signature': forEachFile(certificates, corruptSignature),
+  'certificate has expired': forEachFile(
     certificates,
-    edited((der, data) =>
+    editDer((der, data) =>
       redate(der, [4, 1], justNow(), data, readCertificate(der)?.issuerId ?? ''),
     ),
   ),
-} satisfies Record<string, Break>;
+} satisfies Record<string, InjectFault>;

@@ -11,11 +11,11 @@ import { repository } from './test-bed.ts';
 export type CachedValidators = Awaited<ReturnType<typeof openCachedValidators>>;
 
 /** What a validator says if it keeps older data than it was offered. */
-const refusal =
+const refusalPattern =
   /load from network failed|serial.* decreased|issuance date|unexpected manifest|Using stored publication point/;
 
 export const refusalsIn = ({ log }: Validation): readonly string[] =>
-  log.split('\n').filter((line) => refusal.test(line));
+  log.split('\n').filter((line) => refusalPattern.test(line));
 
 /**
  * rpki-client and Routinator, which keep their caches and have only RRDP. Web servers on loopback give
@@ -24,16 +24,16 @@ export const refusalsIn = ({ log }: Validation): readonly string[] =>
 export async function openCachedValidators(
   dir: string,
   served: Readonly<Record<'anchor' | 'rir' | 'ours', string>>,
-  ends: AsyncDisposableStack,
+  cleanup: AsyncDisposableStack,
 ) {
-  const at = (name: string) => join(dir, name);
+  const pathOf = (name: string) => join(dir, name);
   const { authority, server, key } = await servingCertificates(['localhost']);
   mkdirSync(dir);
   const files = { 'authority.pem': authority, 'ca.pem': server, 'key.pem': key };
-  for (const [name, text] of Object.entries(files)) writeFileSync(at(name), text);
+  for (const [name, text] of Object.entries(files)) writeFileSync(pathOf(name), text);
   const serve = async (directory: string) => {
     const origin = await new HttpsOrigin(directory, dir).listen();
-    ends.defer(() => origin.close());
+    cleanup.defer(() => origin.close());
     return origin;
   };
   const [anchor, rir, ours] = [
@@ -51,16 +51,16 @@ export async function openCachedValidators(
     /** Call it once the trust anchor exists. */
     start: (): readonly RelyingParty[] => {
       const tal = readFileSync(join(served.anchor, 'ta.tal'), 'utf8');
-      writeFileSync(at('ta.tal'), tal.replace(/^rsync:.*/m, `${anchor.base}ta.cer`));
-      const where = { ip: '127.0.0.1', names: [], authority: at('authority.pem') };
+      writeFileSync(pathOf('ta.tal'), tal.replace(/^rsync:.*/m, `${anchor.base}ta.cer`));
+      const connection = { ip: '127.0.0.1', names: [], authority: pathOf('authority.pem') };
       return (['rpki-client', 'routinator'] as const).map((name) => {
-        const each = new RelyingParty(name, 'rrdp', {
-          ...where,
-          tal: at('ta.tal'),
+        const validator = new RelyingParty(name, 'rrdp', {
+          ...connection,
+          tal: pathOf('ta.tal'),
           hasRsync: false,
         });
-        ends.defer(() => each.remove());
-        return each;
+        cleanup.defer(() => validator.remove());
+        return validator;
       });
     },
     /** As a node probes itself. */
@@ -71,7 +71,7 @@ export async function openCachedValidators(
         server: { address: '127.0.0.1', port: ours.port },
         served: async () =>
           sessionAndSerial(readFileSync(join(served.ours, 'notification.xml'), 'utf8')),
-        shell: unprivilegedShell(at('follower')),
+        shell: unprivilegedShell(pathOf('follower')),
       }),
   };
 }

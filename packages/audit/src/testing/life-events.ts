@@ -6,7 +6,7 @@ import type { TwoKrills } from './two-krills.ts';
 
 /** The RIR gives our CA some of these, each a /16 and a /48. */
 const allBlocks = [0, 1, 2, 3];
-const [top, as] = ['top', 64_496];
+const [top, asn] = ['top', 64_496];
 
 /**
  * Makes random changes to a CA, its children and its RIR. It keeps its own list of what is configured,
@@ -27,7 +27,7 @@ export class Life {
   #blocks = [0, 1, 2];
   #deck: string[] = [];
   #draws = 0;
-  #names = 0;
+  #nextId = 0;
 
   constructor(krills: TwoKrills, seed: string) {
     this.#krills = krills;
@@ -45,10 +45,10 @@ export class Life {
    * Events are dealt from a deck, so that a short run has each kind.
    * @param others the names of the caller's own events
    */
-  deal(others: readonly string[]): string {
+  drawEvent(others: readonly string[]): string {
     this.parentFault = null;
     if (this.#deck.length === 0) this.#deck = [...Object.keys(this.#events), ...others];
-    return this.#deck.splice(this.below(this.#deck.length), 1).join();
+    return this.#deck.splice(this.randomBelow(this.#deck.length), 1).join();
   }
 
   /** @returns what has happened */
@@ -56,16 +56,16 @@ export class Life {
 
   /** The CAs that are not suspended, have ROAs for resources that they hold, and none that is valid. */
   findCutOff(valid: ReadonlySet<string>): readonly string[] {
-    return this.#active().filter((ca) => {
+    return this.#activeCas().filter((ca) => {
       if (this.#roas(ca).some((roa) => valid.has(roa))) return false;
-      const held = this.#held(ca).filter((n) => this.#blocks.includes(n));
-      return this.#roas(ca).some((roa) => held.some((n) => roa.startsWith(`10.${2 * n}.`)));
+      const heldBlocks = this.#heldBlocks(ca).filter((n) => this.#blocks.includes(n));
+      return this.#roas(ca).some((roa) => heldBlocks.some((n) => roa.startsWith(`10.${2 * n}.`)));
     });
   }
 
   /** What Krill does once a day. A child that asks is no longer suspended. */
   async refresh(): Promise<void> {
-    for (const ca of this.#active()) {
+    for (const ca of this.#activeCas()) {
       this.#krills.ours.run(`parents refresh --ca ${ca}`);
       await this.#krills.settle();
     }
@@ -79,7 +79,7 @@ export class Life {
         this.pick(allBlocks.filter((each) => !this.#blocks.includes(each))) ?? 0,
       ]),
     'resources shrink': () =>
-      this.#resize(this.#blocks.toSpliced(this.below(this.#blocks.length), 1)),
+      this.#resize(this.#blocks.toSpliced(this.randomBelow(this.#blocks.length), 1)),
     'ROAs are added': () => this.addRoas(this.#anyCa(), 2),
     'ROAs are aggregated': () => this.addRoas(top, 14),
     'ROAs get another origin': () => this.#replaceRoas(this.#anyCa()),
@@ -91,13 +91,13 @@ export class Life {
     'a child is suspended for a moment': () => this.#suspendBeforeRoll(),
     'a child goes': () => this.#removeChild(),
     'our key rolls': () =>
-      this.#roll(this.#krills.ours, this.pick([top, ...this.#active()]) ?? top),
-    "the RIR's key rolls": () => this.#roll(this.#krills.rir, 'testbed'),
-    "the RIR's CRL breaks": () => this.#break('CRL'),
-    "the RIR's certificate breaks": () => this.#break('certificate'),
+      this.#rollKey(this.#krills.ours, this.pick([top, ...this.#activeCas()]) ?? top),
+    "the RIR's key rolls": () => this.#rollKey(this.#krills.rir, 'testbed'),
+    "the RIR's CRL breaks": () => this.#injectParentFault('CRL'),
+    "the RIR's certificate breaks": () => this.#injectParentFault('certificate'),
   };
 
-  below(limit: number): number {
+  randomBelow(limit: number): number {
     return (
       createHash('sha256')
         .update(`${this.#seed} ${this.#draws++}`)
@@ -106,26 +106,26 @@ export class Life {
     );
   }
 
-  pick<T>(among: readonly T[]): T | undefined {
-    return among[this.below(among.length)];
+  pick<T>(choices: readonly T[]): T | undefined {
+    return choices[this.randomBelow(choices.length)];
   }
 
   readonly #anyCa = () => this.pick([...this.configured.keys()]) ?? top;
   readonly #anyChild = () => this.pick([...this.configured.keys()].slice(1));
-  readonly #active = () => [...this.configured.keys()].filter((ca) => !this.#suspended.has(ca));
-  readonly #of = (ca: string) => this.configured.get(ca) as Set<string>;
-  readonly #roas = (ca: string) => [...this.#of(ca)].filter((each) => each.includes('/'));
+  readonly #activeCas = () => [...this.configured.keys()].filter((ca) => !this.#suspended.has(ca));
+  readonly #payloadsOf = (ca: string) => this.configured.get(ca) as Set<string>;
+  readonly #roas = (ca: string) => [...this.#payloadsOf(ca)].filter((each) => each.includes('/'));
 
   #resources(blocks = this.#blocks): string {
-    const [four, six] = [
+    const [ipv4, ipv6] = [
       blocks.map((n) => `10.${2 * n}.0.0/16`),
       blocks.map((n) => `2001:db8:${2 * n + 1}::/48`),
     ];
-    return `--ipv4 ${four} --ipv6 ${six} --asn AS${as}`;
+    return `--ipv4 ${ipv4} --ipv6 ${ipv6} --asn AS${asn}`;
   }
 
   /** The blocks that Krill believes the CA to have. They do not touch, so Krill lists each. */
-  #held(ca: string): number[] {
+  #heldBlocks(ca: string): number[] {
     const { ipv4 } = this.#krills.ours.json(`show --ca ${ca}`).resources;
     return allBlocks.filter((n) => ipv4.includes(`10.${2 * n}.0.0/16`));
   }
@@ -147,7 +147,10 @@ export class Life {
 
   /** Notes a change that Krill has taken. */
   record(ca: string, added: readonly string[], removed: readonly string[]): string {
-    this.configured.set(ca, this.#of(ca).difference(new Set(removed)).union(new Set(added)));
+    this.configured.set(
+      ca,
+      this.#payloadsOf(ca).difference(new Set(removed)).union(new Set(added)),
+    );
     for (const roa of added) this.owners.set(roa, ca);
     return `${ca} +${added.length} -${removed.length}`;
   }
@@ -157,9 +160,9 @@ export class Life {
   }
 
   inventRoas(ca: string, count: number): readonly string[] {
-    const [held, origin] = [this.#held(ca), 65_000 + this.#names++];
-    return Array.from({ length: held.length > 0 ? count : 0 }, (_, at) => {
-      const [n, net] = [2 * (this.pick(held) ?? 0), 16 * this.below(15) + at + 1];
+    const [heldBlocks, origin] = [this.#heldBlocks(ca), 65_000 + this.#nextId++];
+    return Array.from({ length: heldBlocks.length > 0 ? count : 0 }, (_, index) => {
+      const [n, net] = [2 * (this.pick(heldBlocks) ?? 0), 16 * this.randomBelow(15) + index + 1];
       const prefixes = [
         `10.${n}.${net}.0/24`,
         `10.${n}.${net}.0/24-26`,
@@ -170,45 +173,50 @@ export class Life {
   }
 
   #replaceRoas(ca: string): string {
-    const [held, origin] = [this.#held(ca), 65_000 + this.#names++];
-    const old = this.#roas(ca).filter((roa) => held.some((n) => roa.startsWith(`10.${2 * n}.`)));
+    const [heldBlocks, origin] = [this.#heldBlocks(ca), 65_000 + this.#nextId++];
+    const old = this.#roas(ca).filter((roa) =>
+      heldBlocks.some((n) => roa.startsWith(`10.${2 * n}.`)),
+    );
     return this.#update(ca, [...new Set(old.map((roa) => roa.replace(/\d+$/, `${origin}`)))], old);
   }
 
   /** Takes the payload with this beginning out of the list. */
-  #take(beginning: string): string | undefined {
-    const found = [...this.#of(top)].find((each) => each.startsWith(beginning));
-    this.#of(top).delete(found ?? '');
-    return found;
+  #removePayload(beginning: string): string | undefined {
+    const payload = [...this.#payloadsOf(top)].find((each) => each.startsWith(beginning));
+    this.#payloadsOf(top).delete(payload ?? '');
+    return payload;
   }
 
   #changeAspa(): string {
     const { run } = this.#krills.ours;
-    const [old, provider] = [this.#take('AS'), `AS${++this.#names}`];
-    if (old?.includes(',')) return run(`aspas remove --ca ${top} --customer AS${as}`);
-    const aspa = old ? `${old}, ${provider}` : `AS${as} => ${provider}`;
-    if (old) run(`aspas update --ca ${top} --customer AS${as} --add ${provider}`);
+    const [old, provider] = [this.#removePayload('AS'), `AS${++this.#nextId}`];
+    if (old?.includes(',')) return run(`aspas remove --ca ${top} --customer AS${asn}`);
+    const aspa = old ? `${old}, ${provider}` : `AS${asn} => ${provider}`;
+    if (old) run(`aspas update --ca ${top} --customer AS${asn} --add ${provider}`);
     else run(`aspas add --ca ${top} --aspa`, aspa);
-    this.#of(top).add(aspa);
+    this.#payloadsOf(top).add(aspa);
     return aspa;
   }
 
   #toggleRouterKey(): string {
     const { ours, dir } = this.#krills;
-    const old = this.#take('ROUTER')?.split('-')[2];
-    if (old) return ours.run(`bgpsec remove --ca ${top} --asn AS${as} --key ${old}`);
-    ours.run(`bgpsec add --ca ${top} --asn AS${as} --csr ${routerRequest(join(dir, 'router'))}`);
-    const key = routerKey(as, ours.json(`bgpsec list --ca ${top}`)[0].key_identifier);
-    this.#of(top).add(key);
+    const old = this.#removePayload('ROUTER')?.split('-')[2];
+    if (old) return ours.run(`bgpsec remove --ca ${top} --asn AS${asn} --key ${old}`);
+    ours.run(`bgpsec add --ca ${top} --asn AS${asn} --csr ${routerRequest(join(dir, 'router'))}`);
+    const key = routerKey(asn, ours.json(`bgpsec list --ca ${top}`)[0].key_identifier);
+    this.#payloadsOf(top).add(key);
     return key;
   }
 
   async #addChild(): Promise<string> {
-    const [ca, held] = [`child-${this.#names++}`, this.#held(top)];
+    const [ca, heldBlocks] = [`child-${this.#nextId++}`, this.#heldBlocks(top)];
     this.#krills.addCa(
       ca,
       top,
-      this.#resources(held.slice(this.below(held.length))).replace(/ --asn.*/, ''),
+      this.#resources(heldBlocks.slice(this.randomBelow(heldBlocks.length))).replace(
+        / --asn.*/,
+        '',
+      ),
     );
     this.configured.set(ca, new Set());
     await this.#krills.settle();
@@ -228,11 +236,11 @@ export class Life {
 
   /** Krill keeps the suspended certificate, and the parent's key rollover brings it back. */
   async #suspendBeforeRoll(): Promise<string> {
-    const ca = this.pick(this.#active().slice(1));
+    const ca = this.pick(this.#activeCas().slice(1));
     if (ca === undefined) return 'none';
     for (const verb of ['suspend', 'unsuspend'])
       this.#krills.ours.run(`children ${verb} --ca ${top} --child ${ca}`);
-    return `${ca}, and ${await this.#roll(this.#krills.ours, top)}`;
+    return `${ca}, and ${await this.#rollKey(this.#krills.ours, top)}`;
   }
 
   #removeChild(): string {
@@ -245,18 +253,18 @@ export class Life {
   }
 
   /** Half of the rollovers stay in their middle, until the next such event. */
-  async #roll({ run }: TwoKrills['ours'], ca: string): Promise<string> {
+  async #rollKey({ run }: TwoKrills['ours'], ca: string): Promise<string> {
     const isStaged = () => run(`--format json show --ca ${ca}`).includes('"roll_new"');
     if (!isStaged()) {
       run(`keyroll init --ca ${ca}`);
       await this.#krills.settle();
-      if (this.below(2) === 0 || !isStaged()) return `${ca} begins`;
+      if (this.randomBelow(2) === 0 || !isStaged()) return `${ca} begins`;
     }
     run(`keyroll activate --ca ${ca}`);
     return `${ca} activates`;
   }
 
-  #break(what: string) {
+  #injectParentFault(what: string) {
     const all = Object.keys(parentFaults) as (keyof typeof parentFaults)[];
     this.parentFault = this.pick(all.filter((each) => each.startsWith(what))) ?? null;
     return this.parentFault;

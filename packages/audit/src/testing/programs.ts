@@ -33,15 +33,15 @@ export function unprivilegedShell(directory: string): Shell {
     ...user,
     run: async (script, input) => {
       const options = { cwd: directory, env: { PATH: process.env['PATH'] }, ...user };
-      const running = promisify(execFile)('sh', ['-c', `exec 2>&1; ${script}`], options);
-      running.child.stdin?.on('error', () => undefined).end(input);
-      return (await running).stdout;
+      const execution = promisify(execFile)('sh', ['-c', `exec 2>&1; ${script}`], options);
+      execution.child.stdin?.on('error', () => undefined).end(input);
+      return (await execution).stdout;
     },
   };
 }
 
 /** The real rsync, with a daemon on a pipe. So nothing goes to the network. */
-function serve(prefix: string, servers: Servers, more = '') {
+function configureRsyncd(prefix: string, servers: Servers, more = '') {
   for (const [host, modules] of Object.entries(servers)) {
     const sections = Object.entries(modules).map(([name, path]) => `[${name}]\npath = ${path}\n`);
     writeFileSync(`${prefix}-${host}`, `use chroot = no\n${more}\n${sections.join('')}`);
@@ -50,7 +50,7 @@ function serve(prefix: string, servers: Servers, more = '') {
 }
 
 export const rsyncShell = (directory: string, servers: Servers): Shell =>
-  localShell(directory, serve(directory, servers, isRoot ? 'uid = 0' : ''));
+  localShell(directory, configureRsyncd(directory, servers, isRoot ? 'uid = 0' : ''));
 
 interface Output {
   readonly roas: readonly { asn: number; prefix: string; maxLength: number }[];
@@ -60,18 +60,27 @@ interface Output {
 }
 
 /** The payloads of a full run of rpki-client with an empty cache, from the trust anchor down. */
-export function fullRun(at: string, servers: Servers, tal: string): readonly string[] {
-  for (const each of ['cache', 'out']) mkdirSync(join(at, each), { recursive: true });
-  cpSync(tal, join(at, 'test.tal'));
-  const env = { ...process.env, ...serve(join(at, 'rsyncd'), servers) };
-  if (isRoot) execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: at });
-  const argv = ['-R', '-j', '-t', `${at}/test.tal`, '-d', `${at}/cache`, `${at}/out`];
+export function fullRun(directory: string, servers: Servers, tal: string): readonly string[] {
+  for (const each of ['cache', 'out']) mkdirSync(join(directory, each), { recursive: true });
+  cpSync(tal, join(directory, 'test.tal'));
+  const env = { ...process.env, ...configureRsyncd(join(directory, 'rsyncd'), servers) };
+  if (isRoot)
+    execFileSync('sh', ['-c', 'chmod 755 ..; chown -R _rpki-client .'], { cwd: directory });
+  const argv = [
+    '-R',
+    '-j',
+    '-t',
+    `${directory}/test.tal`,
+    '-d',
+    `${directory}/cache`,
+    `${directory}/out`,
+  ];
   execFileSync('rpki-client', argv, { env, stdio: 'pipe' });
   const {
     roas,
     bgpsec_keys,
     aspas = [],
-  }: Output = JSON.parse(readFileSync(join(at, 'out/json'), 'utf8'));
+  }: Output = JSON.parse(readFileSync(join(directory, 'out/json'), 'utf8'));
   return [
     ...roas.map(
       ({ asn, prefix, maxLength }) =>
@@ -84,8 +93,8 @@ export function fullRun(at: string, servers: Servers, tal: string): readonly str
   ];
 }
 
-export const routerKey = (as: number, id: string): string =>
-  `ROUTER-${as.toString(16).padStart(8, '0')}-${id}`.toUpperCase();
+export const routerKey = (asn: number, id: string): string =>
+  `ROUTER-${asn.toString(16).padStart(8, '0')}-${id}`.toUpperCase();
 
 /** Writes the request for a new router key. */
 export function routerRequest(file: string): string {

@@ -42,11 +42,16 @@ export async function startTestBed(cas: number, roas: number) {
     copyOf,
     shellFor,
     krillc: (line: string, ...more: string[]) => krill.krillc(...line.split(' '), ...more),
-    audit: async (given: Partial<AuditInput> = {}) => {
+    audit: async (overrides: Partial<AuditInput> = {}) => {
       const own = { uri: repository, tree: published, anchor };
-      const usual = { data, own, shell: shellFor(null), hasHsm: false, lateMs: 4 * hourMs };
+      const defaults = { data, own, shell: shellFor(null), hasHsm: false, lateMs: 4 * hourMs };
       return (
-        await auditCas({ ...usual, validator: localShell(newDirectory()), now: Date.now, ...given })
+        await auditCas({
+          ...defaults,
+          validator: localShell(newDirectory()),
+          now: Date.now,
+          ...overrides,
+        })
       ).cas;
     },
     /** What rpki-client takes from a tree, as the audit writes it. */

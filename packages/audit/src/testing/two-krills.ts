@@ -19,20 +19,20 @@ export type TwoKrills = Awaited<ReturnType<typeof startTwoKrills>>;
 export async function startTwoKrills(
   dir: string,
   rrdp: { readonly rir: string; readonly ours: string },
-  ends: AsyncDisposableStack,
+  cleanup: AsyncDisposableStack,
 ) {
   useRealKrill();
-  const start = async (name: string, more: object) => {
+  const start = async (name: string, extraConfiguration: object) => {
     // Krill takes URIs with "localhost" only as a test.
     const settings = settingsWith({ mode: 'own', environment: { KRILL_TEST: 'true' } });
-    let krill = await startLocalKrill(settings, join(dir, name), more);
-    ends.defer(async () => void (await krill.stop()));
+    let krill = await startLocalKrill(settings, join(dir, name), extraConfiguration);
+    cleanup.defer(async () => void (await krill.stop()));
     const run = (line: string, ...words: string[]) => krill.krillc(...line.split(' '), ...words);
     const json = (line: string) => JSON.parse(run(`--format json ${line}`));
-    const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
+    const restart = async (whileStopped: () => Promise<void>): Promise<void> => {
       await krill.stop();
-      await meanwhile();
-      krill = await startLocalKrill(settings, join(dir, name), more);
+      await whileStopped();
+      krill = await startLocalKrill(settings, join(dir, name), extraConfiguration);
     };
     const { api, data, socket, anchorFile } = krill;
     const tree = join(data, 'repo/rsync/current');
@@ -60,9 +60,9 @@ export async function startTwoKrills(
   /** Waits until neither Krill has a task to do. A task is in neither directory while it moves. */
   const settle = async (): Promise<void> => {
     const endMs = Date.now() + 3 * minuteMs;
-    for (let quiet = 0; quiet < 3; await sleep(50)) {
+    for (let idlePolls = 0; idlePolls < 3; await sleep(50)) {
       const tasks = [rir, ours].flatMap(({ data }) => dueTasks(data));
-      quiet = tasks.length === 0 ? quiet + 1 : 0;
+      idlePolls = tasks.length === 0 ? idlePolls + 1 : 0;
       if (Date.now() > endMs) throw new Error(`Krill does not finish ${tasks}`);
     }
   };

@@ -5,23 +5,23 @@ import type { Cluster, StatusJson } from '../harness/cluster.ts';
 import type { Fault } from './faults.ts';
 
 const usualMinutes = 8;
-/** The cluster gets this long to mend a fault itself, before the command is run that `status` names. */
+/** The cluster gets this long to repair a fault itself, before the command is run that `status` names. */
 const timeoutMs = 45_000;
 
 /** Commands that lose nothing. The drill's faults never need `restore` or `recover`. */
-const cures =
+const remedyPattern =
   /"(krillmanager (?:--slave-ips=\S+ )?(?:init|start|restart|accept|undrain|backup(?=" on this))[^"]*)"/;
 
 /**
- * Waits until `status` is well on every node, with complete copies and no drained node.
- * @param cure runs a command that `status` has named for a while
- * @returns the problems that stay; none if the cluster is well
+ * Waits until `status` is healthy on every node, with complete copies and no drained node.
+ * @param runRemedy runs a command that `status` has named for a while
+ * @returns the problems that stay; none if the cluster is healthy
  */
 export async function awaitRecovery(
   cluster: Cluster,
   hosts: readonly LabHost[],
   struck: readonly Fault[],
-  cure: (host: LabHost, line: string) => Promise<unknown>,
+  runRemedy: (host: LabHost, line: string) => Promise<unknown>,
 ): Promise<readonly string[]> {
   const minutes = Math.max(usualMinutes, ...struck.map(({ takesMinutes = 0 }) => takesMinutes));
   const endMs = Date.now() + minutes * 60_000;
@@ -40,7 +40,7 @@ export async function awaitRecovery(
       // `undrain` would hide whether the cluster readmits a node by itself.
       const named = problems
         .filter((problem) => !problem.includes('still shut out'))
-        .flatMap((problem) => cures.exec(problem)?.[1] ?? []);
+        .flatMap((problem) => remedyPattern.exec(problem)?.[1] ?? []);
       namedSinceMs = new Map(named.map((line) => [line, namedSinceMs.get(line) ?? Date.now()]));
       const [due] = [...namedSinceMs].find(([line, sinceMs]) => isDue(line, sinceMs)) ?? [];
       const manager = status.nodes.find(
@@ -49,7 +49,7 @@ export async function awaitRecovery(
       if (due !== undefined) {
         const local = problems.find((problem) => problem.includes(`"${due}" on this node`));
         const ip = local?.match(/^[\d.]+/)?.[0] ?? manager?.ip;
-        await cure(ip ? cluster.hostOf(ip) : host, due);
+        await runRemedy(ip ? cluster.hostOf(ip) : host, due);
         namedSinceMs.delete(due);
       }
     }
@@ -71,7 +71,7 @@ function problemsIn(status: StatusJson | string): readonly string[] {
     ...nodes.flatMap(({ problems }) => problems),
   ];
   return [
-    ...(ok || told.length > 0 ? told : ['not all is well']),
+    ...(ok || told.length > 0 ? told : ['the cluster is unhealthy']),
     ...drained.map(({ ip }) => `${ip} is drained until "krillmanager undrain ${ip}"`),
     ...(copiesWhole ? [] : ['the bricks are not complete']),
   ];

@@ -14,7 +14,7 @@ const hung = (seconds: number) =>
   at(seconds + 20, { kind: 'hung', host: 'h2', beganMs: seconds * 1000 });
 const stall = at(0, { kind: 'struck', fault: 'disk-stalls', hosts: ['h2'], leader: 'h1' });
 const cut = at(0, { kind: 'struck', fault: 'cut', hosts: ['h2'] });
-const joined = at(40, { kind: 'mended', fault: 'cut', hosts: ['h2'] });
+const joined = at(40, { kind: 'repaired', fault: 'cut', hosts: ['h2'] });
 
 test.each<[string, Entry[], number]>([
   ['three minutes behind', [stall, served(10, 2), answered(190, 1)], 0],

@@ -39,7 +39,7 @@ export function* contentIsFresh(entries: readonly Entry[]): Iterable<Violation> 
   let connectedSinceMs = 0;
   for (const entry of entries) {
     if (entry.kind === 'struck' && !isJudged(entry)) shortFaults.add(entry.fault);
-    if (entry.kind === 'mended' && shortFaults.delete(entry.fault)) connectedSinceMs = entry.atMs;
+    if (entry.kind === 'repaired' && shortFaults.delete(entry.fault)) connectedSinceMs = entry.atMs;
     if (entry.kind !== 'answered' || shortFaults.size > 0) continue;
     const { atMs, host, serial, transport } = entry;
     const ageMs = atMs - Math.max(replacedAtMs.get(nameOf(entry)) ?? atMs, connectedSinceMs);
@@ -55,7 +55,7 @@ export function* noRequestHangs(entries: readonly Entry[]): Iterable<Violation> 
   let lasting: { readonly fault: string; readonly atMs: number } | null = null;
   for (const entry of entries) {
     if (entry.kind === 'struck') lasting = isJudged(entry) ? entry : null;
-    if (entry.kind === 'mended') lasting = null;
+    if (entry.kind === 'repaired') lasting = null;
     if (entry.kind !== 'hung' || lasting === null || entry.beganMs <= lasting.atMs + mayHangMs)
       continue;
     const seconds = Math.round((entry.beganMs - lasting.atMs) / 1000);

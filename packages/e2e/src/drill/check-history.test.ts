@@ -47,7 +47,7 @@ test.each<readonly [string, readonly Happening[]]>([
   ['the serial went from 2 to 1', [served(2), served(1)]],
   ['two different snapshots', [served(2), served(2, { host: 'h2', hash: 'other' })]],
   ['a.mft went from 2 to 1', [manifest(2), manifest(1)]],
-  ['does not become well', [{ kind: 'settled', problems: ['x'] }]],
+  ['does not become healthy', [{ kind: 'settled', problems: ['x'] }]],
   ['"status" does not say so', [{ kind: 'disagreed', isNamed: false }]],
   ['FORT lacks [a]', [{ kind: 'validated', by: 'FORT', missing: ['a'], extra: [] }]],
 ])('it finds: %s', (words, history) => {

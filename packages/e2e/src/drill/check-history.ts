@@ -11,7 +11,7 @@ export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
     oneKrill,
     nodesAnswer,
     nothingGoesBack,
-    allBecomesWell,
+    clusterBecomesHealthy,
     statusIsTrue,
     changesGoOn,
     healthyNodesStay,
@@ -81,11 +81,11 @@ function* nothingGoesBack(entries: readonly Entry[]): Iterable<Violation> {
   }
 }
 
-function* allBecomesWell(entries: readonly Entry[]): Iterable<Violation> {
+function* clusterBecomesHealthy(entries: readonly Entry[]): Iterable<Violation> {
   for (const entry of entries) {
     const { atMs } = entry;
     if (entry.kind === 'settled' && entry.problems.length > 0) {
-      yield { atMs, what: `the cluster does not become well: ${entry.problems.join('; ')}` };
+      yield { atMs, what: `the cluster does not become healthy: ${entry.problems.join('; ')}` };
     }
     if (entry.kind === 'validated' && entry.missing.length + entry.extra.length > 0) {
       yield {

@@ -16,7 +16,7 @@ function check(waits: readonly number[], leader: LabHost = 'h2'): string {
     ...[2, 2, 3].map(timed),
     { kind: 'struck', ...fault, leader, atMs },
     ...waits.map(timed),
-    { kind: 'mended', ...fault, atMs },
+    { kind: 'repaired', ...fault, atMs },
   ];
   return checkHistory(round)
     .map(({ what }) => what)

@@ -29,7 +29,7 @@ export function waitsIn(entries: readonly Entry[]): readonly Waits[] {
       open = { fault, atMs, isAtLeader: hosts.includes(leader), before, during: [], late: [] };
       all.push(open);
     }
-    if (entry.kind === 'mended') [open, before] = [null, []];
+    if (entry.kind === 'repaired') [open, before] = [null, []];
     if (entry.kind !== 'timed') continue;
     const ms = entry.isServed ? entry.atMs - entry.beganMs : Number.POSITIVE_INFINITY;
     (open?.during ?? before).push(ms);

@@ -102,7 +102,7 @@ test('a restore shares only sound files with the former data, and these can be r
   );
 });
 
-testIfFull('data that an earlier release has damaged is named, and its cure lasts', async () => {
+testIfFull('data that an earlier release has damaged is named, and its remedy lasts', async () => {
   const saved = await payloads();
   await lab.exec('h1', ['krillmanager', 'backup']);
   const file = await lab.sh(
@@ -114,9 +114,9 @@ testIfFull('data that an earlier release has damaged is named, and its cure last
   // The backup has to outlast this, too.
   await lab.kill(...hosts);
   await lab.up(hosts.length);
-  const cure = /is damaged: (\S+) is empty.* on (\S+), run "(krillmanager restore \/\S+)"/;
+  const remedy = /is damaged: (\S+) is empty.* on (\S+), run "(krillmanager restore \/\S+)"/;
   const named = await eventually(
-    async () => cure.exec((await cluster.status('h1')).problems.join()),
+    async () => remedy.exec((await cluster.status('h1')).problems.join()),
     Boolean,
     5 * minuteMs,
   );

@@ -29,7 +29,7 @@ const timedCallMs = 20_000;
 
 export interface Round {
   readonly faults: readonly string[];
-  /** From the end of the faults until `status` was well on all nodes. */
+  /** From the end of the faults until `status` was healthy on all nodes. */
   readonly wellAfterMs: number;
   /** The commands that `status` has named, and that were run. */
   readonly cures: readonly string[];
@@ -106,7 +106,7 @@ export class Drill {
     return checkHistory(this.history.entries);
   }
 
-  /** Lets the faults strike and end. Then the cluster has to become well, with all its ROAs. */
+  /** Lets the faults strike and end. Then the cluster has to become healthy, with all its ROAs. */
   async round(faults: readonly Fault[]): Promise<Round> {
     const witness = new KrillWitness((await this.#cluster.lab.status()).cgroup);
     const lasting = faults.find(({ lastsAt }) => lastsAt);
@@ -116,17 +116,17 @@ export class Drill {
       this.#validators.start(seeded(`validators ${this.history.entries.length}`)),
       watchShutOuts(this.#cluster, { hosts: this.#hosts, id: this.#id }, this.history),
     ];
-    const cures: string[] = [];
+    const remedies: string[] = [];
     try {
       const waves = Map.groupBy(faults, ({ isSequel }) => isSequel).values();
       if (lasting) await this.#strikeLasting(faults, witness);
       else for (const wave of waves) await this.#strike(wave, witness);
-      const mendedMs = Date.now();
+      const repairedAtMs = Date.now();
       const problems = await awaitRecovery(this.#cluster, this.#hosts, faults, (host, line) => {
-        cures.push(line);
+        remedies.push(line);
         return this.#command(host, /init|accept/.test(line) ? `${line} --yes` : line, true);
       });
-      const wellAfterMs = Date.now() - mendedMs;
+      const wellAfterMs = Date.now() - repairedAtMs;
       await Promise.all(stops.map((stop) => stop()));
       this.history.record({ kind: 'settled', problems });
       if (problems.length === 0) await this.#compare();
@@ -134,7 +134,7 @@ export class Drill {
       return {
         faults: faults.map(({ name }) => name),
         wellAfterMs,
-        cures,
+        cures: remedies,
         ...(waits && { waits }),
       };
     } finally {
@@ -148,7 +148,7 @@ export class Drill {
 
   /** Validators over rsync, and the one that keeps running, have to follow, too. */
   async finish(): Promise<void> {
-    // FORT 1.5 may have skipped serials (docs/serving.md). A later one mends that.
+    // FORT 1.5 may have skipped serials (docs/serving.md). A later one repairs that.
     if (!(await this.#validators.fortFinds(this.#payloads))) {
       const api = this.#apis[0] as KrillApi;
       await this.#writer.changeRoa(api, await api.get('cas/benchmark-0'));
@@ -165,17 +165,17 @@ export class Drill {
   async #strike(faults: readonly Fault[], witness: KrillWitness): Promise<void> {
     const random = this.#random;
     const krill = witness.living?.host ?? 'h1';
-    const mends: (() => Promise<void>)[] = [];
+    const repairs: (() => Promise<void>)[] = [];
     for (const fault of faults) {
       await sleep(random.between(1000, 6000));
       const shuffled = random.shuffle(this.#hosts);
       // Most can go wrong where Krill runs.
       const first = random.happens(0.3) ? [krill] : [];
-      mends.unshift(await this.#begin(fault, [...first, ...shuffled], { krill }, witness));
+      repairs.unshift(await this.#begin(fault, [...first, ...shuffled], { krill }, witness));
     }
     // Some faults end before the cluster notices them, and some after Krill has moved.
     await sleep(random.pick([1, 4, 8, 15, 25, 40]) * 1000);
-    for (const mend of mends) await mend();
+    for (const repair of repairs) await repair();
   }
 
   /** @param faults one, and maybe its relapse */
@@ -191,9 +191,9 @@ export class Drill {
     for (const { isSequel, lastsMinutes = lastingMinutes } of faults) {
       if (isSequel) await this.#awaitReadmission(healthy[0]?.host ?? 'h1');
       const leading = { krill, leader: isSequel ? await this.#leader() : leader };
-      const mend = await this.#begin(fault, [...struck, ...this.#hosts], leading, witness);
+      const repair = await this.#begin(fault, [...struck, ...this.#hosts], leading, witness);
       const endMs = Date.now() + (isSequel ? relapseMinutes : lastsMinutes) * minuteMs;
-      await this.#timer.run(healthy, () => Date.now() > endMs).finally(mend);
+      await this.#timer.run(healthy, () => Date.now() > endMs).finally(repair);
     }
   }
 
@@ -228,7 +228,7 @@ export class Drill {
     const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
     const excuses = endsServing ? struck.map((host) => this.#readers.get(host)?.excuse()) : [];
     this.history.record({ kind: 'struck', fault: name, hosts: struck, ...leading });
-    const mend = await strike({
+    const repair = await strike({
       cluster: this.#cluster,
       random: this.#random,
       history: this.history,
@@ -239,8 +239,8 @@ export class Drill {
       command: (host, line) => this.#command(host, line, false),
     });
     return async () => {
-      await mend?.();
-      this.history.record({ kind: 'mended', fault: name, hosts: struck });
+      await repair?.();
+      this.history.record({ kind: 'repaired', fault: name, hosts: struck });
       for (const end of excuses) end?.();
     };
   }
@@ -259,11 +259,11 @@ export class Drill {
     await this.#compare();
   }
 
-  async #command(host: LabHost, line: string, isCure: boolean): Promise<boolean> {
+  async #command(host: LabHost, line: string, isRemedy: boolean): Promise<boolean> {
     const argv = line.split(' ');
     const { code, stderr } = await this.#cluster.lab.tryExec(host, argv, { timeoutMs: 600_000 });
     const failure = code === 0 ? {} : { error: stderr.slice(-1000) };
-    this.history.record({ kind: 'command', host, line, isCure, ...failure });
+    this.history.record({ kind: 'command', host, line, isRemedy, ...failure });
     return code === 0;
   }
 

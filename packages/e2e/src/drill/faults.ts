@@ -23,7 +23,7 @@ export interface Scene {
 /** `leader` leads the Swarm, unless that is `krill`. Then it is just another host. */
 export type Roles = Readonly<Record<'krill' | 'leader' | 'other', LabHost>>;
 
-type Mend = () => Promise<unknown>;
+type Repair = () => Promise<unknown>;
 
 export interface Fault {
   readonly name: string;
@@ -51,14 +51,14 @@ export interface Fault {
   readonly sparesHost?: true;
   /** A mirror then needs a command that only its own `status` names. */
   readonly stopsMirrors?: true;
-  /** How long the cluster may take to become well, if that is longer than after other faults. */
+  /** How long the cluster may take to become healthy, if that is longer than after other faults. */
   readonly takesMinutes?: number;
   /** How often it is in a deck of faults; once if absent. */
   readonly weight?: number;
   /** What is left of it, if `status` cannot see that, or not at once. */
   readonly remains?: (cluster: Cluster) => Promise<readonly string[]>;
-  /** @returns what an operator does to end it. Nothing, if the cluster has to mend it */
-  readonly strike: (scene: Scene) => Promise<Mend | undefined>;
+  /** @returns what an operator does to end it. Nothing, if the cluster has to repair it */
+  readonly strike: (scene: Scene) => Promise<Repair | undefined>;
 }
 
 /** Another fault may have ended the process, or a boot may have undone the change. */

@@ -4,7 +4,7 @@ import type { LabHost } from '@krillmanager/testkit/lab';
 /** What happened in a drill, or what was seen. */
 export type Happening = Readonly<
   /** Only a lasting fault has `leader`: the host that led the Swarm. */
-  | { kind: 'struck' | 'mended'; fault: string; hosts: readonly LabHost[]; leader?: LabHost }
+  | { kind: 'struck' | 'repaired'; fault: string; hosts: readonly LabHost[]; leader?: LabHost }
   /** A change, from its first call until all healthy nodes served it, or the drill gave up. */
   | { kind: 'timed'; beganMs: number; isServed: boolean }
   /** The cluster took a node, a brick or a link for degraded. */
@@ -12,8 +12,8 @@ export type Happening = Readonly<
   | { kind: 'snapshot'; hosts: readonly LabHost[] }
   /** These hosts have their disks of the last snapshot again. */
   | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }
-  /** An operator's command. `isCure`: `status` has named it. */
-  | { kind: 'command'; host: LabHost; line: string; isCure: boolean; error?: string }
+  /** An operator's command. `isRemedy`: `status` has named it. */
+  | { kind: 'command'; host: LabHost; line: string; isRemedy: boolean; error?: string }
   /** A change through Krill's API, after which Krill should have this fact, or not have it. */
   | { kind: 'write'; fact: string; isTrue: boolean; outcome: 'accepted' | 'refused' | 'unanswered' }
   /** All that Krill has, while nothing is written. */
@@ -35,7 +35,7 @@ export type Happening = Readonly<
   | { kind: 'manifest'; host: LabHost; session: string; uri: string; number: number }
   /** How often two Krills could act, and how many writes came after those of a later Krill. */
   | { kind: 'krills'; two: number; late: number; calls?: readonly string[] }
-  /** The end of the wait after the faults. `problems` is empty if the cluster became well. */
+  /** The end of the wait after the faults. `problems` is empty if the cluster became healthy. */
   | { kind: 'settled'; problems: readonly string[] }
   /** A validator has lacked ROAs for minutes. `isNamed`: `status` has said so meanwhile. */
   | { kind: 'disagreed'; isNamed: boolean }

@@ -35,13 +35,15 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
     if (isDone || stop?.aborted || drill.violations.length > 0) break;
     const round = await drill.round(faults);
     rounds.push(round);
-    const cured = round.cures.map((line) => `, by "${line}"`).join('');
+    const remedyText = round.cures.map((line) => `, by "${line}"`).join('');
     const waits = round.waits ? `; ${describeWaits(round.waits)}` : '';
     const names = faults.map(
       ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
     );
     const time = new Date().toISOString().slice(11, 19);
-    say(`${time} ${names.join('')}: ${Math.round(round.wellAfterMs / 1000)} s${cured}${waits}`);
+    say(
+      `${time} ${names.join('')}: ${Math.round(round.wellAfterMs / 1000)} s${remedyText}${waits}`,
+    );
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;

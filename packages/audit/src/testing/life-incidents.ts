@@ -21,17 +21,17 @@ export interface Node {
   /** krillsync's directory. */
   readonly state: string;
   /** Publishes Krill's files, or a copy of them, and lets all validators run. None may refuse. */
-  readonly look: (source?: string) => Promise<void>;
+  readonly validate: (source?: string) => Promise<void>;
   /** The same, at a moment at which they may refuse. */
-  readonly lookAtTrouble: () => Promise<void>;
+  readonly validateAllowingRefusal: () => Promise<void>;
 }
 
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 const shell = (script: string, ...argv: readonly string[]) =>
   execFileSync('sh', ['-ec', script, 'sh', ...argv], { stdio: 'pipe' });
 
 /** The events that hurt only validators with a cache, and the supervisor's part in them. */
-export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
+export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
   const { dir, ours, settle } = krills;
   const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
   for (const file of [places.clock, places.reissue]) mkdirSync(dirname(file), { recursive: true });
@@ -46,9 +46,9 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
   const can = { limitsObjects: false };
   const guard = new PublisherGuard(
     { ...supervision, can, settings: ours.settings, delayMs: 0 },
-    never,
+    neverAborted,
   );
-  let suspensions = new StaleSuspensions(supervision, never);
+  let suspensions = new StaleSuspensions(supervision, neverAborted);
   const customer = await OutsidePublisher.add(ours.socket, 'customer');
 
   /** Faster than krillc. @returns once Krill has made a serial of it */
@@ -67,15 +67,15 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
 
   /** Validators are too slow to see each serial of a burst. So they get copies of them afterwards. */
   async function burst(): Promise<string> {
-    const roas = life.inventRoas('top', 3 + life.below(3));
-    const copy = (at: number) => join(dir, `serial-${at}`);
-    for (const [at, roa] of roas.entries()) {
+    const roas = life.inventRoas('top', 3 + life.randomBelow(3));
+    const copyPath = (index: number) => join(dir, `serial-${index}`);
+    for (const [index, roa] of roas.entries()) {
       await addRoa(roa);
       // Krill may still be removing files that it no longer lists.
-      shell('rm -rf $2; cp -al $1/repo/rrdp $2 || true', ours.data, copy(at));
+      shell('rm -rf $2; cp -al $1/repo/rrdp $2 || true', ours.data, copyPath(index));
     }
     life.record('top', roas, []);
-    for (const at of roas.keys()) await node.look(copy(at));
+    for (const index of roas.keys()) await node.validate(copyPath(index));
     return `${roas.length} serials`;
   }
 
@@ -88,16 +88,16 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
   }
 
   async function revert(): Promise<string> {
-    const start = () => prepareData(ours.data, { publishes: true, suspends: false }, never);
+    const start = () => prepareData(ours.data, { publishes: true, suspends: false }, neverAborted);
     await ours.restart(async () => {
       shell('for each; do cp -a $each $each.snapshot; done', ours.data, node.state);
       await start();
     });
     await settle();
-    const lost = life.inventRoas('top', life.below(11));
-    for (const roa of lost) await addRoa(roa);
+    const lostRoas = life.inventRoas('top', life.randomBelow(11));
+    for (const roa of lostRoas) await addRoa(roa);
     await settle();
-    await node.look();
+    await node.validate();
     const downMs = await bootMs();
     writeFileSync(
       places.clock,
@@ -105,25 +105,25 @@ export async function openUpsets(life: Life, krills: TwoKrills, node: Node) {
     );
     await ours.restart(async () => {
       shell('for each; do rm -r $each; mv $each.snapshot $each; done', ours.data, node.state);
-      await recordColdStart(places, never);
+      await recordColdStart(places, neverAborted);
       await start();
       await sleep(downMs);
     });
-    if (life.below(2) === 0) await node.lookAtTrouble();
-    suspensions = new StaleSuspensions(supervision, never);
-    const reissue = reissueCas(supervision, never);
-    await new Reissuer({ ...supervision, publishes: true, reissue }, never).look();
+    if (life.randomBelow(2) === 0) await node.validateAllowingRefusal();
+    suspensions = new StaleSuspensions(supervision, neverAborted);
+    const reissue = reissueCas(supervision, neverAborted);
+    await new Reissuer({ ...supervision, publishes: true, reissue }, neverAborted).look();
     life.addRoas('top', 1);
-    return `validators were ${lost.length} serials ahead`;
+    return `validators were ${lostRoas.length} serials ahead`;
   }
 
   async function misbehave(): Promise<string> {
     const kinds = Object.keys(refusedObjects) as (keyof typeof refusedObjects)[];
     const kind = life.pick(kinds) ?? 'large';
-    await customer.publish({ [`1/${life.below(3)}.roa`]: 2000 + life.below(1000) });
+    await customer.publish({ [`1/${life.randomBelow(3)}.roa`]: 2000 + life.randomBelow(1000) });
     const uri = await customer.misbehave(kind);
     await settle();
-    await node.lookAtTrouble();
+    await node.validateAllowingRefusal();
     await eventually(
       () => guard.look().then(() => customer.list()),
       (objects) => !objects.has(uri),
