@@ -106,7 +106,7 @@ test("an issuer's outdated URI makes ROAs unchecked, not invalid", async () => {
   }
 });
 
-test('with the parent out of reach, the own files are still judged', async () => {
+test('our own files are still checked if the parent is unreachable', async () => {
   const tree = bed.copyOf(bed.published);
   const alone = () => ofCa({ ...belowRir(tree), shell: bed.shellFor(null) });
   expect(await alone()).toMatchObject({ valid: 0, reasons: [], unchecked: expect.any(String) });
@@ -147,13 +147,13 @@ test('other repositories are asked again only if the cache is old or damaged', a
   expect(await validWith(bed.published)).toBe(2);
 });
 
-test('a comment is no change that could be on its way', async () => {
+test('an edited comment does not count as a pending change', async () => {
   const sinceMs = Date.now();
   bed.krillc(`roas update --ca ${ca} --add`, '10.0.0.0/24 => 64512 # a comment');
   expect((await readCaConfiguration(bed.data, ca, sinceMs)).changedAtMs.size).toBe(0);
 });
 
-test('a suspended child is called so', async () => {
+test('a suspended child is reported as suspended', async () => {
   const child = `--ca testbed --child ${ca}`;
   bed.krillc(`children suspend ${child}`);
   await until(async () => (await ofCa()).reasons[0]?.reason === 'suspended');
@@ -191,7 +191,7 @@ test('a ROA that is not valid yet is missing', async () => {
   await settled(2);
 });
 
-test('a repository that is behind has missing and extra ROAs, after their time', async () => {
+test('a lagging repository has missing and extra ROAs once they are no longer pending', async () => {
   const [tree, data] = [bed.copyOf(bed.published), bed.copyOf(bed.data)];
   const added = '10.0.0.0/24-25 => 64999';
   bed.krillc(`roas update --ca ${ca} --add`, added);
@@ -224,20 +224,26 @@ async function interrupt(change: string, roa: string, valid: number): Promise<vo
 test.each([
   ['--add', 'extra', 4],
   ['--remove', 'missing', 3],
-])('an interrupted %s leaves a ROA %s, and the named command mends it', async (how, as, valid) => {
-  const roa = '10.0.0.5/32 => 64990';
-  await interrupt(how, roa, valid);
-  bed.krillc('bulk sync');
-  await sleep(3000);
-  const found = await agreed(bed.data, bed.copyOf(bed.published));
-  expect(found).toMatchObject({ [as]: [roa], reasons: [{ why: interruptedChange, roas: [roa] }] });
-  const { faults } = auditFindings([found], '', noAudit, 0);
-  expect(faults[0]?.todo).toContain(`"krillc roas update --ca ${ca} ${how} '${roa}'"`);
-  bed.krillc(`roas update --ca ${ca} ${how}`, roa);
-  await settled(valid);
-});
+])(
+  'an interrupted %s leaves a ROA %s, and the suggested command repairs it',
+  async (how, as, valid) => {
+    const roa = '10.0.0.5/32 => 64990';
+    await interrupt(how, roa, valid);
+    bed.krillc('bulk sync');
+    await sleep(3000);
+    const found = await agreed(bed.data, bed.copyOf(bed.published));
+    expect(found).toMatchObject({
+      [as]: [roa],
+      reasons: [{ why: interruptedChange, roas: [roa] }],
+    });
+    const { faults } = auditFindings([found], '', noAudit, 0);
+    expect(faults[0]?.todo).toContain(`"krillc roas update --ca ${ca} ${how} '${roa}'"`);
+    bed.krillc(`roas update --ca ${ca} ${how}`, roa);
+    await settled(valid);
+  },
+);
 
-test('one damaged object spoils all that its manifest lists', async () => {
+test('one corrupt object invalidates everything on its manifest', async () => {
   const tree = bed.copyOf(bed.published);
   const names = readdirSync(join(tree, ca, '0'));
   writeFileSync(join(tree, ca, '0', names.find((name) => name.endsWith('.roa')) ?? ''), 'other');
@@ -254,7 +260,7 @@ test('a CA without its keys cannot sign, unless they may be in an HSM', async ()
   expect((await ofCa({ data, hasHsm: true })).cannotSign).toBeNull();
 });
 
-test('a manifest is late before it expires', async () => {
+test('an overdue manifest is reported before it expires', async () => {
   const after = (hours: number) =>
     ofCa({ now: () => Date.now() + hours * hourMs, lateMs: 8 * hourMs });
   expect(await after(22)).toMatchObject({ valid: 3, cannotSign: expect.stringContaining('late') });
@@ -264,7 +270,7 @@ test('a manifest is late before it expires', async () => {
   });
 });
 
-test('other repositories are read by rsync; one out of reach is not checked', async () => {
+test('other repositories are fetched by rsync, and an unreachable one is unchecked', async () => {
   const shell = bed.shellFor(bed.copyOf(bed.published));
   expect(await ofCa({ own: null, shell })).toMatchObject({ valid: 3, unchecked: null });
   const unknown = await ofCa({ own: null, shell: bed.shellFor(null) });
@@ -276,7 +282,7 @@ test('other repositories are read by rsync; one out of reach is not checked', as
   expect(isSound(unknown)).toBe(true);
 });
 
-test('data from before a key roll has no valid ROA, because the parent names another key', async () => {
+test('data from before a key rollover has no valid ROA, because the parent certifies another key', async () => {
   const [data, tree] = [bed.copyOf(bed.data), bed.copyOf(bed.published)];
   const keys = () =>
     JSON.parse(bed.krillc(`--format json show --ca ${ca}`)).resource_classes[0].keys;
@@ -326,7 +332,7 @@ test('a prefix that the parent has taken away is missing', async () => {
   expect((await ofCa(belowRir(tree, data))).resourcesChanged).toBe(false);
 });
 
-test('an ASPA with AS0 beside providers is named, with a command that repairs it', async () => {
+test('an ASPA with AS0 and other providers is reported, with a command that repairs it', async () => {
   // Debian 12's rpki-client rejects all ASPAs, so this does not ask whether one is valid.
   const named = async () =>
     auditFaults(await bed.audit(later)).filter(({ what }) => what.includes('AS0 beside'));

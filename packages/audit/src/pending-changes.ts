@@ -54,8 +54,10 @@ export function pendingChangeTest({
   const isPending = (key: CertifiedKey, reason: AuditReason, changedAtMs = 0): boolean => {
     const { issuer } = resultOf(key);
     switch (reason) {
+      // The parent does not publish the key's certificate.
       case 'withdrawn':
         return hasRecentKeyChange(key);
+      // The key is invalid only because a CA above it is.
       case 'parent': {
         const ancestor = findRejectedAncestor(key, resultOf);
         const cause = resultOf(ancestor).rejected?.reason ?? 'parent';

@@ -49,7 +49,7 @@ test.each([
   expect([configuredRoa(stored), publishedRoa(key)]).toEqual([text, text]);
 });
 
-test('a prefix is held only if one range has all of it', () => {
+test('a prefix is covered only if one range contains all of it', () => {
   const six = prefixRange(0x20010db8n << 96n, 32, 128);
   const resources = new Map([
     [32, [prefixRange(0x0a000000n, 24, 32), prefixRange(0xc0000200n, 25, 32)]],

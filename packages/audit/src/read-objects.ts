@@ -87,8 +87,9 @@ function collectUris(
 
 /** The certificate in a manifest or a ROA (RFC 6488, 2.1.4). */
 export function embeddedCertificate(der: Buffer): Buffer {
-  const list = childAt(der, childAt(der, childAt(der, rootElement(der), 1), 0), 3);
-  return der.subarray(list?.start ?? 0, childAt(der, list, 0)?.end ?? 0);
+  const signedData = childAt(der, childAt(der, rootElement(der), 1), 0);
+  const certificates = childAt(der, signedData, 3);
+  return der.subarray(certificates?.start ?? 0, childAt(der, certificates, 0)?.end ?? 0);
 }
 
 const maxEntries = 2_000_000;

@@ -157,7 +157,7 @@ describe('after a transfer', () => {
     expect(found).toMatchObject({ isHarmless: true, losses: lostRoas(0), waiting: 130 });
   });
 
-  test('of a CA that Krill does not have, its parent tells', async () => {
+  test('the certificate of a CA outside Krill is fetched from its parent', async () => {
     const data = bed.copyOf(bed.data);
     writeFileSync(join(data, `ca_objects/${seller}.json`), '');
     const withdrawn = bed.copyOf(repaired);
@@ -169,7 +169,7 @@ describe('after a transfer', () => {
     expect(found).toEqual([false, false, true, true]);
   });
 
-  test('the audit does not take the invalid ROAs for a change on its way', async () => {
+  test('the audit does not report the invalid ROAs as pending', async () => {
     const own = { uri: `${repository}${seller}/`, tree: join(held, seller) };
     const now = () => Date.now() + 3 * minuteMs;
     const cas = await bed.audit({ own, shell: bed.shellFor(held), now });

@@ -88,7 +88,9 @@ async function readKrillCertificates(data: string) {
 }
 
 const payloadsOf = (objects: readonly PublishedObject[], kind?: string): ReadonlySet<string> =>
-  new Set(objects.flatMap(({ what, payloads }) => (what === (kind ?? what) ? payloads : [])));
+  new Set(
+    objects.flatMap(({ what, payloads }) => (kind === undefined || what === kind ? payloads : [])),
+  );
 
 function comparePayloads(
   served: Snapshot,

@@ -2,7 +2,7 @@
  * Runs one audit, which checks that relying parties get what Krill's CAs have configured. It stores
  * the result, or the failure, on the shared volume for `status`.
  *
- * Invariant: a new problem is reported only from a second pass with freshly fetched files. Krill
+ * Invariant: a new problem is reported only after a second pass. Krill
  * and other repositories may replace files during a pass, which can look like a problem.
  */
 
@@ -85,6 +85,7 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     const isFirstPassEnough =
       firstResult !== null && !hasNewProblems(firstResult.cas, previousRecord);
     if (!isFirstPassEnough) await clock.sleep(2000);
+    // A new problem may come from the cache, so the second pass fetches everything again.
     if (!isFirstPassEnough && firstResult !== null) fetchedAtMs = clock.now();
     const { cas, keys } = isFirstPassEnough ? firstResult : await audit();
     const keysHash = createHash('sha256').update(keys.toSorted().join()).digest('hex');

@@ -20,7 +20,7 @@ function after(phases: readonly (readonly [Look, number])[], hasHsm = false): Ve
 const answers = ['answers', 1] as const;
 
 test.each(['stopped', 'asleep'] as const)(
-  'a Krill that stays %s is named, then replaced',
+  'a Krill that stays %s is reported, then replaced',
   (state) => {
     expect(after([answers, [state, 11]])).toEqual(nothingToReport);
     expect(after([answers, [state, 19]])).toEqual({
@@ -33,14 +33,17 @@ test.each(['stopped', 'asleep'] as const)(
   },
 );
 
-test.each(['running', 'progresses'] as const)('a Krill that is %s has an hour', (look) => {
-  expect(after([answers, [look, 299]])).toMatchObject({ isBusy: true, faults: [] });
-  expect(after([answers, [look, 3599]])).toMatchObject({
-    isBusy: true,
-    faults: [{ code: 'krill-silent' }],
-  });
-  expect(after([answers, [look, 3600]]).killReason).toContain('busy for 60 min');
-});
+test.each(['running', 'progresses'] as const)(
+  'a busy Krill (%s) is killed only after an hour',
+  (look) => {
+    expect(after([answers, [look, 299]])).toMatchObject({ isBusy: true, faults: [] });
+    expect(after([answers, [look, 3599]])).toMatchObject({
+      isBusy: true,
+      faults: [{ code: 'krill-silent' }],
+    });
+    expect(after([answers, [look, 3600]]).killReason).toContain('busy for 60 min');
+  },
+);
 
 test('a start may take any time, but may not hang', () => {
   expect(after([['progresses', 4000]])).toEqual(nothingToReport);

@@ -82,7 +82,7 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
 
 /**
  * Reads the file in which the local agent records its heartbeats. If the agent is down, the file is
- * old or missing, and no overdue renewal is tolerated.
+ * old or missing, and shows no current majority.
  */
 export const majorityReader =
   (path: string): MajoritySeen =>

@@ -67,7 +67,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     expect(startedMs - atMs).toBeLessThan(10_000);
   });
 
-  test('is dead on a host that is cut before it runs elsewhere', async () => {
+  test('is killed on a partitioned host before it starts elsewhere', async () => {
     await start('h1');
     await said('h1', 'another Krill holds the locks');
     const atMs = now();
@@ -85,7 +85,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     await until(async () => (await lab.sh('h2', 'pgrep --uid 1012 || true')) === '');
   });
 
-  test('is killed first of all on a host that stood still, as a paused machine does', async () => {
+  test('is killed at once when a paused host resumes', async () => {
     await answering('h2');
     await start('h2');
     await said('h2', 'another Krill holds the locks');

@@ -25,7 +25,7 @@ async function hold(): Promise<TwoLocks> {
   return outcome;
 }
 
-describe('the holder of both locks', () => {
+describe('the owner of both locks', () => {
   test('is one process, until the locks are released', async () => {
     const locks = await hold();
     expect(await TwoLocks.tryAcquire(files, wanted)).toMatchObject({ why: 'taken' });
@@ -47,7 +47,7 @@ describe('the holder of both locks', () => {
     expect(await Promise.race([locks.lost.then(() => 'lost'), pause(100, 'kept')])).toBe('kept');
   });
 
-  test('knows since when, by the start of the last renewal', async () => {
+  test('dates a renewal from its start', async () => {
     const locks = await hold();
     const before = performance.now();
     expect(locks.renewedAt).toBeLessThan(before);
@@ -56,7 +56,7 @@ describe('the holder of both locks', () => {
     await locks.release();
   });
 
-  test('gives a lock back that arrives after all was given back', async () => {
+  test('releases a lock whose renewal completes after the release', async () => {
     const locks = await hold();
     const renewing = locks.renew(wanted);
     await locks.release();

@@ -12,7 +12,7 @@ type Tries = readonly (readonly [Action, string | null])[];
 test.each<[string, Tries, readonly Action[]]>([
   ['what failed', [[reload, 'no']], [reload]],
   [
-    'what failed, and something else done',
+    'one action failed, then another succeeded',
     [
       [reload, 'no'],
       [mount, done],
@@ -20,7 +20,7 @@ test.each<[string, Tries, readonly Action[]]>([
     [reload],
   ],
   [
-    'what failed, and something else failed',
+    'two different actions failed',
     [
       [reload, 'no'],
       [mount, 'no'],
@@ -36,7 +36,7 @@ test.each<[string, Tries, readonly Action[]]>([
     [],
   ],
   [
-    'it was all that was left, and failed again',
+    'the only remaining action failed again',
     [
       [reload, 'no'],
       [mount, 'no'],
@@ -45,21 +45,21 @@ test.each<[string, Tries, readonly Action[]]>([
     [mount],
   ],
   [
-    'it was all that was left, and is done',
+    'the only remaining action succeeded',
     [
       [mount, 'no'],
       [mount, done],
     ],
     [],
   ],
-])('left out: %s', (_what, tries, left) => {
+])('the actions to skip: %s', (_what, tries, left) => {
   const attempts = newAttempts(() => 0);
   for (const [action, error] of tries) attempts.recordAction(action, error);
   const expected = left.map((action) => ({ what: describeAction(action), error: 'no' }));
   expect(attempts.history().failed).toEqual(expected);
 });
 
-test('when a part was started or restarted, or that failed', () => {
+test('records when a service was started or restarted, even if that failed', () => {
   let now = 1000;
   const attempts = newAttempts(() => now);
   expect(attempts.history().restartedAgoMs).toEqual({});

@@ -41,7 +41,7 @@ test.each<[string, Tick, string, number]>([
     4000,
   ],
   [
-    'at rest but for what failed: it is said, and waits for its turn',
+    'only a failed action is left: it is logged, and retried later',
     tick({ view: view(tried(failed)) }),
     'starting nginx failed: port 80 is taken',
     4000,
@@ -57,7 +57,7 @@ test.each<[string, Tick, string, number]>([
   expect(pauseAfter(done, isFailure(done) ? 3 : 0)).toBe(pauseMs);
 });
 
-test('a failed look is logged, and the next one comes later', async () => {
+test('a failed observation is logged, and the loop backs off', async () => {
   const doings: string[] = [];
   const slept: number[] = [];
   let moves = 0;
@@ -80,7 +80,7 @@ test('a failed look is logged, and the next one comes later', async () => {
   expect(slept.reduce((sum, ms) => sum + ms)).toBeGreaterThan(0.9 * (1000 + 2000 + 4000));
 });
 
-test('a loop that has not moved for eleven minutes hangs', () => {
+test('a loop without progress for eleven minutes is hung', () => {
   let now = 5_000_000;
   const watch = loopWatchdog(() => now);
   now += 660_000;
@@ -165,7 +165,7 @@ test('a short sleep stays short', async () => {
 test.each([
   [200, 800],
   [9000, 1500],
-])('after a look of %d ms, requests leave it a pause of %d ms', (lookMs, pauseMs) => {
+])('after a tick of %d ms, requests shorten the pause to %d ms', (lookMs, pauseMs) => {
   const { clock, sleeping } = clockInHand();
   void new WakeUp().pause(5000, clock, lookMs);
   expect(sleeping[0]?.ms).toBe(pauseMs);

@@ -58,8 +58,8 @@ function watchOfB(answers: Answers, { isOutdated = false, connected = [] as Ip[]
 test.each<[string, Answers, string]>([
   ['nobody answers', {}, 'unchanged'],
   ['both others list it', { [a]: lists([a, b, c]), [c]: lists([a, b, c]) }, 'unchanged'],
-  ['both others go on with d', { [a]: lists([a, c, d]), [c]: lists([a, c, d]) }, 'removed'],
-  ['the only one that still knows it goes on with d', { [a]: lists([a, d]) }, 'removed'],
+  ['both peers have replaced it by d', { [a]: lists([a, c, d]), [c]: lists([a, c, d]) }, 'removed'],
+  ['its only remaining peer has replaced it by d', { [a]: lists([a, d]) }, 'removed'],
   ['one has not heard of it yet', { [a]: lists([a, c, d]), [c]: lists([a, b, c]) }, 'unchanged'],
   [
     'another cluster answers',
@@ -72,14 +72,18 @@ test.each<[string, Answers, string]>([
     { [a]: lists([a], { nodesReadAgoMs: minuteMs }) },
     'unchanged',
   ],
-  ['only a plain answer says so', { [a]: { unverified: lists([a, c, d]) } }, 'doubted'],
+  [
+    'only an unauthenticated claim reports its removal',
+    { [a]: { unverified: lists([a, c, d]) } },
+    'doubted',
+  ],
 ])('b lacks the volume, and %s', async (_what, answers, standing) => {
   const { after } = watchOfB(answers);
   expect(await after(0)).toBe('unchanged');
   expect(await after(10_000)).toBe(standing);
 });
 
-test('the others are asked every ten seconds, not at every look', async () => {
+test('the peers are polled every ten seconds, not at every tick', async () => {
   const { after, state } = watchOfB({});
   for (let looks = 0; looks < 10; looks += 1) await after(2000);
   expect(state.questions).toBe(4);
@@ -104,7 +108,7 @@ test.each([
   },
 );
 
-describe('a plain answer with a newer epoch', () => {
+describe('an unauthenticated claim of a newer epoch', () => {
   const claim = (): Answers => ({ [a]: { unverified: recovered([a]) }, [c]: lists([a, b, c]) });
   const blocked = { seesVolume: true, krillBlockedBy: a };
 
@@ -136,7 +140,11 @@ describe('a plain answer with a newer epoch', () => {
 
 test.each<[string, Answers, string]>([
   ['that epoch lists it', { [a]: recovered([a, b]) }, 'listed'],
-  ['only a plain answer lists it', { [a]: { unverified: recovered([a, b]) } }, 'unchanged'],
+  [
+    'only an unauthenticated claim lists it',
+    { [a]: { unverified: recovered([a, b]) } },
+    'unchanged',
+  ],
   ['only the old epoch lists it', { [c]: lists([a, b, c]) }, 'unchanged'],
   ['the members disagree', { [a]: recovered([a, b, c]), [c]: recovered([a, c]) }, 'unchanged'],
 ])('b has stopped serving because of epoch 2, and %s', async (_what, answers, standing) => {

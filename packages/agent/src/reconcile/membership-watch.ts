@@ -28,7 +28,7 @@ export type Standing =
   | { readonly is: 'unchanged' }
   | { readonly is: 'removed'; readonly epoch: number }
   | { readonly is: 'doubted'; readonly by: Ip }
-  /** This node has stopped serving as removed, but the cluster lists it as a member. */
+  /** This node was suspended after a removal, but the cluster lists it as a member again. */
   | { readonly is: 'listed' };
 
 const unchanged: Standing = { is: 'unchanged' };
@@ -59,7 +59,8 @@ function filterNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): 
 
 /**
  * The answer of a current member that shows this node's removal, if no other one still lists it. A list
- * that is older than this node's last read of the volume shows nothing: it may have been added since.
+ * that is older than this node's last read of the volume proves nothing, because this node may have
+ * been added after that list was read.
  */
 function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | undefined {
   const currentAnswers = filterNewestEpoch(own.cluster, answers);
@@ -90,7 +91,7 @@ interface WatchPorts extends Pick<PeerQueries, 'membership'> {
 
 interface Observation {
   /**
-   * The agent's state on the local disk. `former` is set once it has stopped serving as removed.
+   * The agent's state on the local disk. `former` is set while the node is suspended after a removal.
    */
   readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];

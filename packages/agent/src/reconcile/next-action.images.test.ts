@@ -26,17 +26,17 @@ const rows: readonly Row[] = [
     { do: 'mount' },
   ],
   [
-    'an image that cannot be loaded, and another part missing',
+    'an image cannot be loaded, and another container is missing',
     { ...unloadable, containers: [] },
     { do: 'startContainer', container: nginx },
   ],
   [
-    'an image that cannot be loaded, and its container is made',
+    'an image cannot be loaded, but its container exists',
     { ...unloadable, containers: [{ ...running(krillsync), running: false }, running(nginx)] },
     { do: 'startContainer', container: krillsync },
   ],
   [
-    'images that cannot be loaded: no Swarm that would want Krill here',
+    'images cannot be loaded: the node does not join the Swarm',
     {
       ...unloadable,
       swarm: outOfSwarm,

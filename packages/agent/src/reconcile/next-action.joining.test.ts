@@ -20,12 +20,12 @@ const lostSwarm = { ...outOfSwarm, state: 'error' } as View['swarm'];
 
 const rows: readonly Row[] = [
   [
-    'the volume there, but not to be read',
+    'the volume is mounted but unreadable',
     { ...slave, pool, volume: null, volumeProblem: 'reading settings.json: EIO' },
     { do: 'wait', for: 'the volume to answer: reading settings.json: EIO' },
   ],
   [
-    'taken in by another than the master awaited',
+    'added to a pool by an unexpected master',
     { ...slave, mount: unmounted, volume: null, pool, joinTerms: { master: h2, seal: null } },
     {
       do: 'refuse',
@@ -52,7 +52,7 @@ const rows: readonly Row[] = [
     { do: 'cacheSettings', cluster, settings },
   ],
   [
-    'a door with managers that are not the master awaited',
+    'a join token whose managers lack the expected master',
     {
       ...slave,
       pool: null,
@@ -77,7 +77,7 @@ const rows: readonly Row[] = [
     { do: 'setAddressFamily', family: 'ipv4' },
   ],
   [
-    'in a pool: who asks over IPv6 changes nothing',
+    'in a pool: a request over IPv6 changes nothing',
     { ...slave, mount: unmounted, volume: null, pool, recruitedOver: 'ipv6' },
     { do: 'mount' },
   ],
@@ -123,7 +123,7 @@ const rows: readonly Row[] = [
     { volume: volume({ cluster: { id: 'c2', epoch: 1 } }) },
     { do: 'refuse', because: 'the volume belongs to cluster c2, but this node to c1' },
   ],
-  ['settings not remembered', slave, { do: 'cacheSettings', cluster, settings }],
+  ['the settings are not cached yet', slave, { do: 'cacheSettings', cluster, settings }],
   [
     'not in the list',
     { addresses: [parseIp('10.55.0.9')] },
@@ -135,7 +135,7 @@ const rows: readonly Row[] = [
     { do: 'wait', for: 'the master to list this server among the nodes' },
   ],
   [
-    'not in the list any more, which is not remembered',
+    'settings that no longer list this node are not cached',
     { volume: volume({ settings: { nodes: [h1] } }) },
     { do: 'refuse', because: 'no address of this server is in the list of nodes' },
   ],
@@ -145,14 +145,14 @@ const rows: readonly Row[] = [
     { swarm: outOfSwarm, volume: volume({ member: null }) },
     { do: 'wait', for: 'a join token' },
   ],
-  ['a member before: asks', { swarm: outOfSwarm }, { do: 'askToJoin', as: h2 }],
+  ['a former member asks to rejoin', { swarm: outOfSwarm }, { do: 'askToJoin', as: h2 }],
   [
-    'it has asked',
+    'a former member has asked to rejoin',
     { swarm: outOfSwarm, volume: volume({ joinRequestedAtMs: 199_000 }) },
     { do: 'wait', for: 'a join token' },
   ],
   [
-    'a member before, and a token is out for others: asks, so that its old place is cleared',
+    'a former member asks to rejoin despite an open token, so that its old entry is removed',
     { swarm: outOfSwarm, volume: volume({ join: material }) },
     { do: 'askToJoin', as: h2 },
   ],
@@ -182,7 +182,7 @@ const rows: readonly Row[] = [
     { do: 'record', member: { ip: h2, swarmNodeId: 'n2' } },
   ],
   [
-    'recorded as another',
+    'recorded with another Swarm node ID',
     { volume: volume({ member: { ip: h2, swarmNodeId: 'n1' } }) },
     { do: 'record', member: { ip: h2, swarmNodeId: 'n2' } },
   ],
@@ -197,7 +197,7 @@ const rows: readonly Row[] = [
     { do: 'adopt', wanted: { ...serving, hash: 's2' } },
   ],
   [
-    'about to be taken in: the settings do not name us yet, the pool has another newcomer',
+    'joining: the settings do not list this node yet, and the pool has another new node',
     {
       memory: { ...settled.memory, settings: { ...settings, nodes: [h1] } },
       pool: { ...pool, peers: [peer('10.55.0.1'), peer('km-10-55-0-9')] },

@@ -59,42 +59,46 @@ const rows: readonly Row[] = [
     { do: 'restart', name: 'krillsync', because: 'the volume was mounted after its start' },
   ],
   [
-    'mounted after krillsync, which we started just now: whose clock is right?',
+    'mounted after krillsync, which was just started: a clock may be wrong',
     {
       mount: { mounted: true, answering: true, sinceMs: 3000 },
       attempts: { ...settled.attempts, startedAgoMs: { krillsync: 59_999 } },
     },
     { do: 'rest' },
   ],
-  ['a container ill for long', { containers: [running(krillsync), ill(nginx)] }, healed('nginx')],
   [
-    'one that was started two minutes ago',
+    'a container has been unhealthy for long',
+    { containers: [running(krillsync), ill(nginx)] },
+    healed('nginx'),
+  ],
+  [
+    'an unhealthy container was started two minutes ago',
     { containers: [running(krillsync), { ...ill(nginx), startedAtMs: 80_000 }] },
     { do: 'rest' },
   ],
   [
-    'one that was started before the clock was set back',
+    'an unhealthy container was started before the clock was set back',
     { containers: [running(krillsync), { ...ill(nginx), startedAtMs: 900_000 }] },
     healed('nginx'),
   ],
   [
-    'one that a restart has not healed',
+    'a container is still unhealthy after a restart',
     { containers: [running(krillsync), ill(nginx)], attempts: restarted('nginx', 599_999) },
     { do: 'rest' },
   ],
   [
-    'one that a restart has not healed, ten minutes ago',
+    'a container is still unhealthy ten minutes after a restart',
     { containers: [running(krillsync), ill(nginx)], attempts: restarted('nginx', 600_000) },
     healed('nginx'),
   ],
   [
-    'one that could not be stopped, and another missing',
+    'a container could not be stopped, and another is missing',
     { containers: [ill(krillsync)], attempts: restarted('krillsync', 1000) },
     { do: 'startContainer', container: nginx },
   ],
   ['krillsync ill', { containers: [ill(krillsync), running(nginx)] }, healed('krillsync')],
   [
-    'krillsync ill, and the volume does not answer',
+    'krillsync is unhealthy, and the volume does not answer',
     {
       containers: [ill(krillsync), running(nginx)],
       mount: { mounted: true, answering: false, sinceMs: 1000 },
@@ -114,12 +118,12 @@ const rows: readonly Row[] = [
     { do: 'removeContainer', name: 'rsyncd' },
   ],
   [
-    'one that was replaced and still answers what it had begun',
+    'a retired container is finishing its requests',
     { containers: [running(krillsync), running(nginx), running(container('nginx.old'))] },
     { do: 'rest' },
   ],
   [
-    'one that was replaced, and has ended',
+    'a retired container has exited',
     {
       containers: [
         running(krillsync),
@@ -130,17 +134,17 @@ const rows: readonly Row[] = [
     { do: 'removeContainer', name: 'nginx.old' },
   ],
   [
-    'a successor whose agent died, and the one before it wanted again',
+    'an orphaned successor, and its predecessor is wanted again',
     { containers: [running(krillsync), running(nginx), running(container('nginx.next'))] },
     { do: 'removeContainer', name: 'nginx.next' },
   ],
   [
-    'a successor whose agent died, and no such part wanted any more',
+    'an orphaned successor of a service that is no longer wanted',
     { containers: [running(krillsync), running(nginx), running(container('rsyncd.next'))] },
     { do: 'removeContainer', name: 'rsyncd.next' },
   ],
   [
-    'a successor whose agent died, and it is wanted',
+    'an orphaned successor that is still wanted',
     {
       containers: [
         running(krillsync),
@@ -152,7 +156,7 @@ const rows: readonly Row[] = [
     { do: 'rest' },
   ],
   [
-    'a command under way',
+    'the container of a running command',
     { containers: [running(krillsync), running(nginx), running(container('krillc-7'))] },
     { do: 'rest' },
   ],

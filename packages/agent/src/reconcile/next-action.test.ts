@@ -15,7 +15,7 @@ import {
 import type { LagView, View } from './view.ts';
 
 const rows: readonly Row[] = [
-  ['all is well', {}, { do: 'rest' }],
+  ['a healthy node', {}, { do: 'rest' }],
   [
     "the volume's client is dead, and krillsync does not run",
     {
@@ -126,7 +126,7 @@ test.each<[string, Partial<View>, string]>([
   ['for less', { lag: { ...behind, forMs: 19_000 } }, 'rest'],
   ['while krillsync works', { lag: { ...behind, isSyncing: true } }, 'rest'],
   [
-    'while krillsync works without an end',
+    'while krillsync never finishes its update',
     { lag: { ...behind, isSyncing: true, forMs: 120_000 } },
     'catchUp',
   ],
@@ -149,7 +149,7 @@ function renewals(hours: number, runsKrill: boolean): readonly string[] {
   return done;
 }
 
-test('gets a new krillsync, then a new mount, then is left alone for an hour', () => {
+test('restarts krillsync, then remounts the volume, then waits for an hour', () => {
   expect(renewals(1, false)).toEqual(['krillsync 20', 'mount 80']);
   expect(renewals(2, false)).toHaveLength(4);
 });

@@ -142,7 +142,7 @@ const observed = (files: Readonly<Record<string, object>>, running: readonly obj
 };
 
 test.each<[string, Readonly<Record<string, object>>, object | null]>([
-  ['krillsync rests', { 'health.json': well }, { isSyncing: false }],
+  ['krillsync is idle', { 'health.json': well }, { isSyncing: false }],
   ['nothing is known of krillsync', {}, { isSyncing: false }],
   [
     'krillsync works',

@@ -35,7 +35,7 @@ const reading = (files: Readonly<Record<string, string | undefined>>) => ({
 });
 
 test.each([
-  ['both halves of a renewed pair are', () => [renewed, renewed], 2],
+  ['a renewed certificate and its key are', () => [renewed, renewed], 2],
   ['a key whose certificate has not come yet is not', () => [old, renewed], 0],
   ['a pair with which NGINX would not start is not', () => [cutOff, cutOff], 0],
   ['a certificate whose key could not be read is not', () => [renewed, undefined], 0],

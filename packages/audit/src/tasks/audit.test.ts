@@ -103,7 +103,7 @@ test.each([{ failure: { sinceMs: dayMs, why: '' } }, { triedAtMs: 0 }])(
   },
 );
 
-test('a Krill that is away is told when it is back', async () => {
+test('the refresh of parents is retried until Krill answers', async () => {
   const { keeper, pass, krill } = keeperOf({}, shrunk.slice(0, 1));
   krill.isAway = true;
   await pass(5);

@@ -91,7 +91,7 @@ function holdingCluster(changes: object = {}) {
   return { note, scene, nodes, pass, find };
 }
 
-test('one agent publishes a harmless update for all nodes, at its first look', async () => {
+test('one agent accepts a harmless update for all nodes, at its first check', async () => {
   const { scene, pass, find } = holdingCluster();
   find({ isHarmless: true });
   expect(await pass(0.1)).toEqual([7, 7, 7]);
@@ -111,7 +111,7 @@ test.each([
   expect(scene.reviews).toMatchObject([{ by: 1 }]);
 });
 
-test('a mere loss stays held, until a new certificate makes it harmless', async () => {
+test('an update that only removes stays held, until a new certificate makes it harmless', async () => {
   const { scene, nodes, pass, find } = holdingCluster();
   expect(await pass(60)).toEqual([6, 6, 6]);
   expect(scene.reviews.filter(({ asksParents }) => asksParents)).toHaveLength(30);
@@ -156,7 +156,7 @@ test('a node that comes back does not hold what the others serve', async () => {
   expect(await pass(0.1)).toEqual([7, 7, 7]);
 });
 
-test('a review that fails publishes nothing, says so, and stops no deadline', async () => {
+test('a failed review is reported, publishes nothing, and keeps the deadline', async () => {
   const { scene, nodes, pass, find } = holdingCluster();
   find({ waiting: 1 });
   await pass(1);
@@ -186,7 +186,7 @@ test('a later hold in another session has its own 30 minutes', async () => {
   expect(await pass(29)).toEqual([6, 6, 6]);
 });
 
-test('the deadline waits for a restore, and comes if that has not helped', async () => {
+test('a restore postpones the deadline, but does not cancel it', async () => {
   const { nodes, pass, find } = holdingCluster();
   find({ waiting: 1 });
   await pass(28);

@@ -113,6 +113,7 @@ export function watchHold(ports: HoldPorts): Task {
     if (isReviewCurrent || isFresh(atMs - lastReview.atMs, lastReview.cooldownMs)) return;
     const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
     const review = await ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
+      // A slow review delays the next one, so that frequent serials do not keep a core busy.
       const cooldownMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
       lastReview = {
         atMs,

@@ -32,7 +32,7 @@ test('the third failure in a row is a fault, and one success ends it', async () 
   expect(await codesAfter(1)).toEqual([]);
 });
 
-test('deltas that fail at two updates in a row are a note, until deltas fit again', async () => {
+test('two consecutive failures of deltas are a note, until deltas work again', async () => {
   const { scene, tried, codesAfter } = failingNode();
   const notesAfter = async (deltaProblem?: string | null) => {
     scene.probe = async () => ({
@@ -62,7 +62,7 @@ test.each([
   expect(await failingNode().codesAfter(9, view)).toEqual([]);
 });
 
-test('neither a first start nor another fault of a service leaves this one behind', async () => {
+test('the probe reports no stale fault after a first start or a fault of a service', async () => {
   const { scene, tried, codesAfter } = failingNode();
   scene.serves = false;
   expect(await codesAfter(9)).toEqual([]);

@@ -1,3 +1,5 @@
+/** Injects faults into a copy of a parent CA's repository, to test that the audit finds them. */
+
 import { createPrivateKey, sign } from 'node:crypto';
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -10,7 +10,7 @@ import { repository } from './test-bed.ts';
 
 export type CachedValidators = Awaited<ReturnType<typeof openCachedValidators>>;
 
-/** What a validator says if it keeps older data than it was offered. */
+/** Log lines that show that a validator has refused an update and kept its cache. */
 const refusalPattern =
   /load from network failed|serial.* decreased|issuance date|unexpected manifest|Using stored publication point/;
 

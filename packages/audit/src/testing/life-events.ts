@@ -1,3 +1,9 @@
+/**
+ * The random events of the test of a CA's life. Two real Krills run: an RIR, and ours with the CA
+ * "top" and its children. A payload is a ROA, ASPA or router key as text. The same seed gives the
+ * same events.
+ */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { parentFaults } from './break-parent.ts';

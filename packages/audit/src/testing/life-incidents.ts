@@ -1,3 +1,9 @@
+/**
+ * Incidents for the random test of a CA's life: a burst of serials, a revert to a VM snapshot, and
+ * a publisher that sends bad objects. They harm only validators that keep a cache. The repairs of
+ * Krill's supervisor run here, too, each by a call of its `look`.
+ */
+
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -30,7 +36,6 @@ const neverAborted = new AbortController().signal;
 const shell = (script: string, ...argv: readonly string[]) =>
   execFileSync('sh', ['-ec', script, 'sh', ...argv], { stdio: 'pipe' });
 
-/** The events that hurt only validators with a cache, and the supervisor's part in them. */
 export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
   const { dir, ours, settle } = krills;
   const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
@@ -79,7 +84,7 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     return `${roas.length} serials`;
   }
 
-  /** No server boots as fast as this Krill, which could date a manifest as it has dated a lost one. */
+  /** The simulated boot time. Without it, a new manifest could get the same date as a lost one. */
   async function bootMs(): Promise<number> {
     const { publishers } = await ours.api.repositoryStats();
     const manifests: { this_update: string }[] = Object(publishers['top']).manifests;

@@ -1,3 +1,8 @@
+/**
+ * Runs this machine's rsync, rpki-client and OpenSSL for the audit's tests, without containers or
+ * network.
+ */
+
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +12,7 @@ import type { Shell } from '../shell.ts';
 /** The directory of each module of each host. Other hosts do not answer. */
 export type Servers = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** Then rsyncd and rpki-client change to other users. */
+/** If root starts them, rsyncd and rpki-client change to other users. */
 const isRoot = process.getuid?.() === 0;
 
 /** With the programs of this machine. */

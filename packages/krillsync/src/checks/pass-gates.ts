@@ -43,7 +43,7 @@ export async function passGates(
     }
     if (warning !== undefined) setup.log.warn(warning);
   } catch (error) {
-    // No later run would know of a tree that this run has built. One that it has found stays.
+    // Remove a tree that this run has built, because no later run would clean it up.
     if (rsync && newTree && newTree.from !== 'found') await removeTree(rsync.dir, newTree.name);
     throw error;
   }

@@ -98,7 +98,7 @@ describe.each(ways)('an update (%s)', (way) => {
 
   test.each<[string, () => void]>([
     [
-      'makes one ROA an AS of one ROA a prefix',
+      'aggregates per-prefix ROAs into per-AS ROAs',
       () => {
         withdrawRoas('many');
         publishByAs('many', numbers(101));
@@ -125,12 +125,12 @@ describe.each(ways)('an update (%s)', (way) => {
         for (const as of [1, 2]) repository.publish(uri(`moved/AS${as}.asa`), aspa(as, [3, 4], 1));
       },
     ],
-  ])('that %s is shown: relying parties lose nothing', async (_what, change) => {
+  ])('that %s is published: relying parties lose nothing', async (_what, change) => {
     change();
     expect(await outcome()).toBe('shown');
   });
 
-  test('that goes back to one ROA a prefix is shown', async () => {
+  test('that splits per-AS ROAs into per-prefix ROAs is published', async () => {
     withdrawRoas('many');
     publishByAs('many', numbers(100));
     expect(await tryUpdate()).toBe('shown');
@@ -147,7 +147,7 @@ describe.each(ways)('an update (%s)', (way) => {
     );
   });
 
-  test('that has other prefixes in as many objects is held', async () => {
+  test('that replaces the prefixes but keeps the number of objects is held', async () => {
     withdrawRoas('many');
     publishRoas('many', numbers(100, 5000));
     expect(await outcome()).toContain('would lose 100 of 130 ROA payloads');
@@ -170,7 +170,7 @@ describe.each(ways)('an update (%s)', (way) => {
   });
 });
 
-test('a ROA that loses most of its prefixes is not only replaced', async () => {
+test('a ROA that keeps its name but loses most prefixes counts as a loss', async () => {
   withdrawRoas('some');
   publishByAs('some', numbers(30, 1000));
   expect(await tryUpdate()).toBe('shown');
@@ -187,7 +187,7 @@ test('a small CA that withdraws all its ROAs and keeps its manifest is not held'
   expect(await tryUpdate()).toBe('shown');
 });
 
-test('the removal of more CAs than a note lists can be accepted', async () => {
+test('the removal of more CAs than the hold record lists can be accepted', async () => {
   for (const n of numbers(101)) {
     publishKey(`hosted${n}`, 'k1');
     publishByAs(`hosted${n}`, numbers(10, 2000 + 10 * n));

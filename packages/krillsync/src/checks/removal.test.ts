@@ -77,7 +77,7 @@ describe.each(['deltas', 'names', 'new session'])('an update (%s)', (way) => {
       'would remove 20 of 123 objects, all of rsync://repo.example.net/repo/middle/',
     ],
     ['leaves a CA its manifest and its CRL', () => withdraw('middle', 18, isRoa), null],
-    ['has a CA publish all anew', () => publishCa('middle', 18), null],
+    ['republishes all objects of a CA', () => publishCa('middle', 18), null],
     [
       'removes a CA of which it adds another object',
       () => {
@@ -109,8 +109,8 @@ function tell(name: string): void {
   repository.writeDelta(repository.document('delta', [element]));
 }
 
-describe('a delta that tells of one object, where many go,', () => {
-  test.each(['a tree', 'no tree'])('is not believed (%s)', async (way) => {
+describe('a delta that lists one object while many disappear', () => {
+  test.each(['a tree', 'no tree'])('is not trusted (%s)', async (way) => {
     believeDeltas();
     withdraw('large', 90);
     repository.commit();
@@ -121,7 +121,7 @@ describe('a delta that tells of one object, where many go,', () => {
     expect(shows()).toBe(false);
   });
 
-  test('is not believed if as many other objects are added', async () => {
+  test('is not trusted if as many other objects are added', async () => {
     withdraw('large', 90);
     for (let n = 0; n < 90; n += 1) repository.publish(uri(`new/${n}.roa`), String(n));
     repository.commit();
@@ -130,7 +130,7 @@ describe('a delta that tells of one object, where many go,', () => {
   });
 });
 
-test('a served snapshot that cannot be read is not in the way of the next one', async () => {
+test('an unreadable served snapshot does not block the next update', async () => {
   const [snapshot = ''] = repository.paths;
   writeFileSync(join(node.rrdpDir, snapshot), '<snapshot>?');
   withdraw('large', 90);
@@ -139,7 +139,7 @@ test('a served snapshot that cannot be read is not in the way of the next one', 
   expect(shows()).toBe(true);
 });
 
-describe('what was accepted', () => {
+describe('an accepted update', () => {
   const hold = async () => {
     withdraw('middle', 20);
     repository.commit();

@@ -57,7 +57,7 @@ beforeEach(async () => {
 
 afterEach(() => scene.remove());
 
-test("a customer's short manifest does not end the hold, and its renewal is served", async () => {
+test("a customer's short-lived manifest does not end the hold, and its renewal is served", async () => {
   mistake();
   await heldAt('00:00');
   expect(node.notification()).toMatchObject({ session: repository.session, serial: 1 });
@@ -85,7 +85,7 @@ test('without the option, it ends the hold as before', async () => {
   });
 });
 
-test('without short manifests, a hold ends as before, and needs no interim version', async () => {
+test('without short-lived manifests, a hold ends as before, and needs no interim version', async () => {
   renew('brief', '12:00').commit();
   await updateAt('00:00');
   renew('brief', '22:00');
@@ -97,7 +97,7 @@ test('without short manifests, a hold ends as before, and needs no interim versi
   expectServes(node, repository);
 });
 
-test('a CA that cannot wait loses its own ROAs, and takes none of the others along', async () => {
+test('the removal of a CA with an expiring manifest is published, and other removals stay held', async () => {
   withdraw('brief', 10);
   renew('brief', '04:00');
   mistake();
@@ -116,7 +116,7 @@ test('if only such a CA removes much, the update itself is published, when it wa
   expectServes(node, repository);
 });
 
-test('renewals are collected, but served before the manifest expires', async () => {
+test('renewals are batched, but served before the manifest expires', async () => {
   renew('brief', '03:10');
   mistake();
   await heldAt('00:10');

@@ -166,7 +166,7 @@ describe('--tal', () => {
     expect(existsSync(join(stateDirOf(node), '.validation'))).toBe(false);
   });
 
-  test('judges a snapshot that lists a URI twice', async () => {
+  test('validates a snapshot that lists a URI twice', async () => {
     rpkiClient('');
     const entries = ['YTE=', 'YTI='].map(
       (content) => `<publish uri="${uri('a.roa')}">${content}</publish>`,
@@ -259,7 +259,7 @@ describe('--tal', () => {
     origin.close();
   });
 
-  test('warns when the trust anchor cannot be had', async () => {
+  test('warns if the trust anchor cannot be fetched', async () => {
     rpkiClient('');
     const file = tal('rsync://nowhere.invalid/ta/ta.cer');
     rmSync(join(scene.sourceDir, 'x.cer'));

@@ -123,7 +123,7 @@ describe('--verify', () => {
     expect(await looking).toMatchObject({ result: 'sound', serial: 2 });
   });
 
-  test('checks compressed copies, and has damaged ones made again', async () => {
+  test('checks compressed copies, and lets corrupt ones be recreated', async () => {
     await run('--gzip');
     const copy = join(node.rrdpDir, `${repository.paths[0]}.gz`);
     expect(await run('--verify')).toMatchObject({ code: 0 });
