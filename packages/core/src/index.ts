@@ -56,7 +56,7 @@ export * from './model/release-change.ts';
 export * from './model/repository-uris.ts';
 export * from './model/role.ts';
 export * from './model/secret.ts';
-export { checkForStatus } from './model/server-checks.ts';
+export { type CheckedServer, checkForStatus } from './model/server-checks.ts';
 export * from './model/server-faults.ts';
 export * from './model/storage-trust.ts';
 export { table } from './model/table.ts';

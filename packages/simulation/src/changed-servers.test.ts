@@ -47,6 +47,7 @@ test.each<[string, (world: FakeWorld) => unknown]>([
     (world) =>
       Object.assign(world.at(h2), { routes: [{ network: `${h3}/32`, device: 'docker0' }] }),
   ],
+  ['has 1024 MiB of memory', (world) => Object.assign(world.at(h2), { memoryBytes: 2 ** 30 })],
 ])('status and init both say "%s", and the cluster stays healthy', async (text, change) => {
   const world = await formedWorld(3);
   await change(world);
@@ -55,6 +56,12 @@ test.each<[string, (world: FakeWorld) => unknown]>([
     notes: expect.stringContaining(text),
   });
   expect(await outputOf(world, 'init --dry-run')).toContain(text);
+});
+
+test('a node whose memory has shrunk does not keep init from a repair', async () => {
+  const world = await formedWorld(1);
+  world.at(h1).memoryBytes = 2 ** 30;
+  expect((await krillmanager(world, h1, 'init')).code).toBe(0);
 });
 
 test.each([

@@ -98,6 +98,7 @@ export class SimulatedNode {
   /** The ports of other programs. */
   foreignPorts: readonly number[] = [];
   routes: NonNullable<NodeFacts['routes']> = [];
+  memoryBytes = 8 * 2 ** 30;
   freeBytes = 20 * 2 ** 30;
   readonly installation: FakeInstallation;
   readonly #releases: Surroundings['releases'];
@@ -320,6 +321,8 @@ export class SimulatedNode {
           served: this.served,
           listening: async () => this.foreignPorts,
           routes: async () => this.routes,
+          memoryBytes: () => this.memoryBytes,
+          brickState: async () => this.#brick(),
           tryImage: (service) => this.tryImage(service),
           brickSeed: this.brickSeed,
           shared: this.#shared,
@@ -461,7 +464,7 @@ export class SimulatedNode {
         brick: this.#brick(),
         disks: [this.#disk],
         routes: this.routes,
-        memoryBytes: 8 * 2 ** 30,
+        memoryBytes: this.memoryBytes,
         named: await this.names.named(),
       }),
     });

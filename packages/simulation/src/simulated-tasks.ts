@@ -32,6 +32,8 @@ export interface TaskHost {
     | 'jobs'
     | 'listening'
     | 'routes'
+    | 'memoryBytes'
+    | 'brickState'
     | 'tryImage'
   >;
   /** The agent's log. */

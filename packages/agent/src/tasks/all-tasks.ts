@@ -45,7 +45,7 @@ import { pruneRecords } from './prune.ts';
 import { followRelease, readInstallation } from './release.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
-import { checkDocker, checkSwarmLock } from './server-checks.ts';
+import { checkDocker, checkGluster, checkMemoryAndClock, checkSwarmLock } from './server-checks.ts';
 import { checkServingPorts } from './serving-ports.ts';
 import { checkSettings } from './settings.ts';
 import { repairSwarmState } from './swarm-state.ts';
@@ -55,6 +55,7 @@ import type { TaskPorts } from './task-ports.ts';
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [
   checkAddress,
   checkClock,
+  checkMemoryAndClock,
   checkDocker,
   checkSwarmLock,
   checkImages,
@@ -68,6 +69,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkClosedPorts,
   prepareStorage,
   storageTasks,
+  checkGluster,
   restartGlusterd,
   keepHealing,
   seedBrick,

@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
@@ -6,6 +7,7 @@ import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   allListeningPorts,
   applyClusterPorts,
+  brickState,
   countConnections,
   diskFacts,
   hasClusterTable,
@@ -44,6 +46,8 @@ export const openProbes = (
   listenerUids,
   listening: allListeningPorts,
   routes: ownIpv4Routes,
+  memoryBytes: totalmem,
+  brickState: () => brickState(paths.brick),
   tryImage: (service: ServiceName) => tryImage(machine.containers, service, release),
   resolve: resolveName,
   reaches: tcpReaches,

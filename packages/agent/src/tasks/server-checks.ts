@@ -1,5 +1,5 @@
 // Reads the facts for core's list of server checks. Disks and ports have their own files.
-import type { NodeFacts } from '@krillmanager/core';
+import type { CheckedServer, NodeFacts } from '@krillmanager/core';
 import {
   allRoles,
   checkForStatus,
@@ -9,7 +9,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { hasSettings } from '@krillmanager/tasks';
+import { hasSettings, seenWithinMs, selfOf, settingsOf } from '@krillmanager/tasks';
 import { dockerSetup } from '../machine/node-facts.ts';
 import { findFormerResolvers, resolvConf } from '../machine/resolvers.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -18,8 +18,10 @@ import type { TaskPorts } from './task-ports.ts';
 export const checkFacts = (
   { memory: { settings }, addresses }: NodeView,
   facts: Partial<NodeFacts>,
+  context: Pick<CheckedServer, 'krillHost' | 'brickUse' | 'skew'> = {},
 ) =>
   checkForStatus({
+    ...context,
     name: 'this server',
     facts,
     settings: settings ?? usualSettings,
@@ -74,3 +76,43 @@ export const checkSwarmLock = (ports: Pick<TaskPorts, 'swarm'>): Task => ({
     });
   },
 });
+
+export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link'>): Task => ({
+  name: 'memory-and-clock',
+  roles: membersOnly,
+  everyMs: 5000,
+  timeoutMs: minuteMs,
+  isNeeded: hasSettings,
+  run: async (view) => {
+    // A late heartbeat would look like a clock that is behind.
+    const skews = Object.entries(ports.link.seen().nodes)
+      .flatMap(([from, peer]) => peer && peer.seenMs < seenWithinMs ? { from, ms: Math.abs(peer.skewMs) } : [])
+      .sort((a, b) => a.ms - b.ms);
+    // The median, so that only a node that differs from most others reports it.
+    const skew = skews[Math.floor((skews.length - 1) / 2)];
+    const krillHost = settingsOf(view).storage.arbiter === selfOf(view) ? undefined : 'present';
+    return checkFacts(view, { memoryBytes: ports.memoryBytes() }, { krillHost, skew });
+  },
+});
+
+/** A question to glusterd starts a process. So it is asked rarely, unless something is wrong. */
+export function checkGluster({ pool, brickState, shared }: Pick<TaskPorts, 'pool' | 'brickState' | 'shared'>): Task {
+  let isAnswering = true;
+  const isBrickDown = (): boolean => shared.storage.health === 'down';
+  return {
+    name: 'gluster',
+    roles: membersOnly,
+    everyMs: () => (isAnswering && !isBrickDown() ? 5 * minuteMs : 10_000),
+    timeoutMs: 15 * minuteMs,
+    // A stalled disk has its own fault, and would keep one of Node's four file threads.
+    isNeeded: (view) => hasSettings(view) && !shared.isDegraded,
+    dependsOn: () => String(isBrickDown()),
+    run: async (view) => {
+      isAnswering = (await pool.peers().catch(() => null)) !== null;
+      if (!isAnswering) return checkFacts(view, { gluster: null });
+      // Without the mount, even a node that has no brick counts as down.
+      if (!isBrickDown() || !view.mount.answering) return {};
+      return checkFacts(view, { brick: await brickState() }, { brickUse: 'idle' });
+    },
+  };
+}

@@ -3,7 +3,7 @@
  * The agent runs it on its own server, and `status` shows the result.
  *
  * Facts differ in cost, so the agent reads them in groups, each at its own interval. A check passes over
- * facts that it is not given. Checks that compare servers, or only concern a new one, are in plan/.
+ * facts that it is not given. Whether servers fit together, by release or membership, is checked in plan/.
  */
 import { paths } from '../paths.ts';
 import {
@@ -26,11 +26,17 @@ export interface CheckedServer {
   /** In messages: its address, or "this server". */
   readonly name: string;
   readonly facts: Partial<NodeFacts>;
-  readonly settings: Pick<ServiceSettings, 'ports' | 'uris' | 'publication'>;
+  readonly settings: Pick<ServiceSettings, 'ports' | 'uris' | 'publication' | 'limits'>;
   /** The other nodes. */
   readonly peers: readonly Ip[];
   /** Whether the plan puts new data into this directory. */
   readonly getsData?: (path: string) => boolean;
+  /** Whether it may run Krill, as a new node or as a present one. */
+  readonly krillHost?: 'new' | 'present' | undefined;
+  /** Whether it gets a brick, or has one that does not run. */
+  readonly brickUse?: 'new' | 'idle' | undefined;
+  /** How far its clock is from that of another server. */
+  readonly skew?: { readonly from: string; readonly ms: number } | undefined;
 }
 
 type Advice = Pick<Fault, 'what' | 'todo'>;
@@ -118,6 +124,47 @@ const checkPorts: Check<Fault> = ({ name, facts: { takenPorts = [] }, settings }
   ];
 };
 
+const checkGlusterd: Check<Advice> = ({ name, facts }) => {
+  if (facts.gluster !== null) return [];
+  return [{ what: `glusterd does not answer on ${name}`, todo: 'run "systemctl start glusterd" there' }];
+};
+
+const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse }) => {
+  if (brickUse === undefined || brick === 'absent' || brick === 'empty') return [];
+  const advise = (state: string, todo: string) => [{ what: `${paths.brick} on ${name} ${state}`, todo }];
+  if (brick === 'broken') {
+    return advise('cannot be read', 'replace the disk, mount the new one in its place, and run "krillmanager init": it is filled from the other bricks');
+  }
+  // GlusterFS would mix the directory's contents with the volume, even those of an earlier brick.
+  if (brickUse === 'new') {
+    return advise('is not empty', 'it may have an old brick, or other data: check it, move it away, and run this command again');
+  }
+  if (brick === 'used') return [];
+  return advise('has other data instead of its brick', 'mount the disk with the brick there; or move the other data away and run "krillmanager init": the brick is filled from the others');
+};
+
+/** A machine that is sold with 2 GB reports slightly less. */
+const minMemoryShare = 0.85;
+
+/** A limit far above the available memory has no effect: the kernel may kill any process first. */
+const checkMemory =
+  (host: CheckedServer['krillHost']): Check<Advice> =>
+  ({ name, facts: { memoryBytes }, settings: { limits }, krillHost }) => {
+    if (krillHost !== host || memoryBytes === undefined) return [];
+    if (memoryBytes >= minMemoryShare * limits.krillMiB * mebibyte) return [];
+    const what = `${name} has ${Math.round(memoryBytes / mebibyte)} MiB of memory, and Krill may take ${limits.krillMiB} MiB`;
+    const todo = 'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration';
+    return [{ what, todo }];
+  };
+
+const maxSkewMs = 2000;
+
+const checkClock: Check<Advice> = ({ name, skew }) => {
+  if (skew === undefined || skew.ms <= maxSkewMs) return [];
+  const what = `the clock of ${name} differs from that of ${skew.from} by ${Math.round(skew.ms / 1000)} s`;
+  return [{ what, todo: 'set up time synchronisation (systemd-timesyncd or chrony) on both' }];
+};
+
 type Row = { readonly init: 'refuses' | 'warns' } & (
   | { readonly status: 'fault'; readonly check: Check<Fault> }
   | { readonly status: 'note'; readonly check: Check<Advice> }
@@ -133,6 +180,12 @@ const serverChecks: readonly Row[] = [
   { check: checkFreeSpace, init: 'refuses', status: 'note' },
   { check: checkFullDisks, init: 'warns', status: 'fault' },
   { check: checkPorts, init: 'refuses', status: 'fault' },
+  { check: checkMemory('new'), init: 'refuses', status: 'note' },
+  { check: checkMemory('present'), init: 'warns', status: 'note' },
+  // The harm that these do has its own faults: `copy-down` and `clock-wrong`.
+  { check: checkGlusterd, init: 'refuses', status: 'note' },
+  { check: checkBrick, init: 'refuses', status: 'note' },
+  { check: checkClock, init: 'refuses', status: 'note' },
 ];
 
 export const checkForInit = (server: CheckedServer, reaction: Row['init']): readonly Advice[] =>

@@ -10,7 +10,6 @@ import type { GlusterFacts, NodeFacts } from '../model/node-facts.ts';
 import { roleOf } from '../model/role.ts';
 import { type CheckedServer, checkForInit } from '../model/server-checks.ts';
 import { dockerFaults } from '../model/server-faults.ts';
-import { mebibyte } from '../model/units.ts';
 import { finding, UserError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
 import { diffBricks, stoppedBricks } from './bricks.ts';
@@ -27,14 +26,11 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   // Another release may report other facts than those checked here.
   if (releaseErrors.length > 0) return releaseErrors;
   const checks: readonly CheckNode[] = [
-    checkServer,
-    checkGluster,
     checkForeignMembership,
     checkRecruitment,
     checkFounder,
-    checkBrick,
-    checkMemory,
-    checkClock,
+    checkServer,
+    checkGlusterVersion,
   ];
   return checks.flatMap((check) => check(ip, facts, observed, desired));
 };
@@ -59,35 +55,41 @@ function toCheckedServer(
     if (path === paths.brick && settings.storage.arbiter === ip) return false;
     return facts.cluster === null || getsNewBrick(ip, observed, desired);
   };
-  return { name: ip, facts, settings, peers: nodes.filter((node) => node !== ip), getsData };
+  const server = { name: ip, settings, peers: nodes.filter((node) => node !== ip), getsData };
+  if (roleOf(settings) === 'mirror') {
+    const { gluster: _gluster, ...mirrorFacts } = facts;
+    return { ...server, facts: mirrorFacts };
+  }
+  const isIdle = stoppedBricks(observed).some(({ brick }) => brick.host === hostName(ip));
+  const presentBrick = isIdle ? 'idle' : undefined;
+  const krillHost = facts.cluster === null ? 'new' : 'present';
+  return {
+    ...server,
+    facts,
+    krillHost: settings.storage.arbiter === ip ? undefined : krillHost,
+    brickUse: getsNewBrick(ip, observed, desired) ? 'new' : presentBrick,
+    skew: { from: 'this server', ms: Math.abs(observed.skewMs.get(ip) ?? 0) },
+  };
 }
 
-/** Checks that Docker answers, and runs the checks that `init` shares with the agent. */
-export const checkServer: CheckNode = (ip, facts, observed, desired) => {
-  const hasSpecificDockerFault = dockerFaults(ip, facts, roleOf(desired.settings)).length > 0;
+function refusalsOf(server: CheckedServer): UserError[] {
+  const { name, facts, settings } = server;
+  const hasSpecificDockerFault = dockerFaults(name, { docker: null, ...facts }, roleOf(settings)).length > 0;
   return [
     ...(facts.docker !== null || hasSpecificDockerFault
       ? []
-      : finding(`Docker does not answer on ${ip}`, { hint: 'run "systemctl start docker" there' })),
-    ...checkForInit(toCheckedServer(ip, facts, observed, desired), 'refuses').flatMap(
-      ({ what, todo }) => finding(what, { hint: todo }),
-    ),
+      : finding(`Docker does not answer on ${name}`, { hint: 'run "systemctl start docker" there' })),
+    ...checkForInit(server, 'refuses').flatMap(({ what, todo }) => finding(what, { hint: todo })),
   ];
-};
+}
 
-/**
- * A lenient `checkServer` for `recover`. It blanks the facts about disks, routes, ports and the
- * Swarm's state, because a recovery is urgent, and replaces even a locked Swarm.
- */
-export const checkDocker: CheckNode = (ip, facts, observed, desired) => {
-  const swarm = { ...facts.swarm, state: 'unknown' };
-  return checkServer(
-    ip,
-    { ...facts, swarm, disks: [], routes: [], takenPorts: [] },
-    observed,
-    desired,
-  );
-};
+/** The checks that the agent makes, too. */
+export const checkServer: CheckNode = (ip, facts, observed, desired) =>
+  refusalsOf(toCheckedServer(ip, facts, observed, desired));
+
+/** Only dockerd and glusterd. For `recover`, which is urgent, and replaces even a locked Swarm. */
+export const checkDaemons: CheckNode = (ip, { swarm: _swarm, ...facts }, _observed, { settings }) =>
+  refusalsOf({ name: ip, facts: { ...facts, disks: [], takenPorts: [] }, settings, peers: [] });
 
 /** Problems of the servers that are shown, but do not stop the command. */
 export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] =>
@@ -97,12 +99,8 @@ export const serverWarnings = (observed: Observed, desired: Desired): readonly s
     ),
   );
 
-export const checkGluster: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
-  if (gluster === null) {
-    return finding(`glusterd does not answer on ${ip}`, {
-      hint: `run "systemctl start glusterd" there`,
-    });
-  }
+export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
+  if (gluster === null) return [];
   const requiredMajor = poolMajor(facts.get(self)?.gluster ?? gluster);
   if (requiredMajor <= majorOf(gluster.version)) return [];
   const isNewPool = volume === null && peers.length === 0;
@@ -141,34 +139,6 @@ const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { j
   return errors;
 };
 
-/**
- * Checks the brick's directory, if the plan would create or restart a brick there. The state `used`
- * means that the directory contains a brick.
- */
-const checkBrick: CheckNode = (ip, { brick: directoryState }, observed, desired) => {
-  if (directoryState === 'absent' || directoryState === 'empty') return [];
-  const isNewBrick = getsNewBrick(ip, observed, desired);
-  const isStopped = stoppedBricks(observed).some(
-    (stoppedBrick) => stoppedBrick.brick.host === hostName(ip),
-  );
-  if (!isNewBrick && (!isStopped || directoryState === 'used')) return [];
-  if (directoryState === 'broken') {
-    return finding(`${paths.brick} on ${ip} cannot be read`, {
-      hint: 'replace the disk, mount the new one in its place, and run this command again: it is filled from the other bricks',
-    });
-  }
-  // A new brick must start empty. GlusterFS accepts the directory as it is, and would mix its
-  // contents into the volume, even those of an earlier brick.
-  if (isNewBrick) {
-    return finding(`${paths.brick} on ${ip} is not empty`, {
-      hint: 'it may have an old brick, or other data: check it, move it away, and run this command again',
-    });
-  }
-  return finding(`${paths.brick} on ${ip} has other data instead of its brick`, {
-    hint: 'mount the disk with the brick there; or move the other data away and run this command again: the brick is filled from the others',
-  });
-};
-
 /** Before there is a volume, this is true for every node, because each may get a brick later. */
 function getsNewBrick(ip: Ip, observed: Observed, desired: Desired): boolean {
   // If glusterd or the volume does not answer, it is unknown which bricks will be added.
@@ -177,32 +147,3 @@ function getsNewBrick(ip: Ip, observed: Observed, desired: Desired): boolean {
   if (volume === null) return true;
   return diffBricks(volume, observed, desired).added.some(({ host }) => host === hostName(ip));
 }
-
-const maxClockSkewMs = 2000;
-
-/** A machine that is sold with 2 GB reports slightly less. */
-const minMemoryShare = 0.85;
-
-/**
- * Refuses a new server with much less memory than Krill's limit. The limit would have no effect
- * there, and the kernel might kill any process. Members are exempt, because their memory has been
- * sufficient so far. So is an arbiter, which may be a small server.
- */
-const checkMemory: CheckNode = (ip, { cluster, memoryBytes }, _observed, { settings }) => {
-  const memoryMiB = Math.round(memoryBytes / mebibyte);
-  const limitMiB = settings.limits.krillMiB;
-  const isExempt = cluster !== null || settings.storage.arbiter === ip;
-  if (isExempt || memoryBytes >= minMemoryShare * limitMiB * mebibyte) return [];
-  return finding(`${ip} has ${memoryMiB} MiB of memory, and Krill may take ${limitMiB} MiB`, {
-    hint: 'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration',
-  });
-};
-
-const checkClock: CheckNode = (ip, _facts, { skewMs }) => {
-  const offsetMs = Math.abs(skewMs.get(ip) ?? 0);
-  if (offsetMs <= maxClockSkewMs) return [];
-  const seconds = Math.round(offsetMs / 1000);
-  return finding(`the clock of ${ip} differs from that of this server by ${seconds} s`, {
-    hint: 'set up time synchronisation (systemd-timesyncd or chrony) on both',
-  });
-};

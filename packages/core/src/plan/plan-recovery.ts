@@ -24,7 +24,7 @@ import { finding, type UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import { inNoSwarm } from '../ports/swarm.ts';
 import { diffBricks, hasQuorum, planBrickRepair } from './bricks.ts';
-import { checkDocker, checkGluster, checkRelease } from './check-node.ts';
+import { checkDaemons, checkGlusterVersion, checkRelease } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
 import { planInit } from './plan-init.ts';
 import { planBrickRemoval } from './plan-storage.ts';
@@ -126,7 +126,7 @@ function checkRecovery(
   return desired.nodes.flatMap((ip) => {
     const nodeFacts = facts.get(ip);
     if (nodeFacts === undefined) return [];
-    return [checkRelease, checkDocker, checkGluster].flatMap((check) =>
+    return [checkRelease, checkDaemons, checkGlusterVersion].flatMap((check) =>
       check(ip, nodeFacts, observed, desired),
     );
   });
