@@ -283,6 +283,7 @@ const agentPorts = (
   }),
   withKrillPortTaken,
   isKrillPortTaken: () => shared.isKrillPortTaken,
+  isKrillImageDamaged: () => shared.isKrillImageDamaged,
   lag: () => shared.peers.lag,
   imageRepair: () => shared.images,
   volume: machine.files,

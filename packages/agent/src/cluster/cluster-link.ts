@@ -1,5 +1,4 @@
 import {
-  type Actions,
   type ClusterSettings,
   clusterPort,
   type Fault,
@@ -43,7 +42,7 @@ import { type ReadmissionPorts, readmission } from './readmission.ts';
 export type LinkPorts = IdentityPorts &
   LabelPorts &
   ReadmissionPorts &
-  HealthPorts & { readonly actions: Actions; readonly isKrillPortTaken: () => boolean };
+  HealthPorts & { readonly isKrillPortTaken: () => boolean; readonly isKrillImageDamaged: () => boolean };
 
 /** A good certificate is checked again after this time; a missing one at every look. */
 const identityEveryMs = 600_000;
@@ -94,6 +93,7 @@ export function clusterLink(
     manager: lastView !== null && managesSwarm(lastView),
     majority: majority(),
     ...(ports.isKrillPortTaken() && { krillPortTaken: true }),
+    ...(ports.isKrillImageDamaged() && { krillImageDamaged: true }),
   });
   const seenNodes = (): readonly SeenNode[] =>
     nodes.map((ip) => {

@@ -7,6 +7,7 @@ export type Fitness =
   | 'lost-quorum'
   | 'wrong-clock'
   | 'degraded'
+  | 'image-damaged'
   | 'port-taken';
 
 export interface SeenNode {
@@ -21,6 +22,7 @@ export interface SeenNode {
   /** It is shut out, or has a failing link. That has lasted already. */
   readonly isDegraded?: boolean;
   readonly krillPortTaken?: true;
+  readonly krillImageDamaged?: true;
 }
 
 /** Certificates and manifests depend on the time. With a larger difference, a node may not sign. */

@@ -178,3 +178,43 @@ test("Krill's node loses its label last, and again if Swarm has left Krill there
   for (const nowMs of [0, 10_000]) await keeper(cut, nowMs);
   expect(said).toEqual([2, 0, 0].map((at) => `Krill may not run on ${ips[at]}: degraded`));
 });
+
+/** @returns a function that lets time pass with these nodes' images damaged, and gives the labels */
+function withDamage(swarm: Swarm) {
+  const keeper = labelKeeper({ swarm, volume }, () => undefined);
+  let nowMs = 0;
+  return async (seconds: number, damaged: readonly number[], lost: readonly number[] = []) => {
+    const nodes = seen(lost.map((at) => ips[at] as Ip)).map((node, at) =>
+      damaged.includes(at) ? { ...node, krillImageDamaged: true as const } : node,
+    );
+    for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000) await keeper(nodes, nowMs);
+    return ips.map((ip) => swarm.labels.get(`n-${ip}`));
+  };
+}
+
+test("a spare node with a damaged image is no failover target, and the leader is one", async () => {
+  const swarm = Object.assign(new Swarm(['leads', 'ok', 'ok']), { leader: 0, krillOn: 1 });
+  const labelsAfter = withDamage(swarm);
+  await labelsAfter(7, []);
+  expect(await labelsAfter(1, [2])).toEqual(['ok', 'ok', 'image-damaged']);
+  expect(await labelsAfter(40, [2], [0])).toEqual(['lost-volume', 'ok', 'ok']);
+  expect(await labelsAfter(20, [2])).toEqual(['ok', 'ok', 'image-damaged']);
+  expect(await labelsAfter(20, [])).toEqual(['leads', 'ok', 'ok']);
+});
+
+test('a new leader keeps a failover away from a damaged image', async () => {
+  const swarm = Object.assign(new Swarm(['ok', 'ok', 'image-damaged']), { leader: 0, notReady: 1 });
+  expect((await withDamage(swarm)(30, [2]))[2]).toBe('image-damaged');
+});
+
+test.each<[string, Partial<Swarm>, readonly number[], string | null]>([
+  ['Krill runs there', { krillOn: 2 }, [2], 'ok'],
+  ['Krill may be starting there', { krillOn: null }, [2], 'ok'],
+  ['both spare nodes have one', {}, [0, 2], 'ok'],
+  ['all nodes have one', {}, [0, 1, 2], 'ok'],
+  ['the other spare node is down', { notReady: 0 }, [2], 'ok'],
+  ['the other spare node is drained', {}, [2], null],
+])('a node with a damaged image keeps its label if %s', async (_what, state, damaged, first) => {
+  const swarm = Object.assign(new Swarm([first, 'ok', 'ok']), { krillOn: 1 }, state);
+  expect(await withDamage(swarm)(60, damaged)).toEqual([first ?? undefined, 'ok', 'ok']);
+});

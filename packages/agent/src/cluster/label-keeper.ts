@@ -10,7 +10,7 @@ import {
   type SwarmNode,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { fitnessNow, type SeenNode, steadyFitness } from './fitness.ts';
+import { type Fitness, fitnessNow, type SeenNode, steadyFitness } from './fitness.ts';
 
 export interface LabelPorts {
   readonly swarm: Pick<Swarm, 'nodes' | 'services' | 'changeLabel'>;
@@ -73,7 +73,8 @@ export function labelKeeper(
     const justLost = nodes.filter(
       ({ ip, silentMs = 0 }) => silentMs > goneAfterMs && !lasting.has(ip),
     );
-    const text = JSON.stringify([...lasting]);
+    const damaged = nodes.filter(({ krillImageDamaged }) => krillImageDamaged).map(({ ip }) => ip);
+    const text = JSON.stringify([[...lasting], damaged]);
     if (text === told && nowMs < dueAt && !isAnyDrained && justLost.length === 0) return;
     const known = await swarm.nodes();
     for (const ip of await lostToSwarm(justLost, known)) lasting.set(ip, 'lost-quorum');
@@ -84,7 +85,13 @@ export function labelKeeper(
     const all = await Promise.all(nodes.map(async ({ ip }) => ({ ip, id: await idOf(ip, known) })));
     drained(all.filter(({ id }) => id !== null && unavailable.includes(id)).map(({ ip }) => ip));
     const krill = (await swarm.services()).find(({ name }) => name === 'krill');
-    const leader = sparedLeader(known, krill, nowMs);
+    const members = all.flatMap(({ ip, id }) =>
+      known
+        .filter((node) => node.id === id)
+        .map((node) => ({ ...node, ip, fitness: lasting.get(ip), isDamaged: damaged.includes(ip) })),
+    );
+    for (const { ip } of damagedToAvoid(members, krill)) lasting.set(ip, 'image-damaged');
+    const leader = sparedLeader(members.filter(({ isDamaged }) => !isDamaged), krill, nowMs);
     // The leader may be the only node that reaches all others.
     const spared = degraded.length > 0 ? null : leader;
     const after = new Map(known.map(({ id, labels }) => [id, labels[krillLabel]]));
@@ -115,10 +122,38 @@ export function labelKeeper(
   };
 }
 
+interface Member extends SwarmNode {
+  readonly ip: Ip;
+  /** Undefined until it has lasted. */
+  readonly fitness: Fitness | undefined;
+  /** Krill's image does not run there. */
+  readonly isDamaged: boolean;
+}
+
+/**
+ * The check of an image may be wrong. So a node loses its label for it only if that stops no Krill,
+ * and if Krill can fail over to another node.
+ */
+function damagedToAvoid(members: readonly Member[], krill: ServiceState | undefined) {
+  const spares = members.filter(({ id }) => id !== krill?.nodeId);
+  const canTakeOver = ({ ready, availability, labels, fitness, isDamaged }: Member): boolean => {
+    const label = labels[krillLabel];
+    const isAvailable = ready && availability === 'active' && label !== undefined;
+    return isAvailable && !isDamaged && isFit(fitness ?? label);
+  };
+  if (!spares.some(canTakeOver)) return [];
+  return spares.filter((node) => node.isDamaged && node.fitness === 'ok' && !mayBeStarting(krill, node));
+}
+
+/** Swarm names Krill's node only once it runs. */
+const mayBeStarting = (krill: ServiceState | undefined, node: SwarmNode): boolean =>
+  krill?.nodeId === null && krill.desired > 0 && mayRunKrill(node);
+
+const isFit = (label: string): boolean =>
+  label === krillLabelValues.ok || label === krillLabelValues.leads;
+
 /** To spare the leader is routine. */
 function actionOf(before: string, after: string) {
-  const isFit = (label: string) =>
-    label === krillLabelValues.ok || label === krillLabelValues.leads;
   if (isFit(before) === isFit(after)) return null;
   return isFit(after) ? 'krill-admit' : 'krill-evict';
 }
@@ -142,8 +177,7 @@ function leaderSparer() {
     const leader = nodes.find((node) => node.leader);
     if (leader === undefined || on === leader.id) return null;
     if (nowMs - lastRanMs > failoverTimeoutMs) return null;
-    // Krill may be starting on the leader.
-    if (wanted && on === null && mayRunKrill(leader)) return null;
+    if (mayBeStarting(krill, leader)) return null;
     const others = nodes.filter((node) => node !== leader && node.ready && mayRunKrill(node));
     return others.length >= 2 ? leader.id : null;
   };

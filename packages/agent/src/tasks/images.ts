@@ -57,6 +57,7 @@ export function checkImages(ports: ImagePorts): Task<View> {
     if (monotonicMs() < dueAtMs) return;
     images.isSuspect = false;
     damage = await findDamage(view, ports);
+    ports.shared.isKrillImageDamaged = damage.has('krill');
     dueAtMs = monotonicMs() + (damage.size === 0 ? dayMs : recheckMs);
     if (damage.size > 0) await requestReload(view);
   };

@@ -19,6 +19,7 @@ export const newShared = () => ({
   /** Of the other nodes that answer. */
   hostnames: {} as Hostnames,
   isKrillPortTaken: false,
+  isKrillImageDamaged: false,
   hasSeenKrill: false,
   /** Two requests, each reset by its reader. */
   images: {

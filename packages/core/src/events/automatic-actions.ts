@@ -30,7 +30,7 @@ const table = {
   'krill-evict': {
     does: 'Takes the label `krill=ok` from a node',
     trigger:
-      'the node lacks the volume or the quorum, is degraded, has a wrong clock, or port 3000 is taken',
+      'the node lacks the volume or the quorum, is degraded, has a wrong clock or a damaged image, or port 3000 is taken',
     limit: 'never from the last node',
   },
   'krill-admit': {

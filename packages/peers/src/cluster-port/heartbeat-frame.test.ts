@@ -1,10 +1,12 @@
 import { expect, test } from '@jest/globals';
 import { echo, echoBytes, framesOf, parseEcho, question } from './heartbeat-frame.ts';
 
-const states = [0, 1, 2, 3, 4, 5, 6, 7].map((bits) => ({
+const states = [0, 1, 2, 3, 4, 5, 6, 7, 64, 128].map((bits) => ({
   volume: (bits & 1) !== 0,
   majority: (bits & 2) !== 0,
   manager: (bits & 4) !== 0,
+  ...(bits === 64 && { krillImageDamaged: true as const }),
+  ...(bits === 128 && { krillPortTaken: true as const }),
 }));
 
 test.each(states)('an echo carries what was asked, the clock and %j', (state) => {

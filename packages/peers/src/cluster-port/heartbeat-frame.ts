@@ -8,6 +8,7 @@ export interface NodeState {
   readonly manager: boolean;
   /** Another program listens on Krill's port. */
   readonly krillPortTaken?: true;
+  readonly krillImageDamaged?: true;
 }
 
 export interface Echo {
@@ -36,6 +37,7 @@ export function echo(asked: Buffer, clockMs: number, state: NodeState): Buffer {
     (state.volume ? 1 : 0) |
       (state.majority ? 2 : 0) |
       (state.manager ? 4 : 0) |
+      (state.krillImageDamaged ? 64 : 0) |
       (state.krillPortTaken ? 128 : 0),
     16,
   );
@@ -51,6 +53,7 @@ export function parseEcho(frame: Buffer): Echo {
       volume: (flags & 1) !== 0,
       majority: (flags & 2) !== 0,
       manager: (flags & 4) !== 0,
+      ...((flags & 64) !== 0 && { krillImageDamaged: true }),
       ...((flags & 128) !== 0 && { krillPortTaken: true }),
     },
   };
