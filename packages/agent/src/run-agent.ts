@@ -109,7 +109,7 @@ export async function runAgent(
     }),
     spare: () => spareNow(machine, known.tick),
   });
-  const control = controlRoutes(actions, () => tasks.collectEvents(), machine.clock);
+  const control = controlRoutes(actions, () => tasks.collectEvents(), machine.clock, (node) => link.health()?.readmit(node));
   const link: ClusterLink = clusterLink(
     ports,
     {
@@ -264,7 +264,7 @@ function learn(known: Known, done: Tick | FailedObservation, doing: string): voi
   if (done.view !== null) known.tick = done;
 }
 
-type ActingMachine = Machine & Pick<NodePorts, 'actions'>;
+type ActingMachine = Machine & Pick<LinkPorts, 'actions'>;
 
 const agentPorts = (
   machine: ActingMachine,

@@ -105,10 +105,6 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     ...plainAgents(plainPort),
     facts: (ip, timeoutMs) => ask(factsSchema, ip, '/facts', timeoutMs),
     status: (ip, timeoutMs) => ask(statusSchema, ip, '/status', timeoutMs),
-    // Never over the socket, which every account may use.
-    readmit: async (ip, node) => {
-      await askOverTls(statusSchema, ip, `/readmit?node=${node}`, busyMs).catch(() => null);
-    },
     serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??

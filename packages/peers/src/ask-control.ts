@@ -5,7 +5,7 @@ import { busyMs } from './agent-answer.ts';
 import { type AskingMachine, askNode } from './cluster-port/ask-agent.ts';
 
 /**
- * Asks an agent for events or the pause: this server's over root's socket, another over mutual TLS.
+ * Asks an agent for events, a pause or a readmission: this server's over root's socket, another over mutual TLS.
  * There is no fallback to the plain port.
  * @param node null: this server
  * @throws Error if it does not answer

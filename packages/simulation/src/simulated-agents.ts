@@ -31,8 +31,7 @@ export function simulatedAgents(self: Ip, nodeAt: (ip: Ip) => SimulatedNode): Ag
     plainStatus: async (ip) => unverified(await plain(ip)?.status()),
     recruit: async (ip, _nodes, pool) => unverified(await running(ip)?.recruit(pool)),
     offerTrust: async (ip, offer) => unverified(await running(ip)?.offerTrust(offer, self)),
-    // No simulated node is shut out or steps aside: these have their own timers and simulation.
-    readmit: async () => undefined,
+    // No simulated node steps aside: that has its own timer and simulation.
     serving: async () => null,
     report: async (ip) => {
       const access = await accessTo(ip);

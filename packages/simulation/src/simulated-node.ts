@@ -359,7 +359,8 @@ export class SimulatedNode {
     if (!host.up || !this.agentActive || !this.actions || !this.#tasks)
       throw new Error('no connection');
     const [path = '', query] = url.split('?');
-    const route = controlRoutes(this.actions, this.#tasks.collectEvents, host.clock)[path];
+    const readmit = (node: Ip) => void this.log.push(`readmitting ${node}`);
+    const route = controlRoutes(this.actions, this.#tasks.collectEvents, host.clock, readmit)[path];
     const { status = 404, body } = (await route?.(null, new URLSearchParams(query))) ?? {};
     return { status, body: JSON.stringify(body) };
   }

@@ -1,6 +1,9 @@
 import {
   type Clock,
+  type Ip,
+  isIp,
   isPauseOn,
+  parseIp,
   type PauseAnswer,
   parseOrNull,
   pauseSchema,
@@ -13,12 +16,19 @@ export const controlRoutes = (
   actions: Automation,
   collectEvents: () => Promise<void>,
   clock: Pick<Clock, 'now'>,
+  readmit: (node: Ip) => void,
 ): Routes => ({
   '/events': async (_over, query) => {
     await collectEvents();
     const numberOf = (name: string): number => Number(query.get(name)) || 0;
     const body = await actions.read({ sinceMs: numberOf('sinceMs'), afterId: numberOf('afterId') });
     return { status: 200, body };
+  },
+  '/readmit': (_over, query) => {
+    const node = query.get('node') ?? '';
+    if (!isIp(node)) return { status: 400, body: { error: 'the node is not an address' } };
+    readmit(parseIp(node));
+    return { status: 200, body: {} };
   },
   '/pause': async (_over, query) => {
     if (query.has('order')) {

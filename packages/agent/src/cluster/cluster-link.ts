@@ -159,12 +159,6 @@ export function clusterLink(
     }
   };
 
-  const readmit: Route = async (query, response) => {
-    const node = nodes.find((ip) => ip === query.get('node'));
-    if (node !== undefined) health?.readmit(node);
-    response.writeHead(node === undefined ? 400 : 204).end();
-  };
-
   const meet = async (current: Identity, own: Ip, settings: ClusterSettings): Promise<void> => {
     const way = (peer: Ip) =>
       dial({ self: own, peer, port: clusterPort, identity: identity ?? current }, contextOf);
@@ -172,7 +166,7 @@ export function clusterLink(
       self: own,
       port: clusterPort,
       identity: current,
-      routes: { ...routes, '/readmit': readmit },
+      routes,
       protocols: { [healthProtocol]: (socket) => health?.answer(socket) },
       isNode: (ip) => nodes.includes(ip),
       state: ownState,
@@ -227,7 +221,7 @@ export function clusterLink(
     /** Null while the node has no heartbeats. */
     health: (): Pick<
       HealthWatch,
-      'metrics' | 'faults' | 'shutOut' | 'servingDiskStrain' | 'isDrained'
+      'metrics' | 'faults' | 'shutOut' | 'servingDiskStrain' | 'isDrained' | 'readmit'
     > | null => health,
     roundTrips: (): ReadonlyMap<Ip, number> => heartbeats?.sight.roundTrips ?? new Map(),
     /** Heartbeats tell this at once, even while `follow` waits for the volume. */

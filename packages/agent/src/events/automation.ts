@@ -127,10 +127,11 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
     state = { ...state, pause: sharedPause };
   if (state.pause !== null) await sharePause();
 
+  const awaitsPeers = (): boolean => isFresh(clock.now() - awaitsPeersSinceMs, peersTimeoutMs);
+
   const actions: Actions = {
     permits: (name, { isDue = true } = {}) => {
-      const awaitsPeers = isFresh(clock.now() - awaitsPeersSinceMs, peersTimeoutMs);
-      if (awaitsPeers && automaticActions[name].isPausable) return false;
+      if (awaitsPeers() && automaticActions[name].isPausable) return false;
       if (isPaused(name, state.pause, clock.now())) return false;
       if (!isOverBudget(name, state.taken, clock.now())) return true;
       if (isDue) waiting.add(name);
@@ -153,6 +154,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
     awaitPeers: (isWaiting: boolean): void => {
       awaitsPeersSinceMs = isWaiting ? clock.now() : Number.NEGATIVE_INFINITY;
     },
+    isPauseAssumed: (): boolean => awaitsPeers() && !isPauseOn(state.pause, clock.now()),
     pause: (): Pause | null => state.pause,
     /** Call it only with an authenticated order. An older one changes nothing. */
     offerPause: async (pause: Pause): Promise<void> => {

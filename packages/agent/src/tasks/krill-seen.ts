@@ -3,7 +3,6 @@ import {
   glusterdPort,
   hasPart,
   type Ip,
-  isUnverified,
   krillPortOf,
   membersOnly,
   minuteMs,
@@ -29,15 +28,13 @@ export async function recallKrillSeen({
 export function recordKrillSeen({
   agents,
   answers,
-  askPeer,
   local,
   shared,
-}: Pick<TaskPorts, 'agents' | 'answers' | 'askPeer' | 'local' | 'shared'>): readonly Task[] {
+}: Pick<TaskPorts, 'agents' | 'answers' | 'local' | 'shared'>): readonly Task[] {
   /** A node is a witness if it has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const isWitness = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
-    const report = addresses.includes(ip) ? shared : await askPeer(ip);
-    if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
-    return answers(ip, glusterdPort);
+    const hasSeenKrill = addresses.includes(ip) || shared.krillWitnesses.includes(ip);
+    return hasSeenKrill && answers(ip, glusterdPort);
   };
   /** Data goes back only if most bricks do. Mounts that merely stall revert nothing. */
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {

@@ -9,7 +9,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { hasSettings, seenWithinMs, selfOf, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, heartbeatTimeoutMs, selfOf, settingsOf } from '@krillmanager/tasks';
 import { dockerSetup } from '../machine/node-facts.ts';
 import { findFormerResolvers, resolvConf } from '../machine/resolvers.ts';
 import type { TaskPorts } from './task-ports.ts';
@@ -86,7 +86,7 @@ export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link
   run: async (view) => {
     // A late heartbeat would look like a clock that is behind.
     const skews = Object.entries(ports.link.seen().nodes)
-      .flatMap(([from, peer]) => peer && peer.seenMs < seenWithinMs ? { from, ms: Math.abs(peer.skewMs) } : [])
+      .flatMap(([from, peer]) => peer && peer.seenMs < heartbeatTimeoutMs ? { from, ms: Math.abs(peer.skewMs) } : [])
       .sort((a, b) => a.ms - b.ms);
     // The median, so that only a node that differs from most others reports it.
     const skew = skews[Math.floor((skews.length - 1) / 2)];

@@ -59,6 +59,7 @@ test.each<[string, readonly Change[], Partial<HealthPicture>]>([
   ['more than one node is affected', [stalled, stalled], {}],
   ['the brick on 10.0.0.2 is down', [stalled, brick({ runs: false })], {}],
   ['the brick on 10.0.0.2 is not healed yet', [stalled, brick({ complete: false })], {}],
+  ['an agent has just started', [stalled], { isPaused: true, isPauseAssumed: true }],
   ['the cluster is paused', [stalled], { isPaused: true }],
   ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a] }],
   ['a cluster of fewer than three nodes cannot spare one', [stalled], { nodes: [a, b] }],

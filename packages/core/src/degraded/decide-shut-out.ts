@@ -100,7 +100,8 @@ function whyNotNow(
   causes: readonly Cause[],
 ): string | null {
   if (wanted === null) return 'more than one node is affected';
-  const whilePaused = picture.isPaused ? 'the cluster is paused' : null;
+  const pause = picture.isPauseAssumed ? 'an agent has just started' : 'the cluster is paused';
+  const whilePaused = picture.isPaused ? pause : null;
   return whyNotBegin(wanted, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
 }
 

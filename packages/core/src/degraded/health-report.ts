@@ -131,7 +131,8 @@ export const healthReportSchema = recordOf<HealthReport>(() => ({
   memory: object({
     held: object({ shutOut: object(partFields), failedAtMs: number }).nullable(),
     last: object({ nodes: texts, times: number, atMs: number }),
-    causes: list({ ...partFields, disk: object(diskFields).optional() }),
+    causes: list({ ...partFields, isSilent: flag.optional(), disk: object(diskFields).optional() }),
+    isInterrupted: flag.optional(),
   }).optional(),
   drained: texts.optional(),
 }));
@@ -149,4 +150,6 @@ export interface HealthPicture {
   /** `storage.shutOutDegraded` */
   readonly isOn: boolean;
   readonly isPaused: boolean;
+  /** This agent only acts as in a pause, until it has asked the others. */
+  readonly isPauseAssumed?: boolean;
 }

@@ -22,8 +22,6 @@ export interface Agents extends PlainAgents {
   /** These two are authenticated. So only this server and the members of its cluster answer. */
   facts(ip: Ip, timeoutMs?: number): Promise<NodeFacts | null>;
   status(ip: Ip, timeoutMs?: number): Promise<NodeStatus | null>;
-  /** Tells the agent at `ip` that `node` is repaired. Its status shows whether it has followed. */
-  readmit(ip: Ip, node: Ip): Promise<void>;
 }
 
 /** Over port 9655, which needs no certificate and proves nothing. */
@@ -130,6 +128,8 @@ export interface Ports {
 
 /** What only steps use. */
 export interface StepPorts extends Ports {
+  /** Calls a route that an agent has only for root. @throws Error if it does not answer */
+  readonly askControl: (node: Ip, path: string) => Promise<unknown>;
   /** Saves the ROAs that this data is about to replace. It never throws. */
   readonly saveRoas: (restored: string, say: (line: string) => void) => Promise<void>;
   /** Writes the operator's files on this server. */

@@ -4,6 +4,7 @@ import {
   copyState,
   faultsOf,
   type Ip,
+  shutOutIn,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
@@ -33,12 +34,11 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
  * @param mayBeBehind GlusterFS will not heal the file by itself
  */
 export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): string | null {
-  const all = [...answers.values()];
-  if (all.some(({ shutOut }) => shutOut?.nodes.includes(node))) return 'is shut out';
+  if (shutOutIn(answers)?.nodes.includes(node)) return 'is shut out';
   const { storage = 'down' } = answers.get(node) ?? {};
   if (storage !== 'ok' && storage !== 'healing') return 'is down or cut off';
   const state = copyState(node, answers);
-  const isKnown = all.every(({ brick }) => brick?.aheadOf !== null);
+  const isKnown = [...answers.values()].every(({ brick }) => brick?.aheadOf !== null);
   if (!isKnown || (state !== 'good' && state !== 'behind')) return 'is in an unknown state';
   return state === 'behind' && !mayBeBehind ? 'is behind' : null;
 }

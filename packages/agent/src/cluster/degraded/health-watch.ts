@@ -1,6 +1,5 @@
 import type { RequestOptions } from 'node:https';
 import {
-  type Actions,
   type ClusterSettings,
   clusterPort,
   type Decision,
@@ -22,6 +21,7 @@ import {
 } from '@krillmanager/host';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import type { NodeView } from '@krillmanager/tasks';
+import type { Automation } from '../../events/automation.ts';
 import type { Machine } from '../../machine/machine.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { healthMetrics } from './health-metrics.ts';
@@ -29,7 +29,7 @@ import { measureNode } from './measure-node.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 import { strainGauge, tickMs } from './strain.ts';
 
-export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & { readonly actions: Actions };
+export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & { readonly actions: Automation };
 
 interface WatchOptions {
   readonly self: Ip;
@@ -76,6 +76,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
       bricks: node.bricks(),
       isOn: shutsOutDegraded(settings),
       isPaused: !ports.actions.permits('shut-out'),
+      isPauseAssumed: ports.actions.isPauseAssumed(),
     }),
     pingerOf: (peer, portOf) =>
       brickPinger(async () => {

@@ -85,9 +85,10 @@ export const nodeHandlers: Handlers<NodeStep> = {
   },
   'node.readmit': {
     describe: ({ node }) => `end the shut-out of ${node}`,
-    apply: ({ node }, { ports: { agents, clock }, desired: { nodes } }) => {
+    apply: ({ node }, { ports: { agents, askControl, clock }, desired: { nodes } }) => {
       const isReadmitted = async (): Promise<boolean> => {
-        await Promise.all(nodes.map((ip) => agents.readmit(ip, node)));
+        // The node itself may be down. The status shows whether the others have followed.
+        await Promise.allSettled(nodes.map((ip) => askControl(ip, `/readmit?node=${node}`)));
         return !shutOutIn(await answersOf(nodes, agents.status))?.nodes.includes(node);
       };
       return until(isReadmitted, {
