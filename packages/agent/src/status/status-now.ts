@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Fault,
   type HeldUpdate,
+  isFresh,
   krillPortOf,
   krillUid,
   type NodeStatus,
@@ -105,9 +106,13 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
   return Promise.race([listed, sleep(dockerMs, null, { ref: false })]);
 }
 
-/** Asked anew: without a leader, the agent's loop waits for Docker, and its view gets old. */
-async function leadsSwarm({ swarm }: Machine, view: Tick['view']): Promise<boolean> {
+/** Each request for the status wakes the loop, so a series of them finds a view of this age. */
+const recentViewMs = 2000;
+
+/** An older view would hide an election: without a leader, the agent's loop waits for Docker. */
+async function leadsSwarm({ swarm, clock }: Machine, view: Tick['view']): Promise<boolean> {
   if (view.swarm?.manager === false) return false;
+  if (view.swarm?.problem === null && isFresh(clock.now() - view.nowMs, recentViewMs)) return view.swarm.leader;
   // A follower that does not reach its leader would delay each status.
   const timeoutMs = view.swarm?.leader ? dockerMs : dockerMs / 8;
   return (await within(timeoutMs, swarm.membership()).catch(() => null))?.leader === true;

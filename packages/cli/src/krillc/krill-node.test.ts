@@ -36,3 +36,12 @@ test.each([
 test('krillc does not wait for a stopped Krill', async () => {
   expect(await look([null], true)).toEqual({ node: null, said: 0, seconds: 0 });
 });
+
+test('krillc does not wait for a node without Krill', async () => {
+  const withKrill = { parts: [{ name: 'krill', running: true, healthy: true }] };
+  const status: Agents['status'] = async (ip) =>
+    ip === nodes[1] ? (withKrill as unknown as NodeStatus) : new Promise(() => undefined);
+  const clock = { now: () => 0, sleep: async () => undefined };
+  const search = { agents: { status }, clock, stopped: false };
+  expect(await krillNode(nodes, search, () => undefined)).toBe(nodes[1]);
+}, 5000);

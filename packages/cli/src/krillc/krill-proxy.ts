@@ -12,7 +12,6 @@ import {
   limits,
   mebibyte,
   messageOf,
-  statusOfAll,
   until,
 } from '@krillmanager/core';
 
@@ -147,10 +146,12 @@ export async function krillNode(
   { agents, clock, stopped }: KrillSearch,
   say: (line: string) => void,
 ): Promise<Ip | null> {
-  const look = async (): Promise<Ip | null> => {
-    const answers = await statusOfAll(nodes, agents);
-    return nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null;
+  const confirm = async (ip: Ip): Promise<Ip> => {
+    if (hasPart(await agents.status(ip), 'krill')) return ip;
+    throw new Error(`Krill does not run on ${ip}`);
   };
+  // Another node may be down, or wait for its Docker.
+  const look = (): Promise<Ip | null> => Promise.any(nodes.map(confirm)).catch(() => null);
   let found = await look();
   if (found !== null || stopped) return found;
   say('Waiting for Krill: it answers on no node at the moment');
