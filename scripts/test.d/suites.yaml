@@ -144,7 +144,7 @@ roas:
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
 silent-servers:
   needs: [root, krill, unpatched]
-  minutes: 2
+  minutes: 5
   proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. An unpatched Krill takes over the queue, and publishes after one timeout
   paths:
     - packages/{supervisor/src/exchanges,supervisor/src/publication,krill-data/src/exchanges}

@@ -1,11 +1,13 @@
 // Causes each reason of the table in docs/audit.md, and runs the commands that its row has.
 
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { auditFaults, auditProblems, hourMs, minuteMs } from '@krillmanager/core';
-import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { auditFaults, auditProblems, hourMs, minuteMs, onVolume } from '@krillmanager/core';
+import { confinedFiles } from '@krillmanager/host';
+import { openKrillData, readCertifiedKeys } from '@krillmanager/krill-data';
 import { eventually } from '@krillmanager/testkit/until';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { auditCas } from './audit-cas.ts';
 import { hashOf } from './publication-point.ts';
 import { parentFaults } from './testing/break-parent.ts';
@@ -232,5 +234,33 @@ test('no-certificate: the CA has left its parent', async () => {
   ours.run('parents remove --ca top --parent testbed');
   await awaitProblems(/top no-certificate/);
   await runRemedy('no-certificate');
+  await awaitValid();
+});
+
+/** What `restore` does to the data of a stopped Krill. */
+async function restore(backup: string, madeAtMs: number): Promise<void> {
+  const volume = join(dir, 'volume');
+  mkdirSync(join(volume, onVolume.krill), { recursive: true });
+  const options = { owner: statSync(dir), readable: async () => ours.data };
+  await openKrillData(volume, confinedFiles(volume), options).stage(
+    { data: backup, trustAnchor: '', madeAtMs },
+    { nowMs: Date.now(), issuedBeforeMs: 8 * hourMs },
+    () => undefined,
+  );
+  rmSync(ours.data, { recursive: true });
+  renameSync(join(volume, onVolume.krillRestored), ours.data);
+}
+
+test('cannot-sign: a backup brings a lost key back', async () => {
+  const [backup, madeAtMs] = [join(dir, 'backup'), Date.now()];
+  const addRoa = () => ours.run('roas update --ca top --add', '10.0.3.0/24 => 64496');
+  await ours.restart(async () => {
+    cpSync(ours.data, backup, { recursive: true });
+    for (const { id } of await readCertifiedKeys(ours.data, 'top')) rmSync(join(ours.data, 'keys', id));
+  });
+  await awaitProblems(/^top cannot-sign$/);
+  expect(addRoa).toThrow(/key/i);
+  await ours.restart(() => restore(backup, madeAtMs));
+  addRoa();
   await awaitValid();
 });

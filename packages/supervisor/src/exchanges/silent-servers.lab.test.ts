@@ -5,6 +5,7 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { describeFault, minuteMs } from '@krillmanager/core';
@@ -69,6 +70,7 @@ async function startRelay(socketPath: string) {
   return {
     host: `127.0.0.1:${(server.address() as AddressInfo).port}`,
     holdsOne: () => passesSoon(async () => expect(held.size).toBe(1)),
+    held: () => [...held],
     silence: () => {
       isSilent = true;
     },
@@ -82,17 +84,15 @@ async function startRelay(socketPath: string) {
   };
 }
 
-/** A test bed whose requests never time out, so that no test passes by waiting. */
-async function start() {
+/** By default, this test bed's requests never time out, so that no test passes by waiting. */
+async function start(limits: object = { post_protocol_msg_timeout_seconds: 3600 }) {
   const dir = mkdtempSync('/tmp/silent-');
   ends.defer(() => rmSync(dir, { recursive: true, force: true }));
   // As a test, Krill repeats a failed request after 5 s. That would block the unpatched one again.
   const settings = settingsWith({ environment: { KRILL_TEST: 'true' } });
   const launch = (which?: 'unpatched') => {
     useRealKrill(which);
-    return startLocalKrill(which ? settingsWith({}) : settings, dir, {
-      post_protocol_msg_timeout_seconds: 3600,
-    });
+    return startLocalKrill(which ? settingsWith({}) : settings, dir, limits);
   };
   let krill = await launch();
   ends.defer(async () => void (await krill.stop()));
@@ -209,6 +209,20 @@ test('a silent parent of 20 CAs delays only the requests to it', async () => {
   rir.answer();
   await krill.haveAsn(cas);
   await passesSoon(async () => expect(await faults(1)).toBe(''));
+});
+
+test('with the usual timeout, a parent may take three minutes', async () => {
+  const krill = await start({});
+  const rir = await startRelay(krill.socket);
+  await krill.addCas(['member'], { parent: rir.host });
+  rir.silence();
+  await krill.grantAsn(['member']);
+  await rir.holdsOne();
+  const [first] = rir.held();
+  await sleep(3 * minuteMs);
+  expect(rir.held()).toContain(first);
+  rir.answer();
+  await krill.haveAsn(['member']);
 });
 
 test('a silent repository delays only its CAs, and a crash or a late answer loses nothing', async () => {
