@@ -109,7 +109,12 @@ export async function runAgent(
     }),
     spare: () => spareNow(machine, known.tick),
   });
-  const control = controlRoutes(actions, () => tasks.collectEvents(), machine.clock, (node) => link.health()?.readmit(node));
+  const control = controlRoutes(
+    actions,
+    () => tasks.collectEvents(),
+    machine.clock,
+    (node) => link.health()?.readmit(node),
+  );
   const link: ClusterLink = clusterLink(
     ports,
     {

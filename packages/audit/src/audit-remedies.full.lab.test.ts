@@ -1,13 +1,21 @@
 // Causes each reason of the table in docs/audit.md, and runs the commands that its row has.
 
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { auditFaults, auditProblems, hourMs, minuteMs, onVolume } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
 import { openKrillData, readCertifiedKeys } from '@krillmanager/krill-data';
-import { eventually } from '@krillmanager/testkit/until';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { eventually } from '@krillmanager/testkit/until';
 import { auditCas } from './audit-cas.ts';
 import { hashOf } from './publication-point.ts';
 import { parentFaults } from './testing/break-parent.ts';
@@ -256,7 +264,8 @@ test('cannot-sign: a backup brings a lost key back', async () => {
   const addRoa = () => ours.run('roas update --ca top --add', '10.0.3.0/24 => 64496');
   await ours.restart(async () => {
     cpSync(ours.data, backup, { recursive: true });
-    for (const { id } of await readCertifiedKeys(ours.data, 'top')) rmSync(join(ours.data, 'keys', id));
+    for (const { id } of await readCertifiedKeys(ours.data, 'top'))
+      rmSync(join(ours.data, 'keys', id));
   });
   await awaitProblems(/^top cannot-sign$/);
   expect(addRoa).toThrow(/key/i);

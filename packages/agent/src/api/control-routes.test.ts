@@ -14,14 +14,22 @@ test("the control socket is its owner's alone, and takes only a valid, newer ord
   const actions = await openAutomation({ local, clock, isDiskStalled: () => false, say() {} });
   const socket = join(temporaryDirectory(), 'control');
   const readmitted: string[] = [];
-  await using server = httpServer(controlRoutes(actions, async () => undefined, clock, (node) => readmitted.push(node)));
+  await using server = httpServer(
+    controlRoutes(
+      actions,
+      async () => undefined,
+      clock,
+      (node) => readmitted.push(node),
+    ),
+  );
   await listenForRoot(server, socket);
   expect(statSync(socket).mode & 0o777).toBe(0o600);
   const ask = (path: string) => askControl({ local, addresses: () => [] }, null, path, socket);
   expect((await ask('/readmit?node=all')).status).toBe(400);
   await ask('/readmit?node=2001:db8::1');
   expect(readmitted).toEqual(['2001:db8::1']);
-  const give = (order: object) => ask(`/pause?${new URLSearchParams({ order: JSON.stringify(order) })}`);
+  const give = (order: object) =>
+    ask(`/pause?${new URLSearchParams({ order: JSON.stringify(order) })}`);
   const pause = { version: 2, atMs: 0, untilMs: 2000, login: 'alice' };
   expect((await give({ ...pause, untilMs: 'ever' })).status).toBe(400);
   for (const order of [pause, { ...pause, version: 1, untilMs: null }])

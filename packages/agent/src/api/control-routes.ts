@@ -3,8 +3,8 @@ import {
   type Ip,
   isIp,
   isPauseOn,
-  parseIp,
   type PauseAnswer,
+  parseIp,
   parseOrNull,
   pauseSchema,
 } from '@krillmanager/core';

@@ -42,7 +42,10 @@ import { type ReadmissionPorts, readmission } from './readmission.ts';
 export type LinkPorts = IdentityPorts &
   LabelPorts &
   ReadmissionPorts &
-  HealthPorts & { readonly isKrillPortTaken: () => boolean; readonly isKrillImageDamaged: () => boolean };
+  HealthPorts & {
+    readonly isKrillPortTaken: () => boolean;
+    readonly isKrillImageDamaged: () => boolean;
+  };
 
 /** A good certificate is checked again after this time; a missing one at every look. */
 const identityEveryMs = 600_000;

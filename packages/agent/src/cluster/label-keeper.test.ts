@@ -187,12 +187,13 @@ function withDamage(swarm: Swarm) {
     const nodes = seen(lost.map((at) => ips[at] as Ip)).map((node, at) =>
       damaged.includes(at) ? { ...node, krillImageDamaged: true as const } : node,
     );
-    for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000) await keeper(nodes, nowMs);
+    for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 1000)
+      await keeper(nodes, nowMs);
     return ips.map((ip) => swarm.labels.get(`n-${ip}`));
   };
 }
 
-test("a spare node with a damaged image is no failover target, and the leader is one", async () => {
+test('a spare node with a damaged image is no failover target, and the leader is one', async () => {
   const swarm = Object.assign(new Swarm(['leads', 'ok', 'ok']), { leader: 0, krillOn: 1 });
   const labelsAfter = withDamage(swarm);
   await labelsAfter(7, []);

@@ -88,10 +88,19 @@ export function labelKeeper(
     const members = all.flatMap(({ ip, id }) =>
       known
         .filter((node) => node.id === id)
-        .map((node) => ({ ...node, ip, fitness: lasting.get(ip), isDamaged: damaged.includes(ip) })),
+        .map((node) => ({
+          ...node,
+          ip,
+          fitness: lasting.get(ip),
+          isDamaged: damaged.includes(ip),
+        })),
     );
     for (const { ip } of damagedToAvoid(members, krill)) lasting.set(ip, 'image-damaged');
-    const leader = sparedLeader(members.filter(({ isDamaged }) => !isDamaged), krill, nowMs);
+    const leader = sparedLeader(
+      members.filter(({ isDamaged }) => !isDamaged),
+      krill,
+      nowMs,
+    );
     // The leader may be the only node that reaches all others.
     const spared = degraded.length > 0 ? null : leader;
     const after = new Map(known.map(({ id, labels }) => [id, labels[krillLabel]]));
@@ -142,7 +151,9 @@ function damagedToAvoid(members: readonly Member[], krill: ServiceState | undefi
     return isAvailable && !isDamaged && isFit(fitness ?? label);
   };
   if (!spares.some(canTakeOver)) return [];
-  return spares.filter((node) => node.isDamaged && node.fitness === 'ok' && !mayBeStarting(krill, node));
+  return spares.filter(
+    (node) => node.isDamaged && node.fitness === 'ok' && !mayBeStarting(krill, node),
+  );
 }
 
 /** Swarm names Krill's node only once it runs. */

@@ -112,7 +112,8 @@ const recentViewMs = 2000;
 /** An older view would hide an election: without a leader, the agent's loop waits for Docker. */
 async function leadsSwarm({ swarm, clock }: Machine, view: Tick['view']): Promise<boolean> {
   if (view.swarm?.manager === false) return false;
-  if (view.swarm?.problem === null && isFresh(clock.now() - view.nowMs, recentViewMs)) return view.swarm.leader;
+  if (view.swarm?.problem === null && isFresh(clock.now() - view.nowMs, recentViewMs))
+    return view.swarm.leader;
   // A follower that does not reach its leader would delay each status.
   const timeoutMs = view.swarm?.leader ? dockerMs : dockerMs / 8;
   return (await within(timeoutMs, swarm.membership()).catch(() => null))?.leader === true;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { mebibyte, minuteMs } from '@krillmanager/core';
-import { settings } from '../../../tasks/src/testing/settled-view.ts';
+import { settings } from '@krillmanager/tasks/testing/settled-view';
 import { checkImages } from './images.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 

@@ -64,7 +64,10 @@ test.each<[string, boolean, readonly (object | null)[], boolean]>([
   });
   const view = {
     addresses: ['2'],
-    memory: { cluster: { id: 'c1', epoch: 1 }, settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] } },
+    memory: {
+      cluster: { id: 'c1', epoch: 1 },
+      settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] },
+    },
   };
   await after(0, view);
   expect(files.size).toBe(1);

@@ -86,7 +86,9 @@ export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link
   run: async (view) => {
     // A late heartbeat would look like a clock that is behind.
     const skews = Object.entries(ports.link.seen().nodes)
-      .flatMap(([from, peer]) => peer && peer.seenMs < heartbeatTimeoutMs ? { from, ms: Math.abs(peer.skewMs) } : [])
+      .flatMap(([from, peer]) =>
+        peer && peer.seenMs < heartbeatTimeoutMs ? { from, ms: Math.abs(peer.skewMs) } : [],
+      )
       .sort((a, b) => a.ms - b.ms);
     // The median, so that only a node that differs from most others reports it.
     const skew = skews[Math.floor((skews.length - 1) / 2)];
@@ -96,7 +98,11 @@ export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link
 });
 
 /** A question to glusterd starts a process. So it is asked rarely, unless something is wrong. */
-export function checkGluster({ pool, brickState, shared }: Pick<TaskPorts, 'pool' | 'brickState' | 'shared'>): Task {
+export function checkGluster({
+  pool,
+  brickState,
+  shared,
+}: Pick<TaskPorts, 'pool' | 'brickState' | 'shared'>): Task {
   let isAnswering = true;
   const isBrickDown = (): boolean => shared.storage.health === 'down';
   return {

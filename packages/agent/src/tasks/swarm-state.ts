@@ -1,4 +1,11 @@
-import { fault, managerCountFor, membersOnly, minuteMs, shutOutIn, statusOfAll } from '@krillmanager/core';
+import {
+  fault,
+  managerCountFor,
+  membersOnly,
+  minuteMs,
+  shutOutIn,
+  statusOfAll,
+} from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';

@@ -1,21 +1,26 @@
 import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
+import type { Unverified } from '../model/unverified.ts';
 import type { Agents } from '../ports/ports.ts';
 
 /**
- * Fetches the facts (the agent's report about its server) of a server that is joining or leaving.
- *
- * Members answer over mutual TLS. A server outside a cluster has no certificate, so this falls back
- * to plain HTTP. Anybody could forge that answer. It is therefore accepted only if it says that the
- * server is in no cluster.
+ * Members answer over mutual TLS. A server outside the cluster has no certificate, so its answer
+ * over plain HTTP has to do. Anybody could forge that, so it never stands in for a member's.
+ * @param isForeign the other clusters that the answer may name; by default, none
  * @returns null if there is no acceptable answer
  */
-export async function fetchEnrolmentFacts(
+export function acceptFromOutsider<Answer extends Pick<NodeFacts, 'cluster'>>(
+  answer: Unverified<Answer> | null,
+  isForeign: (clusterId: string) => boolean = () => false,
+): Answer | null {
+  if (answer === null) return null;
+  const { cluster } = answer.unverified;
+  return cluster === null || isForeign(cluster.id) ? answer.unverified : null;
+}
+
+/** Fetches the facts (the agent's report about its server) of a server that is joining or leaving. */
+export const fetchEnrolmentFacts = async (
   agents: Pick<Agents, 'facts' | 'plainFacts'>,
   ip: Ip,
-): Promise<NodeFacts | null> {
-  const facts = await agents.facts(ip);
-  if (facts !== null) return facts;
-  const unverifiedFacts = (await agents.plainFacts(ip))?.unverified;
-  return unverifiedFacts?.cluster === null ? unverifiedFacts : null;
-}
+): Promise<NodeFacts | null> =>
+  (await agents.facts(ip)) ?? acceptFromOutsider(await agents.plainFacts(ip));

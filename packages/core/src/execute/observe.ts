@@ -39,6 +39,7 @@ import {
   servingSchema,
   trustSchema,
 } from '../records/stored-records.ts';
+import { acceptFromOutsider } from './enrolment-facts.ts';
 import { lacksQuorum } from './readable-volume.ts';
 
 const agentRetryMs = 1000;
@@ -241,12 +242,9 @@ async function fetchPeerFacts(
   const fetchFacts = async (ip: Ip, timeoutMs: number | undefined) => {
     const facts = await agents.facts(ip, timeoutMs);
     if (facts !== null) return { facts, isUnverified: false };
-    // Fall back to plain HTTP, but only for a server outside this cluster: it has no certificate.
-    const unverifiedFacts = (await agents.plainFacts(ip, timeoutMs))?.unverified;
-    const isOutside =
-      unverifiedFacts !== undefined &&
-      (unverifiedFacts.cluster === null || unverifiedFacts.cluster.id !== clusterId);
-    return isOutside ? { facts: unverifiedFacts, isUnverified: true } : null;
+    const plainAnswer = await agents.plainFacts(ip, timeoutMs);
+    const outsiderFacts = acceptFromOutsider(plainAnswer, (id) => id !== clusterId);
+    return outsiderFacts && { facts: outsiderFacts, isUnverified: true };
   };
   const requests = nodes.map(async (ip) => {
     // A leaving node gets its own timeout, and retries. If it does not answer, it is removed by

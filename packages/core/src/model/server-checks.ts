@@ -126,21 +126,34 @@ const checkPorts: Check<Fault> = ({ name, facts: { takenPorts = [] }, settings }
 
 const checkGlusterd: Check<Advice> = ({ name, facts }) => {
   if (facts.gluster !== null) return [];
-  return [{ what: `glusterd does not answer on ${name}`, todo: 'run "systemctl start glusterd" there' }];
+  return [
+    { what: `glusterd does not answer on ${name}`, todo: 'run "systemctl start glusterd" there' },
+  ];
 };
 
 const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse }) => {
   if (brickUse === undefined || brick === 'absent' || brick === 'empty') return [];
-  const advise = (state: string, todo: string) => [{ what: `${paths.brick} on ${name} ${state}`, todo }];
+  const advise = (state: string, todo: string) => [
+    { what: `${paths.brick} on ${name} ${state}`, todo },
+  ];
   if (brick === 'broken') {
-    return advise('cannot be read', 'replace the disk, mount the new one in its place, and run "krillmanager init": it is filled from the other bricks');
+    return advise(
+      'cannot be read',
+      'replace the disk, mount the new one in its place, and run "krillmanager init": it is filled from the other bricks',
+    );
   }
   // GlusterFS would mix the directory's contents with the volume, even those of an earlier brick.
   if (brickUse === 'new') {
-    return advise('is not empty', 'it may have an old brick, or other data: check it, move it away, and run this command again');
+    return advise(
+      'is not empty',
+      'it may have an old brick, or other data: check it, move it away, and run this command again',
+    );
   }
   if (brick === 'used') return [];
-  return advise('has other data instead of its brick', 'mount the disk with the brick there; or move the other data away and run "krillmanager init": the brick is filled from the others');
+  return advise(
+    'has other data instead of its brick',
+    'mount the disk with the brick there; or move the other data away and run "krillmanager init": the brick is filled from the others',
+  );
 };
 
 /** A machine that is sold with 2 GB reports slightly less. */

@@ -74,11 +74,14 @@ function toCheckedServer(
 
 function refusalsOf(server: CheckedServer): UserError[] {
   const { name, facts, settings } = server;
-  const hasSpecificDockerFault = dockerFaults(name, { docker: null, ...facts }, roleOf(settings)).length > 0;
+  const hasSpecificDockerFault =
+    dockerFaults(name, { docker: null, ...facts }, roleOf(settings)).length > 0;
   return [
     ...(facts.docker !== null || hasSpecificDockerFault
       ? []
-      : finding(`Docker does not answer on ${name}`, { hint: 'run "systemctl start docker" there' })),
+      : finding(`Docker does not answer on ${name}`, {
+          hint: 'run "systemctl start docker" there',
+        })),
     ...checkForInit(server, 'refuses').flatMap(({ what, todo }) => finding(what, { hint: todo })),
   ];
 }

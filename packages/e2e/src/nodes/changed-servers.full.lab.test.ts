@@ -153,7 +153,10 @@ describe('a spare node', () => {
     await sh(`rm ${layerFile('usr/bin/setpriv')}`, spare);
     await expectRefusal();
     await awaitStatus(/image-damaged/);
-    await awaitOutput('docker node inspect -f {{.Spec.Labels}} $(docker node ls -q)', /image-damaged/);
+    await awaitOutput(
+      'docker node inspect -f {{.Spec.Labels}} $(docker node ls -q)',
+      /image-damaged/,
+    );
     await sh('krillmanager drain', spare);
     await awaitRepair('usr/bin/setpriv');
     await sh('krillmanager undrain', spare);

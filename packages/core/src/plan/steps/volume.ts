@@ -11,6 +11,7 @@
  * run, and nothing is left to heal. Plans rely on that before they remove a running brick.
  */
 
+import { acceptFromOutsider } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { count } from '../../model/count.ts';
 import { type Ip, isIp } from '../../model/ip.ts';
@@ -197,8 +198,7 @@ async function awaitClientsConnected(
   const fetchStatus = async (ip: Ip): Promise<NodeStatus | null> => {
     const status = await agents.status(ip);
     if (status !== null || (await files.read(onVolume.member(ip))) !== null) return status;
-    const unverifiedStatus = (await agents.plainStatus(ip))?.unverified;
-    return unverifiedStatus?.cluster === null ? unverifiedStatus : null;
+    return acceptFromOutsider(await agents.plainStatus(ip));
   };
   const areConnected = async (): Promise<boolean> => {
     const bricks = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
