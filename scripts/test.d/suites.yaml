@@ -71,8 +71,9 @@ hundred-backups:
 initialise:
   needs: [root, krill]
   minutes: 1
-  proves: A first start of a real Krill that is killed repeatedly resumes where it stopped. With `--full`, it is killed at each write
+  proves: A first start of a real Krill that is killed repeatedly resumes where it stopped. With `--full`, it is killed at each write. A repository alone survives a kill, and refuses lost data
   paths:
+    - packages/supervisor/src/{checkup,watch-ca,trial/rehearse-krill}
     - packages/supervisor/src/{initialise,guard,supervise,run-krill,testing/real-supervisor,testing/kill-at-write}
     - packages/krill-data/src/start
     - docker/{krill,images.lock.json}
@@ -277,6 +278,14 @@ package:
     - scripts/{package,release,build.d/release,lab-base}
     - templates/units
     - "{pnpm-lock.yaml,package.json}"
+repository:
+  needs: [hosts, unpatched]
+  minutes: 7
+  proves: "A plain Krill publishes in a cluster without a CA. rpki-client follows a hold, a restore and a failover"
+  paths:
+    - packages/core/src/model/next-steps
+    - packages/supervisor/src/{initialise,guard,watch-ca}
+    - docs/repository-alone.md
 third-party:
   needs: [hosts, routinator]
   minutes: 3

@@ -90,8 +90,10 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     const { cas, keys } = isFirstPassEnough ? firstResult : await audit();
     const keysHash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
-    await saveRecord(findings);
-    return { cas, summary: findings.summary };
+    const hasNoCa = settings.krill.mode === 'repository' && cas.length === 0;
+    const summary = { ...findings.summary, ...(hasNoCa && { hasNoCa }) };
+    await saveRecord({ ...findings, summary });
+    return { cas, summary };
   } catch (error) {
     await saveRecord({
       failure: { sinceMs: previousRecord.failure?.sinceMs ?? triedAtMs, why: messageOf(error) },

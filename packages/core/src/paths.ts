@@ -135,6 +135,8 @@ export const onVolume = {
   krill: 'krill',
   krillData: 'krill/data',
   krillCas: 'krill/data/cas',
+  krillPublishers: 'krill/data/pubd/0',
+  krillRepository: 'krill/data/pubd_objects/0',
   krillObjects: 'krill/data/ca_objects',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',

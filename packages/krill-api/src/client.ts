@@ -25,6 +25,17 @@ export function krillApi(send: KrillTransport) {
     /** Of a test bed. */
     trustAnchor: (file: 'ta.tal' | 'ta.cer') => send(`/ta/${file}`, 'GET'),
     repositoryStats: () => json<RepositoryStats>('/stats/repo'),
+    /** Also those without objects, which the statistics may leave out. */
+    publishers: async () =>
+      (await get<{ publishers: readonly { handle: string }[] }>('pubd/publishers')).publishers.map(
+        ({ handle }) => handle,
+      ),
+    /**
+     * Writes the files of the present serial. Krill has no call for that, but does it after each
+     * deletion. No object can match this one, because no repository has that reserved name.
+     */
+    writeRepository: () =>
+      post('pubd/delete', { base_uri: 'rsync://nothing.invalid/nothing/nothing' }),
     resetSession: () => post('pubd/session_reset'),
     /** Of any publisher. A URI with a slash at its end means all objects below it. */
     deleteObjects: (uri: string) => post('pubd/delete', { base_uri: uri }),

@@ -6,10 +6,12 @@ import { z } from 'zod';
 import { listCas } from './cas.ts';
 import { isState, layout } from './layout.ts';
 import { readCaConfiguration, readCertifiedKeys } from './read-ca.ts';
+import { readRepositoryKey } from './repository.ts';
 import { parseStored } from './stored-json.ts';
 
 /**
- * Reads data of this release's Krill: every file parses, and each CA has its keys.
+ * Reads data of this release's Krill: every file parses, and each CA has its keys. Without a CA, the
+ * repository has its key.
  * @param data a copy on a local disk. Its many small files are read without the thread pool
  * @param hasHsm keys may be in an HSM, where nothing sees them
  * @returns the CAs whose keys are not among the files, if they may be in an HSM
@@ -22,18 +24,27 @@ export async function checkData(data: string, hasHsm: boolean): Promise<readonly
     if (isRead) parseStored(readFileSync(join(data, file), 'utf8'), z.unknown(), file);
   }
   const untried: string[] = [];
-  for (const ca of await listCas(data)) {
-    const lost = await lostKey(data, ca);
+  const cas = await listCas(data);
+  if (cas.length === 0 && !hasHsm) {
+    const lost = await findLostKey(data, [(await readRepositoryKey(data)) ?? '']);
+    if (lost !== undefined) throw noKeys('the publication server', lost);
+  }
+  for (const ca of cas) {
+    const lost = await findLostKey(data, await keysOfCa(data, ca));
     if (lost === undefined) continue;
-    if (!hasHsm) throw noKeys(ca, lost);
+    if (!hasHsm) throw noKeys(`CA ${ca}`, lost);
     untried.push(ca);
   }
   return untried;
 }
 
-async function lostKey(data: string, ca: string): Promise<string | undefined> {
+async function keysOfCa(data: string, ca: string): Promise<readonly string[]> {
   const { identityKey } = await readCaConfiguration(data, ca);
-  for (const id of [...(await readCertifiedKeys(data, ca)).map(({ id }) => id), identityKey]) {
+  return [...(await readCertifiedKeys(data, ca)).map(({ id }) => id), identityKey];
+}
+
+async function findLostKey(data: string, ids: readonly string[]): Promise<string | undefined> {
+  for (const id of ids) {
     if (id === '') continue;
     const file = join(layout.keys, id);
     const text = await orWhenMissing('', readText(join(data, file)));
@@ -43,7 +54,7 @@ async function lostKey(data: string, ca: string): Promise<string | undefined> {
   return undefined;
 }
 
-const noKeys = (ca: string, file: string): UserError =>
-  new UserError(`the keys of CA ${ca} are missing, such as ${file}`, {
+const noKeys = (owner: string, file: string): UserError =>
+  new UserError(`the keys of ${owner} are missing, such as ${file}`, {
     hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that you migrate',
   });

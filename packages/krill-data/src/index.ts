@@ -30,7 +30,7 @@ export {
   readCertifiedKeys,
 } from './read-ca.ts';
 export { isOutdated, outdateManifests, raiseAnchor, runTasksNow } from './reissue-manifests.ts';
-export { readRepository, readRepositoryUris } from './repository.ts';
+export { hasRepository, readRepository, readRepositoryUris } from './repository.ts';
 export { convertData } from './restore/convert-data.ts';
 export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
 export { describeMove, moveService } from './restore/move-service.ts';

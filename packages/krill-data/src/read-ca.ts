@@ -240,7 +240,7 @@ async function readCommands(data: string, directory: string, version: number, si
 }
 
 /** RFC 6487, 4.8.2: the SHA-1 of the key's bits. */
-function keyId(publicKey: string): string {
+export function keyId(publicKey: string): string {
   const key = createPublicKey({
     key: Buffer.from(publicKey, 'base64'),
     format: 'der',

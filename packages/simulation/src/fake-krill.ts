@@ -58,8 +58,11 @@ export class FakeKrill {
     const settings = tree.json<ClusterSettings>(onVolume.krillSettings);
     const put = (path: string, value: object): void =>
       tree.put(`${onVolume.krillData}/${path}`, JSON.stringify(value), access);
-    put('cas/ca/command-0.json', {});
-    put('ca_objects/ca.json', caObjects());
+    if (settings?.krill.mode === 'repository') put('pubd/0/command-0.json', {});
+    else {
+      put('cas/ca/command-0.json', {});
+      put('ca_objects/ca.json', caObjects());
+    }
     put('properties/main/snapshot.json', { krill_version: '0.16.1' });
     if (settings && settings.krill.mode !== 'third-party') {
       const { rrdp, rsync } = repositoryUris(openSettings(settings));
@@ -100,7 +103,9 @@ function permission(tree: VolumeTree): ReturnType<typeof decideStart> | null {
       state: record?.state ?? 'absent',
       recordedMode: record?.mode,
       configuredMode: modeOf(tree),
-      hasContent: tree.hasBelow(`${onVolume.krillData}/cas`),
+      hasContent: [onVolume.krillCas, onVolume.krillPublishers].some((store) =>
+        tree.hasBelow(store),
+      ),
       hasPermit: tree.files.has(onVolume.krillPermit),
     });
   } catch {

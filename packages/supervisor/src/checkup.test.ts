@@ -73,6 +73,13 @@ describe('a serial that Krill has not written is published again, repeatedly if 
     expect(seen).toEqual(counts);
   });
 
+  test('in the same session, if no CA can issue a manifest', async () => {
+    look = checkup({ ...options, isRepositoryAlone: true }, startedMs);
+    krill({ recorded: 11, written: 10, at: before });
+    await looks(2);
+    expect(asked).toEqual(['/api/v1/pubd/delete']);
+  });
+
   test('with a new session if there are no files, as after a restore', async () => {
     krill({ recorded: 11, at: before });
     rmSync(join(data, 'repo/rrdp/notification.xml'));

@@ -19,6 +19,7 @@ import type { Supervision } from './supervision.ts';
 interface Asked extends ExchangingKrill, Pick<Supervision, 'say'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
+  readonly isRepositoryAlone?: boolean;
   readonly places: Pick<Places, 'data' | 'actions' | 'pause'>;
   readonly can: Pick<KrillCapabilities, 'worksWhileWaiting'>;
   /** How long Krill may collect changes for one serial. */
@@ -32,7 +33,7 @@ interface Asked extends ExchangingKrill, Pick<Supervision, 'say'> {
  *   Krill recorded a version without writing its files, it is told to publish again.
  */
 export function checkup(krill: Asked, startedMs: number) {
-  const { api, say, publishes, places, delayMs, can } = krill;
+  const { api, publishes, places, delayMs, can } = krill;
   const findWaits = waitFinder(krill);
   /** A reported wait stays reported after its timeout, when it has become an issue with the same key. */
   let reportedKeys: readonly string[] = [];
@@ -62,7 +63,7 @@ export function checkup(krill: Asked, startedMs: number) {
     ];
     streaks = new Map(found.map((key) => [key, streakOf(key) + 1]));
     if (late !== null && isLeft(late, streakOf(standstill), startedMs))
-      await ifAnswered(publishAgain({ api, say, places }, late, startedMs));
+      await ifAnswered(publishAgain(krill, late, startedMs));
     if (issues === null) return null;
     if ([...issues.keys()].some((key) => streakOf(key) === lastingChecks / 2)) {
       // Krill repeats some failed exchanges only after hours.
@@ -85,10 +86,10 @@ export function checkup(krill: Asked, startedMs: number) {
 /**
  * Krill writes files only if there is a new object, so it issues new manifests. They queue among Krill's
  * own tasks, so that two tasks never write at once. Restored data has no files yet. A new session
- * brings them at once, while manifests of many CAs take too long.
+ * brings them at once, while manifests of many CAs take too long. A repository alone has no manifests to issue.
  */
 function publishAgain(
-  krill: Pick<Asked, 'api' | 'say' | 'places'>,
+  krill: Pick<Asked, 'api' | 'say' | 'places' | 'isRepositoryAlone'>,
   { recorded, written }: Publication,
   startedMs: number,
 ): Promise<unknown> {
@@ -96,7 +97,8 @@ function publishAgain(
     'republish',
     `Krill is at serial ${recorded.serial}, but its files are at serial ${written.serial}: publishing again`,
   );
-  if (written.session !== nothingWritten.session) return krill.api.forcePublish();
+  if (written.session !== nothingWritten.session)
+    return krill.isRepositoryAlone ? krill.api.writeRepository() : krill.api.forcePublish();
   const because = 'Krill has no RRDP files, as after a restore';
   return leaveSession(krill, { session: recorded.session, because, isOrdered: true, startedMs });
 }

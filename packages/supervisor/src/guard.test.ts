@@ -31,6 +31,8 @@ test.each(rows)('%s, with content %s, with permit %s: %s', (state, hasContent, p
 test.each([
   ['own', 'own', 'resume'],
   ['third-party', 'third-party', 'resume'],
+  ['repository', 'repository', 'resume'],
+  ['own', 'repository', 'start over'],
   ['testbed', 'testbed', 'start over'],
   ['own', 'third-party', 'start over'],
   ['testbed', 'own', 'start over'],

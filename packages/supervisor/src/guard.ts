@@ -24,7 +24,7 @@ import {
   recordOf,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing, readText } from '@krillmanager/host';
-import { hasDeletedAllCas, listCas } from '@krillmanager/krill-data';
+import { hasDeletedAllCas, hasRepository, listCas } from '@krillmanager/krill-data';
 import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
 import type { Places } from './paths.ts';
 import { readGuarded } from './records.ts';
@@ -138,19 +138,22 @@ export async function checkStartPermission(places: Places): Promise<Permission> 
   }
   const record = await readGuarded(places.state, krillStateSchema);
   const settings = await readGuarded(places.settings, settingsSchema);
-  // In every mode, an initialised Krill has a CA, unless the operator has deleted it.
-  const cas = await listCas(places.data);
   const hasPermit = (await readGuarded(places.permit, permitSchema)) !== null;
   const state = record === null ? 'absent' : record.state;
-  const hasContent =
-    cas.length > 0 || (state === 'initialised' && (await hasDeletedAllCas(places.data)));
-  return decideStart({
-    state,
-    hasContent,
-    hasPermit,
-    recordedMode: record?.mode,
-    configuredMode: (settings && openSettings(settings))?.krill.mode,
-  });
+  const configuredMode = (settings && openSettings(settings))?.krill.mode;
+  const hasContent = await hasData(places.data, { state, configuredMode });
+  return decideStart({ state, hasContent, hasPermit, recordedMode: record?.mode, configuredMode });
+}
+
+/** An initialised Krill needs what its mode has made. Any other must not overwrite either kind of data. */
+async function hasData(
+  data: string,
+  { state, configuredMode }: Pick<Evidence, 'state' | 'configuredMode'>,
+) {
+  const isInitialised = state === 'initialised';
+  if (isInitialised && configuredMode === 'repository') return hasRepository(data);
+  if ((await listCas(data)).length > 0) return true;
+  return isInitialised ? hasDeletedAllCas(data) : hasRepository(data);
 }
 
 interface Evidence {
@@ -164,7 +167,7 @@ interface Evidence {
 }
 
 /** In these modes, every step of the initialisation can be skipped if it is already done. */
-const resumableModes: readonly unknown[] = ['own', 'third-party'];
+const resumableModes: readonly unknown[] = ['own', 'third-party', 'repository'];
 
 /** @throws Refusal if Krill must not start */
 export function decideStart(evidence: Evidence): Permission {

@@ -1,13 +1,16 @@
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
+import { cp, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { hourMs, minuteMs } from '@krillmanager/core';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { hourMs, minuteMs, sessionAndSerial } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
+import { checkData, readNotification } from '@krillmanager/krill-data';
 import { isFull } from '@krillmanager/testkit/counts';
+import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { testIfFull } from '@krillmanager/testkit/test-if-full';
+import { checkStartPermission } from './guard.ts';
 import { placesBelow } from './paths.ts';
 import {
   type Killable,
@@ -17,6 +20,8 @@ import {
   startKillable,
   type Write,
 } from './testing/killable.ts';
+import { settingsWith, useRealKrill } from './testing/local-krill.ts';
+import { rehearseKrill } from './trial/rehearse-krill.ts';
 
 const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
 const root = temporaryDirectory();
@@ -130,4 +135,83 @@ test('Krill gets only a CA where another repository is used', async () => {
   await start();
   expect(await krillc('list')).toMatch(/^other$/m);
   expect(await krillc('repo request --ca other')).toContain('<publisher_request');
+});
+
+describe('a repository alone', () => {
+  const reportsPublishers = (count: number) =>
+    supervisor?.reaches(
+      () =>
+        existsSync(places.ca) && JSON.parse(readFileSync(places.ca, 'utf8')).publishers === count,
+    );
+  const writtenVersion = async () => sessionAndSerial((await readNotification(places.data)) ?? '');
+  const writesSerial = (serial: number) =>
+    supervisor?.reaches(async () => (await writtenVersion()).serial === serial);
+  let publisher: OutsidePublisher;
+
+  async function copyWithout(...stores: readonly string[]) {
+    const work = temporaryDirectory();
+    const copy = placesBelow(work);
+    await cp(places.krill, copy.krill, { recursive: true });
+    for (const store of stores) await rm(join(copy.data, store), { recursive: true });
+    return { ...copy, work };
+  }
+
+  test('resumes its initialisation, gets no CA, and reports its publishers', async () => {
+    await prepare({ mode: 'repository' });
+    for (const store of ['pubd', 'pubd_objects', 'repo/rrdp'])
+      expect(await start([1, `/${store}/`])).toBe(false);
+    expect(await start()).toBe(true);
+    expect(JSON.parse(await krillc('--format json list'))).toEqual({ cas: [] });
+    await supervisor?.reaches(async () => (await readNotification(places.data)) !== null);
+    expect(await reportsPublishers(0)).toBe(true);
+    publisher = await OutsidePublisher.add(places.socket, 'customer');
+    expect(await reportsPublishers(1)).toBe(true);
+  });
+
+  test('writes a serial that a killed Krill has only recorded, in the same session', async () => {
+    const { session, serial } = await writtenVersion();
+    await killAt(root, [1, '/repo/rrdp/']);
+    // The kill may come before the answer.
+    await publisher.publish({ 'a.roa': 2000 }).catch(() => undefined);
+    expect(await writesSerial(serial + 1)).toBe(false);
+    await start();
+    expect(await writesSerial(serial + 1)).toBe(true);
+    expect(supervisor?.said()).toContain('publishing again');
+    expect(await writtenVersion()).toEqual({ session, serial: serial + 1 });
+    expect((await publisher.list()).size).toBe(1);
+    await supervisor?.kill();
+  });
+
+  test.each(['pubd', 'pubd_objects'])('does not start without %s', async (store) => {
+    await expect(checkStartPermission(await copyWithout(store))).rejects.toThrow(
+      'data directory is empty',
+    );
+  });
+
+  test('is not initialised again after the loss of its record', async () => {
+    const copy = await copyWithout();
+    await rm(copy.state);
+    await writeFile(copy.permit, '{}');
+    await expect(checkStartPermission(copy)).rejects.toThrow('no record');
+  });
+
+  test('needs its key for a backup or a restore', async () => {
+    expect(await checkData(places.data, false)).toEqual([]);
+    const { data } = await copyWithout('keys');
+    await expect(checkData(data, false)).rejects.toThrow(
+      'the keys of the publication server are missing',
+    );
+  });
+
+  test('passes the trial of an upgrade or a restore, unless its publishers are lost', async () => {
+    useRealKrill();
+    const settings = settingsWith({ mode: 'repository' });
+    expect(await rehearseKrill(settings, await copyWithout('repo'), true)).toEqual({
+      refusal: null,
+      warnings: [],
+      withRoa: null,
+    });
+    const { refusal } = await rehearseKrill(settings, await copyWithout('repo', 'pubd'));
+    expect(refusal).toContain('its repository does not load');
+  });
 });

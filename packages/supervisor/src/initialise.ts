@@ -35,7 +35,7 @@ export async function completeInitialisation(initialisation: Initialisation): Pr
   const { places, settings, wanted } = initialisation;
   const { krill } = settings;
   if (krill.mode === 'testbed') await keepTrustAnchor(initialisation);
-  else await makeCa(krill, initialisation);
+  else await makeRepositoryAndCa(krill, initialisation);
   const state = JSON.stringify({ state: 'initialised' });
   await writeDurably(places.state, state, { mode: 0o600, wanted });
 }
@@ -65,8 +65,8 @@ export async function keepTrustAnchor({
   await writeDurably(`${places.trustAnchor}/ta.tal`, locator.toString('utf8'), published);
 }
 
-/** Skips each command that an earlier, interrupted run completed. */
-async function makeCa(
+/** Makes those that the mode has. Skips each command that an earlier, interrupted run completed. */
+async function makeRepositoryAndCa(
   krill: Exclude<KrillSettings, { mode: 'testbed' }>,
   { places, settings, resumed, wanted }: Initialisation,
 ): Promise<void> {
@@ -74,18 +74,19 @@ async function makeCa(
   const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
   // The socket appears a moment after the port.
   await awaitAnswer(() => ask(['health']), wanted);
-  const { ca, mode } = krill;
-  const lists = async (argv: readonly string[]) =>
-    resumed && handles(await ask([...json, ...argv])).includes(ca);
   const publishers = ['pubserver', 'publishers'];
   const hasRepository = async () =>
     (await succeeds([...publishers, 'list'])) && succeeds(['pubserver', 'server', 'stats']);
-  if (mode === 'own' && !(await hasRepository())) {
+  if (krill.mode !== 'third-party' && !(await hasRepository())) {
     // Krill may have stored only the first of its two parts. It clears no repository with publishers.
     await succeeds(['pubserver', 'server', 'clear']);
     const { rrdp, rsync } = repositoryUris(settings);
     await ask(['pubserver', 'server', 'init', '--rrdp', rrdp, '--rsync', rsync]);
   }
+  if (krill.mode === 'repository') return;
+  const { ca, mode } = krill;
+  const lists = async (argv: readonly string[]) =>
+    resumed && handles(await ask([...json, ...argv])).includes(ca);
   if (!(await lists(['list']))) await ask(['add', '--ca', ca]);
   if (mode === 'third-party') return;
   if (await succeeds(['repo', 'show', '--ca', ca])) return;

@@ -9,8 +9,8 @@ import type { Supervision } from './supervision.ts';
 
 /**
  * Reports to the agent what Krill's CA lacks, and which certificates end soon, until Krill
- * ends. While a request has to go to a parent or a repository, it is a file on the volume. Never
- * rejects.
+ * ends. While a request has to go to a parent or a repository, it is a file on the volume. For a
+ * repository alone, it reports the number of publishers instead. Never rejects.
  */
 export async function watchCa(
   { places, lookEveryMs, api }: Pick<Supervision, 'places' | 'lookEveryMs' | 'api'>,
@@ -18,9 +18,39 @@ export async function watchCa(
   over: AbortSignal,
 ): Promise<void> {
   if (krill.mode === 'testbed') return;
-  let { ca } = krill;
+  const look =
+    krill.mode === 'repository'
+      ? () => countPublishers(api)
+      : caChecker(krill.ca, { places, api, over });
   let isComplete = false;
-  const look = async (): Promise<CaReport | null> => {
+  while (!over.aborted) {
+    // Krill continues to run after any failure here, and the next look may succeed.
+    const report = await unlessAborted<CaReport | PublisherCount | null>(over, look()).catch(
+      () => null,
+    );
+    // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
+    if (report !== null) {
+      isComplete = 'publishers' in report ? report.publishers > 0 : report.lacks === null;
+      await replaceRecord(places.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
+    }
+    // The operator takes a step and looks at the status right after it.
+    const pauseMs = isComplete ? lookEveryMs : lookEveryMs / 10;
+    await pause(pauseMs, undefined, { signal: over }).catch(() => undefined);
+  }
+}
+
+interface PublisherCount {
+  readonly publishers: number;
+}
+
+const countPublishers = async (api: KrillApi): Promise<PublisherCount> => ({
+  publishers: (await api.publishers()).length,
+});
+
+function caChecker(configuredCa: string, { places, api, over }: Asked) {
+  let ca = configuredCa;
+  let isComplete = false;
+  return async (): Promise<CaReport | null> => {
     const report = await judgeCa(api, { ca, isComplete, nowMs: Date.now() });
     if (report === null) {
       ca = (await onlyCa(api)) ?? ca;
@@ -34,17 +64,6 @@ export async function watchCa(
     }
     return report;
   };
-  while (!over.aborted) {
-    // Krill continues to run after any failure here, and the next look may succeed.
-    const report = await unlessAborted(over, look()).catch(() => null);
-    // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
-    if (report !== null) {
-      await replaceRecord(places.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
-    }
-    // The operator takes a step and looks at the status right after it.
-    const pauseMs = isComplete ? lookEveryMs : lookEveryMs / 10;
-    await pause(pauseMs, undefined, { signal: over }).catch(() => undefined);
-  }
 }
 
 /** The configured name may have changed since Krill made its CA. */

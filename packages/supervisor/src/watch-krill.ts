@@ -17,8 +17,12 @@ export async function watchKrill(
   ofOthers: () => Promise<{ readonly faults: readonly Fault[]; readonly notes: readonly string[] }>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
+  const isRepositoryAlone = settings.krill.mode === 'repository';
   const [can, serviceUri] = [krillCapabilities(), serviceUriOf(settings)];
-  const check = checkup({ api, say, publishes, places, delayMs, can, serviceUri }, Date.now());
+  const check = checkup(
+    { api, say, publishes, isRepositoryAlone, places, delayMs, can, serviceUri },
+    Date.now(),
+  );
   let answered = 0;
   let empty: readonly string[] = [];
   let halfDeleted: readonly string[] = [];

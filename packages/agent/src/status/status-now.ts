@@ -80,7 +80,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     // A removed copy stays on its disk.
     brick: found.storage === 'client' ? null : brick,
   });
-  const { ca } = judged;
+  const { ca, publishers } = judged;
   return {
     ...status,
     hostname: hostname(),
@@ -88,6 +88,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     ...(containers !== null && { leadsSwarm: leads }),
     ...(isUnlisted && { runsUnlistedKrill: true }),
     ...(ca && { ca }),
+    ...(publishers !== undefined && { publishers }),
     ...(troubles.damage !== undefined && { krillDamage: troubles.damage }),
     ...nodeListAge(view, machine.clock.now()),
   };

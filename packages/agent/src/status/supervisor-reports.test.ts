@@ -71,6 +71,11 @@ test.each([
   expect((await read(0)).faults).toMatchObject([{ code }]);
 });
 
+test('a repository alone reports its publishers, and no CA', async () => {
+  await writeFile(join(directory, 'ca.json'), JSON.stringify({ publishers: 0, atMs: 0 }));
+  expect(await readCaReport(0, directory)).toEqual({ ...nothing, publishers: 0 });
+});
+
 test('the report on a CA is read with a need that this release knows', async () => {
   const ca = (lacks: unknown) =>
     writeFile(join(directory, 'ca.json'), JSON.stringify({ handle: 'main', lacks, atMs: 0 }));

@@ -78,13 +78,14 @@ export const hasFreshTroubles = async (
   directory: string = paths.supervisor,
 ): Promise<boolean> => (await readFresh('troubles', nowMs, directory)) !== null;
 
-/** The supervisor's report on Krill's CA; `ca` is absent if there is none. */
+/** The supervisor's report on Krill's CA, or on the publishers of a repository alone. */
 export async function readCaReport(nowMs: number, directory: string = paths.supervisor) {
   const report = await read('ca', nowMs, directory);
-  const { handle, lacks, notes = [] } = report;
+  const { handle, lacks, publishers, notes = [] } = report;
   const need = caNeeds.find((each) => each === lacks) ?? null;
   return {
     ...(handle !== undefined && { ca: { handle, lacks: need } }),
+    ...(publishers !== undefined && { publishers }),
     faults: faultsIn(report),
     notes,
   };

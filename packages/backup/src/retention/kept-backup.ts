@@ -27,7 +27,8 @@ const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | nu
   recallRecord(local, file, keptSchema);
 
 /**
- * Keeps this backup in place of the former one, unless a CA of that one has lost its directory.
+ * Keeps this backup in place of the former one, unless a CA of that one has lost its directory. A Krill
+ * that had no CA must still have its repository.
  * @returns a note for `status` in that case
  */
 export async function keepBackup(
@@ -40,8 +41,16 @@ export async function keepBackup(
   const objects = new Set(await files.list(onVolume.krillObjects));
   const lost = former?.cas.find((ca) => !cas.has(ca) && objects.has(`${ca}.json`));
   if (lost !== undefined) return [`the last backup with CA ${lost} is ${former?.name}`];
-  if (cas.size > 0) await local.write(file, JSON.stringify({ name, cas: [...cas] }), rootOnly);
+  const isGood = cas.size > 0 || (!former?.cas.length && (await hasRepository(files)));
+  if (isGood) await local.write(file, JSON.stringify({ name, cas: [...cas] }), rootOnly);
   return [];
+}
+
+async function hasRepository(files: Pick<VolumeFiles, 'list'>): Promise<boolean> {
+  const stores = [onVolume.krillPublishers, onVolume.krillRepository].map((store) =>
+    files.list(store),
+  );
+  return (await Promise.all(stores)).every((names) => names.length > 0);
 }
 
 type ListPorts = Parameters<typeof backupsIn>[0];

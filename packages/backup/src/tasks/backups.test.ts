@@ -132,6 +132,20 @@ test('the last backup with a CA stays while its directory is missing, and backup
   expect(await after(1)).toMatchObject({ made: 1 });
 });
 
+test('without a CA, the last backup with the repository stays', async () => {
+  const { after, state } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  state.cas = [];
+  await after(1);
+  // All other directories of Krill are empty now.
+  state.objects = [];
+  await after(1);
+  await after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20261223-010000.tgz',
+    'backup-20261223-030000.tgz',
+  ]);
+});
+
 test('a clock that is 100 days ahead does not push out the last good backup', async () => {
   const { after, kept } = keeper(nodes[1], { keep: 1 });
   await after(1);

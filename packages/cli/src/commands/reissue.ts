@@ -40,13 +40,16 @@ export async function reissueCommand(context: Context): Promise<number> {
     isConfirmed: () => true,
     finish: async (_desired, steps) => {
       const cas = await countReissued(before, machine);
-      const done = `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
+      const hasNoCa = krill.mode === 'repository' && before.size === 0;
+      const done = hasNoCa
+        ? 'A new RRDP session has begun. Only the publishers can reissue their manifests.'
+        : `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
       const goesOn = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
       const { replacesPostdated } = capabilitiesOf((await machine.release()).krillPatches);
       const lines = [
         done,
         ...(cas.left > 0 ? [goesOn] : []),
-        ...(replacesPostdated ? [] : [keepsPostdated]),
+        ...(replacesPostdated || hasNoCa ? [] : [keepsPostdated]),
         ...toTell,
       ];
       print({ event: 'finished', ok: true, steps, others, cas }, `${lines.join('\n')}\n`);

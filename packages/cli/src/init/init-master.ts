@@ -41,7 +41,7 @@ import {
   requireOneFamily,
   requireQuorum,
 } from './parse-options.ts';
-import { readCa, readRequests, summaryText } from './print-summary.ts';
+import { readRequests, readSetupProgress, summaryText } from './print-summary.ts';
 import { tryOrigins } from './try-origins.ts';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
@@ -150,18 +150,18 @@ async function printWhenServed(
   }
   const servingProblem = await awaitRepository(desired, machine, say);
   if (servingProblem !== null) say(`! ${servingProblem}`);
-  const ca = await readCa(desired, machine);
+  const progress = await readSetupProgress(desired, machine);
   const requests = await readRequests(machine.files);
   const result = {
     event: 'finished',
     ok: true,
     steps,
     ...(requests && { requests }),
-    ...(ca && { ca }),
+    ...(progress.ca && { ca: progress.ca }),
     ...(certificateProblem !== null && { certificateProblem }),
     ...(servingProblem !== null && { servingProblem }),
   };
-  print(result, summaryText({ desired, done: steps, ca, requests }));
+  print(result, summaryText({ desired, done: steps, ...progress, requests }));
 }
 
 async function requestedCluster(context: Context, draft?: Draft) {

@@ -39,3 +39,16 @@ test('nothing comes next once the CA has a ROA', () => {
   expect(summary('own', 'roas')).toContain('krillc roas update --ca main --add');
   expect(summary('own', null)).not.toMatch(/next|request/i);
 });
+
+test('the next step of a repository alone is its first publisher', () => {
+  const krill = { mode: 'repository' } as const;
+  const desired = {
+    nodes: [],
+    settings: { ...usualSettings, domains, krill, release: '', nodes: [] },
+  };
+  const withPublishers = (publishers: number) =>
+    summaryText({ desired, done: 3, ca: null, publishers, requests: null });
+  expect(withPublishers(0)).toMatch(/RRDP.*krillc pubserver publishers add.*repository-alone.md/s);
+  expect(withPublishers(0)).not.toMatch(/parent|ROA/);
+  expect(withPublishers(1)).not.toContain('Next');
+});

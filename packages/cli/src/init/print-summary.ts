@@ -1,7 +1,5 @@
 import {
-  type CaProgress,
   type ClusterSettings,
-  caIn,
   childRequestFile,
   count,
   type Desired,
@@ -12,15 +10,16 @@ import {
   paths,
   publisherRequestFile,
   repositoryUris,
+  type SetupProgress,
+  setupProgressIn,
   statusOfAll,
   until,
   type VolumeFiles,
 } from '@krillmanager/core';
 
-interface Summary {
+interface Summary extends SetupProgress {
   readonly desired: Pick<Desired, 'settings' | 'nodes'>;
   readonly done: number;
-  readonly ca: CaProgress | null;
   readonly requests: Requests | null;
 }
 
@@ -46,27 +45,26 @@ export function summaryText(summary: Summary): string {
 }
 
 /** The same steps as in `status`, with the text of the requests. */
-function next({ ca, requests }: Summary): readonly string[] {
-  if (ca === null || ca.lacks === null) return [];
+function next(summary: Summary): readonly string[] {
+  const { ca, requests } = summary;
   const texts = new Map([
     [childRequestFile, requests?.child],
     [publisherRequestFile, requests?.publisher],
   ]);
   // Both requests can be sent at the same time.
   const steps = [
-    ...nextSteps(ca),
-    ...(ca.lacks === 'repository' ? nextSteps({ ...ca, lacks: 'parent' }) : []),
+    ...nextSteps(summary),
+    ...(ca?.lacks === 'repository' ? nextSteps({ ca: { ...ca, lacks: 'parent' } }) : []),
   ];
+  if (steps.length === 0) return [];
   return [
     '',
     'Next:',
     ...steps.flatMap(([what, how]) => [what, `  ${how}`, texts.get(how)?.trim() ?? []].flat()),
     '"krillmanager status" shows each next step. This page explains them:',
-    `  ${guide}`,
+    `  ${paths.release}/docs/${ca === null ? 'repository-alone.md' : 'first-roa.md'}`,
   ];
 }
-
-const guide = `${paths.release}/docs/first-roa.md`;
 
 function addresses(settings: ClusterSettings): readonly string[] {
   const { domains, krill } = settings;
@@ -93,19 +91,17 @@ export async function readRequests(files: VolumeFiles): Promise<Requests | null>
 
 const waitOptions = { timeoutMs: 10_000, everyMs: 500 };
 
-/** What Krill's CA lacks. A Krill that has just started reports it after a moment. */
-export async function readCa(
+/** A Krill that has just started reports it after a moment. */
+export async function readSetupProgress(
   { settings: { krill, stopped }, nodes }: Summary['desired'],
   { agents, clock }: Pick<Ports, 'agents' | 'clock'>,
-): Promise<CaProgress | null> {
-  if (krill.mode === 'testbed' || stopped) return null;
-  let ca: CaProgress | null = null;
+): Promise<SetupProgress> {
+  let progress: SetupProgress = { ca: null };
+  if (krill.mode === 'testbed' || stopped) return progress;
   const isKnown = async (): Promise<boolean> => {
-    ca = caIn(await statusOfAll(nodes, agents));
-    return ca !== null;
+    progress = setupProgressIn(await statusOfAll(nodes, agents));
+    return progress.ca !== null || progress.publishers !== undefined;
   };
-  await until(isKnown, { ...waitOptions, clock, what: "the state of Krill's CA" }).catch(
-    () => null,
-  );
-  return ca;
+  await until(isKnown, { ...waitOptions, clock, what: "Krill's report" }).catch(() => null);
+  return progress;
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { runAudit } from '@krillmanager/audit/run-audit';
 import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
 import type { Desired } from '@krillmanager/core';
@@ -13,6 +13,7 @@ import {
   KrillDoesNotStart,
   listFormerData,
   onVolume,
+  openSettings,
   paths,
   readRecord,
   restoreOnly,
@@ -21,8 +22,13 @@ import {
   UserError,
   waitAWhile,
 } from '@krillmanager/core';
-import { filesBelow, orWhenMissing } from '@krillmanager/host';
-import { bytesToRestore, describeMove, readRepositoryUris } from '@krillmanager/krill-data';
+import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
+import {
+  bytesToRestore,
+  describeMove,
+  type KrillConf,
+  readRepositoryUris,
+} from '@krillmanager/krill-data';
 import {
   checkKrillConf,
   describeKrillConf,
@@ -115,11 +121,23 @@ async function judgeData(
     ...describeChange(change),
     ...(isForeign && isLive ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
-    ...describeMove(formerAddress, domains),
+    ...describeMove(formerAddress ?? (await addressOfRepository(backup, conf, settings)), domains),
     ...(inherits && backup.cluster !== null ? [inherited] : []),
     ...describeKrillConf(conf),
   ];
   return { conf, change, others, lost, inherits };
+}
+
+/** Only a CA records Krill's address in the data. @returns null if it is unknown, or that of this cluster */
+async function addressOfRepository(
+  { secrets }: OpenedBackup,
+  conf: KrillConf | null,
+  { krill, domains }: ClusterSettings,
+): Promise<string | null> {
+  if (krill.mode !== 'repository') return null;
+  const text = await orWhenMissing(null, readText(join(secrets, onVolume.settings)));
+  const name = text === null ? conf?.name : openSettings(JSON.parse(text)).domains.krill;
+  return name && name !== domains.krill ? `https://${name}/` : null;
 }
 
 const inherited =
@@ -183,6 +201,7 @@ async function printRestored(context: Context, change: DataChange, steps: number
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
   const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;
+  if (audit.summary.hasNoCa) say(`! ${publishersMustSync}`);
   if (audit.summary.problems?.length)
     say('! not all that is configured is valid: see "krillmanager audit"');
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
@@ -191,6 +210,9 @@ async function printRestored(context: Context, change: DataChange, steps: number
 /** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
 const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
   cannotSign === null && reasons.every(isDeliberate);
+
+const publishersMustSync =
+  'the repository has the objects of the backup: tell all publishers to publish again. In Krill, that is "krillc bulk sync"';
 
 const stillOnTheirWay =
   'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

@@ -1,7 +1,7 @@
 import {
   brickHealth,
-  type CaProgress,
   type ClusterFault,
+  count,
   describeAudit,
   describeFault,
   hourMs,
@@ -41,12 +41,13 @@ export function statusText(status: ClusterStatus): string {
     '',
     ...table(services.map(({ name, running, desired }) => [name, `${running}/${desired}`])),
     ...(cluster.id === null || origins ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
+    ...(status.publishers ? [`  ${count(status.publishers, 'publisher')}`] : []),
     ...(status.backup === null ? [] : [lastBackup(status.backup)]),
     ...(problems.length > 0 ? ['', ...problems] : []),
     ...(notes.length > 0 ? ['', ...notes] : []),
     ...(status.configuration === undefined ? [] : ['', drift(status.configuration)]),
     ...(uris === null ? [] : ['', ...table(given(uris))]),
-    ...(status.ca === null ? [] : next(status.ca)),
+    ...next(status),
     '',
   ].join('\n');
 }
@@ -58,8 +59,8 @@ function faultLines(fault: ClusterFault): readonly string[] {
   return [`  ✗ ${where}${describeFault(fault)}`, `    [${code}] ${paths.release}/${manual}`];
 }
 
-function next(ca: CaProgress): readonly string[] {
-  const steps = nextSteps(ca);
+function next(status: ClusterStatus): readonly string[] {
+  const steps = nextSteps(status);
   return steps.length === 0
     ? []
     : ['', '  Next:', ...steps.flatMap(([what, how]) => [`  ${what}`, `    ${how}`])];

@@ -82,3 +82,21 @@ test.each([
 ])('the wizard refuses %s before it forms a cluster', async (text, message) => {
   expect(await withConf(text).catch(messageOf)).toContain(message);
 });
+
+test('a plain Krill without a CA becomes a repository alone, under the name that publishers know', async () => {
+  const data = join(work, 'plain');
+  await mkdir(join(data, 'pubd/0'), { recursive: true });
+  const uris = {
+    rrdp_base_uri: 'https://r.example.net/rrdp/',
+    rsync_jail: 'rsync://s.example.net/repo/',
+  };
+  await writeFile(join(data, 'pubd/0/command-0.json'), JSON.stringify(uris));
+  await writeFile(join(data, 'krill.conf'), 'service_uri = "https://k.example.net/"');
+  const { krill, domains } = (await readOrigin(data, work, untried)).configuration;
+  expect(krill).toEqual({ mode: 'repository' });
+  expect(domains).toEqual({
+    krill: 'k.example.net',
+    rrdp: 'r.example.net',
+    rsync: 's.example.net',
+  });
+});

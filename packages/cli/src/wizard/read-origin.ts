@@ -94,10 +94,9 @@ async function plainOrigin(backup: OpenedBackup): Promise<Found> {
   const domains = found === null ? (name ?? 'example.net') : { ...found.domains, krill: name };
   // Only a test bed serves its trust anchor. Krill makes no CAs if it has some.
   const testBed = { mode: 'testbed', cas: 1, roas: 1 } as const;
-  const krill = withKrillConf(
-    (await isTestBed(backup.data)) ? testBed : ({ mode, ca } as const),
-    conf,
-  );
+  const isAlone = found !== null && cas.length === 0;
+  const plain = isAlone ? ({ mode: 'repository' } as const) : ({ mode, ca } as const);
+  const krill = withKrillConf((await isTestBed(backup.data)) ? testBed : plain, conf);
   const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
   return { configuration, text: null, cas, conf };

@@ -170,3 +170,30 @@ test.each([
   },
   timeoutMs,
 );
+
+test(
+  'a repository alone gets no question about a CA or its ROAs',
+  async () => {
+    start(80);
+    await terminal.answer('Servers:');
+    await terminal.answer('Krill:');
+    await choose('Repository:', 2);
+    await terminal.shows("Krill's interface (permanent):");
+    terminal.press('escape');
+    for (const question of [
+      'Repository:',
+      "Krill's interface",
+      'for RRDP',
+      'for rsync',
+      'Certificates',
+    ])
+      await terminal.answer(question);
+    await terminal.answer('e-mail address', 'noc@example.net');
+    await terminal.answer('Who may');
+    await terminal.answer('Their addresses');
+    expect(await terminal.end()).toBe(0);
+    expect(terminal.text).toContain('mode: repository');
+    expect(terminal.text).not.toMatch(/Name of your CA|outage of| ca:/);
+  },
+  timeoutMs,
+);

@@ -35,7 +35,7 @@ const anyKrill = {
     .boolean()
     .optional()
     .describe(
-      'Krill compares ROAs with BGP, by a dump from RIPE NCC; if not set, on in a new cluster, except for a test bed',
+      'Krill compares ROAs with BGP, by a dump from RIPE NCC; if not set, on in a new cluster, except for a test bed or a repository alone',
     ),
   removeRefusedObjects: z
     .boolean()
@@ -67,6 +67,7 @@ const krill = z.discriminatedUnion('mode', [
     ...anyKrill,
   }),
   z.strictObject({ mode: z.literal('third-party'), ca: handle, ...anyKrill }),
+  z.strictObject({ mode: z.literal('repository'), ...anyKrill }),
   z.strictObject({
     mode: z.literal('testbed'),
     cas: count('number of CAs', 1000),

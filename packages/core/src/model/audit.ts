@@ -19,6 +19,8 @@ export interface AuditSummary extends Totals {
   readonly problems?: readonly AuditProblem[];
   /** The CAs that should ask their parents now. */
   readonly resourcesChanged?: readonly string[];
+  /** Krill is a repository alone. It cannot know which ROAs its publishers intend. */
+  readonly hasNoCa?: true;
 }
 
 /** On the volume. Any node may write it, and all agents report it. */
@@ -115,6 +117,7 @@ export function judgeAudit(record: AuditRecord, nowMs: number) {
 /** "12 of 12 ROAs valid, 3 min ago". @param nowMs null: it was made just now */
 export function describeAudit(summary: AuditSummary | null, nowMs: number | null): string {
   if (summary === null) return 'ROAs are not checked yet';
+  if (summary.hasNoCa) return "Krill has no CA, and publishers' ROAs are not audited";
   const { at, aspas, routerKeys } = summary;
   const ifAny = (totals: Totals | undefined, noun: string) =>
     totals && Object.values(totals).some(Boolean) ? describeTotals(totals, noun, summary) : [];

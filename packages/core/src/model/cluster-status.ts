@@ -8,13 +8,8 @@ import { copyState } from './copy-state.ts';
 import { describeFault, type Fault, fault } from './fault.ts';
 import { type FaultAt, foldFaults } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
-import {
-  type CaProgress,
-  describeRefusal,
-  faultsOf,
-  hasPart,
-  type NodeStatus,
-} from './node-status.ts';
+import type { SetupProgress } from './next-steps.ts';
+import { describeRefusal, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
 import { notificationUri, repositoryUris, type UriSettings } from './repository-uris.ts';
 import type { Unverified } from './unverified.ts';
 
@@ -93,8 +88,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     /** The last audit of the ROAs; null if there was none. */
     audit: newestAudit(answers),
     krill: { node: own.nodes.find((ip) => runs(answers.get(ip), 'krill')) ?? null },
-    /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
-    ca: caIn(answers),
+    ...setupProgressIn(answers),
     /** Useful information about the whole cluster that is no problem. */
     notes: [
       ...(pause?.notes ?? []),
@@ -184,9 +178,14 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   );
 }
 
-/** A node that ran Krill a moment ago may still report the CA. */
-export const caIn = (answers: Answers): CaProgress | null =>
-  [...answers.values()].find((status) => status.ca && hasPart(status, 'krill'))?.ca ?? null;
+/** A node that ran Krill a moment ago may still have its report. */
+export function setupProgressIn(answers: Answers): SetupProgress {
+  const { ca = null, publishers } =
+    [...answers.values()].find(
+      (status) => (status.ca ?? status.publishers) !== undefined && hasPart(status, 'krill'),
+    ) ?? {};
+  return { ca, ...(publishers !== undefined && { publishers }) };
+}
 
 const newestAudit = (answers: Answers) =>
   [...answers.values()]

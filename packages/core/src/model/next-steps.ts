@@ -7,8 +7,26 @@ type Instruction = readonly [what: string, how: string];
 export const childRequestFile = `${paths.volume}/${onVolume.childRequest}`;
 export const publisherRequestFile = `${paths.volume}/${onVolume.publisherRequest}`;
 
-/** The next step on the way to the first ROA of Krill's CA. Empty if it has one. */
-export function nextSteps({ handle: ca, lacks }: CaProgress): readonly Instruction[] {
+/** How far the operator has come with a new Krill. */
+export interface SetupProgress {
+  /** Krill's CA, and what it lacks before its first ROA. Null if that is unknown. */
+  readonly ca: CaProgress | null;
+  /** Only with `krill.mode: repository`: the number of publishers, if Krill answers. */
+  readonly publishers?: number;
+}
+
+/** The next step on the way to the first ROA, or to the first publisher. Empty if that is reached. */
+export function nextSteps({ ca, publishers }: SetupProgress): readonly Instruction[] {
+  if (ca !== null) return stepsOfCa(ca);
+  return publishers === 0 ? [addPublisher] : [];
+}
+
+const addPublisher: Instruction = [
+  "The repository has no publisher. Add a CA's publisher request, and send the response back:",
+  'krillc pubserver publishers add --request publisher.xml > repository.xml',
+];
+
+function stepsOfCa({ handle: ca, lacks }: CaProgress): readonly Instruction[] {
   switch (lacks) {
     case 'repository':
       return [

@@ -97,8 +97,10 @@ export interface NodeStatus {
   readonly krillDamage?: string;
   /** The progress of a Krill that starts here and does not answer yet. */
   readonly krillStart?: string;
-  /** Krill's CA, on the node that runs Krill; absent with a test bed. */
+  /** Krill's CA, on the node that runs Krill; absent with a test bed or a repository alone. */
   readonly ca?: CaProgress;
+  /** With `krill.mode: repository`, on the node that runs Krill: the number of its publishers. */
+  readonly publishers?: number;
   /** An update that waits for `krillmanager accept`; absent if there is none. */
   readonly held?: HeldUpdate;
   /** The operator's own certificate, from which renewals are read; absent with another mode. */

@@ -98,6 +98,11 @@ function stableRelease(status: NodeStatus | undefined): string {
 function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): readonly UserError[] {
   const ignoredKeys = schema === undefined ? [] : ignoredSettings(settings, schema);
   if (ignoredKeys.length === 0) return [];
+  const mode = `krill.mode: ${settings.krill.mode}`;
+  if (ignoredKeys.includes(mode)) {
+    const hint = 'the mode is permanent, so choose a release that has it';
+    return [usageError(`release ${to} cannot run a cluster with ${mode}`, hint)];
+  }
   const bgpHint = ignoredKeys.includes('krill.bgp') ? ' (krill.bgp: set it to false)' : '';
   return [
     usageError(

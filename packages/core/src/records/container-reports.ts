@@ -59,6 +59,8 @@ export interface SupervisorReport {
   /** Krill's own CA, and what it lacks. */
   readonly handle?: string;
   readonly lacks?: string;
+  /** In their place, for a repository alone. */
+  readonly publishers?: number;
 }
 
 export const parseSupervisorReport = reportOf<SupervisorReport>(() =>
@@ -70,6 +72,7 @@ export const parseSupervisorReport = reportOf<SupervisorReport>(() =>
     done: part(field.text),
     handle: part(field.text),
     lacks: part(field.text),
+    publishers: part(count()),
   }),
 );
 

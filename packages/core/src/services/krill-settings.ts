@@ -10,9 +10,10 @@ export const defaultsVersion = 5;
 /** Since version 2: the comparison with BGP, and deltas for four hours. */
 export const hasNewDefaults = (settings: OfKrill): boolean => (settings.defaultsVersion ?? 1) >= 2;
 
-/** The routes of a test bed are in no dump. */
+/** The routes of a test bed are in no dump, and a repository alone has no ROAs to compare. */
 export const comparesWithBgp = (settings: OfKrill): boolean =>
-  settings.krill.bgp ?? (hasNewDefaults(settings) && settings.krill.mode !== 'testbed');
+  settings.krill.bgp ??
+  (hasNewDefaults(settings) && !['testbed', 'repository'].includes(settings.krill.mode));
 
 export const isBgpOffByOldDefault = (settings: OfKrill): boolean =>
   comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);

@@ -50,6 +50,7 @@ export async function rehearseKrill(
   const tryAll = async (api: KrillApi, wanted: AbortSignal): Promise<Rehearsal> => {
     const address = String(keys['service_uri']);
     const { publishing, warnings } = await tryCas(await listCas(data), api, address);
+    if (settings.krill.mode === 'repository') await tryRepository(api);
     if (settings.krill.mode === 'testbed')
       await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
     if (!exercises) return { refusal: null, warnings };
@@ -61,6 +62,12 @@ export async function rehearseKrill(
   const { failure, exit } = outcome;
   return { refusal: exit === null ? failure : `it exits: ${lastError ?? exit}`, warnings: [] };
 }
+
+/** In the other modes, the CAs try it. */
+const tryRepository = (api: KrillApi) =>
+  Promise.all([api.publishers(), api.repositoryStats()]).catch((cause: unknown) => {
+    throw new Error(`its repository does not load: ${messageOf(cause)}`, { cause });
+  });
 
 async function tryCas(cas: readonly string[], api: KrillApi, address: string) {
   const publishing: string[] = [];

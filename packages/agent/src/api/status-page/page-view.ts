@@ -69,7 +69,7 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
       nodeView(node, answers.get(node.ip), { status, plots, histories, nowMs }),
     ),
     facts: factsOf(status, own, { events, candidates, nowMs }),
-    next: status.ca === null ? [] : nextSteps(status.ca).map(([what, how]) => ({ what, how })),
+    next: nextSteps(status).map(([what, how]) => ({ what, how })),
     events: events.slice(0, eventsShown).map((event) => eventView(event, nowMs)),
   };
 }
@@ -213,7 +213,7 @@ interface FactSources {
 
 /** Each as a name and a text. */
 function factsOf(
-  { krill, audit, backup, ca, uris, cluster }: ClusterSummary,
+  { krill, audit, backup, ca, publishers, uris, cluster }: ClusterSummary,
   { release }: NodeStatus,
   { events, candidates, nowMs }: FactSources,
 ) {
@@ -226,6 +226,7 @@ function factsOf(
   const facts: readonly (readonly [name: string, text: string | null])[] = [
     ['Krill', krill.node === null ? notFound : `on ${krill.node}${since}`],
     ['CA', ca?.handle ?? null],
+    ['Publishers', publishers?.toString() ?? null],
     ['Audit', describeAudit(audit, nowMs)],
     ['Last backup', backup === null ? 'none' : backupText(backup, nowMs)],
     ['RRDP', uris?.rrdp ?? null],

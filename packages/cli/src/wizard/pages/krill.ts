@@ -16,19 +16,27 @@ export const krill: readonly Ask[] = [
         value: 'third-party' as const,
         description: 'Less to look after, if it is offered to you. Only Krill runs here.',
       };
-      const { mode, ...rest } = answers.krill;
-      const usual = mode === 'third-party' ? mode : 'own';
-      const chosen = await askChoice('Repository:', [own, foreign], usual);
-      const ca = 'ca' in rest ? rest.ca : 'ca';
-      return { ...answers, krill: { ...rest, mode: chosen, ca } };
+      const alone = {
+        name: 'your own, without a CA',
+        value: 'repository' as const,
+        description: 'Only a publication server, for CAs that run elsewhere.',
+      };
+      const { mode: present, ca, ...rest } = { ca: 'ca', ...answers.krill };
+      const usual = present === 'testbed' ? 'own' : present;
+      const mode = await askChoice('Repository:', [own, foreign, alone], usual);
+      return {
+        ...answers,
+        krill: mode === 'repository' ? { ...rest, mode } : { ...rest, mode, ca },
+      };
     },
   }),
   ({ isInitialised }) => ({
     // A plain Krill may have several.
-    when: ({ backup }) => !isInitialised && (backup === null || backup.cas.length > 1),
+    when: ({ backup, krill }) =>
+      !isInitialised && 'ca' in krill && (backup === null || backup.cas.length > 1),
     ask: async (answers) => {
       const { krill, backup } = answers;
-      if (krill.mode === 'testbed') return answers;
+      if (!('ca' in krill)) return answers;
       const ca = await askText({
         message: 'Name of your CA:',
         default: krill.ca,

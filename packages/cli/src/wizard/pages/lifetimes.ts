@@ -17,8 +17,9 @@ const choices = [
 
 export const lifetimes: readonly Ask[] = [
   ({ isInitialised }) => ({
-    // The operator's own lifetimes stay, and so do those of a backup.
-    when: ({ backup, krill: { settings = {} } }) =>
+    // The operator's own lifetimes stay, and so do those of a backup. Publishers choose theirs.
+    when: ({ backup, krill: { mode, settings = {} } }) =>
+      mode !== 'repository' &&
       backup === null &&
       (coversWeekend(settings) ||
         !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
