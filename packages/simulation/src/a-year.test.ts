@@ -37,8 +37,8 @@ test('in a year, the agents renew, back up, audit, hold and compare, and nothing
     }
     if (day === 41) await loseRoa(world);
     if (day === 61) await removeManyRoas(world);
-    if (day === 81) world.at(h2).corruptFiles.add(onVolume.settings);
-    if (day === 83) expect(world.at(h2).corruptFiles.size).toBe(0);
+    if (day === 81) world.at(h2).ownBrick.corruptFiles.add(onVolume.settings);
+    if (day === 83) expect(world.at(h2).ownBrick.corruptFiles.size).toBe(0);
     if (day === 125 || day === 365) sizes.push(storedBytes(world));
   }
   const log = world.nodes.flatMap((node) => node.log);
@@ -76,5 +76,6 @@ async function removeManyRoas(world: FakeWorld): Promise<void> {
   world.krill.removal = { serial: 2, review };
   expect(await faultsAfter(world, 25 * minuteMs)).toEqual(['update-held']);
   expect(await faultsAfter(world, 6 * minuteMs)).toEqual([]);
-  for (const { served } of world.nodes) expect(await served.rrdp()).toMatchObject({ serial: 2 });
+  for (const { serving } of world.nodes)
+    expect(await serving.files.rrdp()).toMatchObject({ serial: 2 });
 }

@@ -43,7 +43,7 @@ async function initAgain(world: FakeWorld, wish: Pick<Crash, 'nodes' | 'krill'>)
   };
   const done = await initOnce(world, wish, { crossing });
   await world.pass(1000);
-  const busy = world.nodes.map(({ action }) => action?.do).filter((doing) => doing !== 'rest');
+  const busy = world.nodes.map(({ agent }) => agent.action?.do).filter((doing) => doing !== 'rest');
   return { done, changed, busy };
 }
 

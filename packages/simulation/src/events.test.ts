@@ -117,7 +117,7 @@ test('a pause needs no volume, shows in status, and prevents repairs until it ex
     notes: expect.arrayContaining([expect.stringContaining('paused by alice')]),
   });
   const restarts = breakNginx(world, h3);
-  const { corruptFiles } = world.at(h2);
+  const { corruptFiles } = world.at(h2).ownBrick;
   corruptFiles.add('cluster.json');
   await world.pass(1.5 * dayMs);
   await world.settle();

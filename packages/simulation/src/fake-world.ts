@@ -72,7 +72,7 @@ export class FakeWorld {
   /** Lets time pass. Then every agent looks and acts once, and Krill continues. */
   async pass(ms: number): Promise<void> {
     await this.cluster.clock.sleep(ms);
-    for (const node of this.nodes) await node.act(this.interposed);
+    for (const node of this.nodes) await node.agent.act(this.interposed);
     if (this.locks.has('krill')) return;
     for (const { machine, mount } of this.nodes) {
       for (const service of this.cluster.swarms.runningOn(machine.ip)) {

@@ -75,7 +75,7 @@ export function simulatedMachine(
     storageTls: ports.storageTls as CommandMachine['storageTls'],
     brick: node.brick,
     brickSeed: node.brickSeed,
-    served: node.served,
+    served: node.serving.files,
     brickState: async () => (await node.facts()).brick,
 
     stdout,
@@ -134,7 +134,7 @@ export function simulatedMachine(
       return { requireHeld: () => undefined, release: held.release };
     },
     backupSource: async () => backupSourceOf(node.mount.tree, await newDirectory()),
-    localBackupSource: async () => backupSourceOf(node.ownTree, await newDirectory()),
+    localBackupSource: async () => backupSourceOf(node.ownBrick.tree, await newDirectory()),
     backUp: async (directory) => {
       if (world.locks.has('backup')) return 'busy';
       await ports.local.write(`${directory}/backup.tgz`, 'a backup', rootOnly);
@@ -143,11 +143,11 @@ export function simulatedMachine(
 
     makeBackup,
     bricks: {
-      list: async (other) => world.at(other).listBrick(),
+      list: async (other) => world.at(other).ownBrick.list(),
       refused: async () => [],
       link: refuse,
       unlink: refuse,
-      replaceFile: async (other, path) => void world.at(other).corruptFiles.delete(path),
+      replaceFile: async (other, path) => void world.at(other).ownBrick.corruptFiles.delete(path),
     },
     auditCas: async () => ({ cas: [...world.krill.audited], keys: [], validatorMs: 0 }),
     reviewHeld: async () => world.krill.removal?.review ?? refuse(),

@@ -1,0 +1,232 @@
+import type { Tasks } from '@krillmanager/agent/logic';
+import {
+  type Attempts,
+  type Automation,
+  controlRoutes,
+  describeTick,
+  isFailure,
+  type MembershipWatch,
+  membershipWatch,
+  type NodePorts,
+  newAttempts,
+  newShared,
+  nodeListAge,
+  nodeStatus,
+  openAutomation,
+  pauseAfter,
+  startTasks,
+  type Tick,
+  tick,
+} from '@krillmanager/agent/logic';
+import { type Ip, type NodeStatus, type PeerReport, paths } from '@krillmanager/core';
+import type { Memory } from '@krillmanager/host';
+import { localStore } from '@krillmanager/host';
+import type { SimulatedNode, Surroundings } from './simulated-node.ts';
+import { simulatedTaskPorts } from './simulated-tasks.ts';
+
+const archive = '/images.tar';
+
+/** Runs the agent's real code on a simulated server, and holds what the process has in memory. */
+export class AgentProcess {
+  readonly ports: Omit<NodePorts, 'actions'>;
+  /** Null while the agent does not run. */
+  actions: Automation | null = null;
+  #tick: Tick | null = null;
+  #tasks: Tasks | null = null;
+  #shared = newShared();
+  #attempts: Attempts;
+  #failures = 0;
+  #restsUntilMs = 0;
+  #membership: MembershipWatch;
+  readonly #node: SimulatedNode;
+  readonly #surroundings: Surroundings;
+
+  constructor(node: SimulatedNode, surroundings: Surroundings) {
+    const { cluster, release, agentsAt } = surroundings;
+    const { machine } = node;
+    const agents = agentsAt(machine.ip);
+    this.#node = node;
+    this.#surroundings = surroundings;
+    machine.host.archives.set(archive, Object.values(release.images));
+    this.ports = {
+      ...machine,
+      mount: node.mount,
+      volume: node.files,
+      names: node.names,
+      local: node.local,
+      clock: cluster.clock,
+      seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
+      addresses: () => node.addresses,
+      hasIpv6: () => true,
+      role: 'member',
+      recruitedOver: () => null,
+      withKrillPortTaken: () => [],
+      membership: { check: (seen) => this.#membership.check(seen) },
+      glusterd: node.glusterd,
+      storageTls: node.storageTls,
+      agents,
+      brick: node.brick,
+      lag: () => this.#shared.peers.lag,
+      imageRepair: () => this.#shared.images,
+      nginxStatus: async () =>
+        node.refusesFiles ? 'ok' : ((await node.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
+      images: Object.values(release.images),
+      imageArchive: async () => archive,
+    };
+    this.#attempts = this.#newAttempts();
+    this.#membership = this.#newMembershipWatch();
+  }
+
+  /**
+   * The agent looks and acts once. It does nothing if the machine is off, or if the agent is
+   * stopped or paused.
+   */
+  async act(interposed: (ports: NodePorts) => NodePorts): Promise<void> {
+    const { host } = this.#node.machine;
+    if (!host.up || !this.#node.agentActive || host.clock.now() < this.#restsUntilMs) return;
+    const { role, files, mount } = this.#node.storeOf(this.#node.role);
+    this.actions ??= await openAutomation({
+      local: this.#node.local,
+      clock: host.clock,
+      isDiskStalled: () => false,
+      say: (line) => void this.#node.log.push(line),
+    });
+    const { actions } = this;
+    // Its calls are synchronous, and stay inside the agent.
+    const ports = {
+      ...interposed({ ...this.ports, actions, role, mount, volume: files }),
+      actions,
+    };
+    this.#tasks ??= await this.#startTasks(actions);
+    try {
+      const done = await tick(ports, localStore(ports.local), this.#attempts);
+      // No other cause makes a look fail here.
+      if (done.view === null) throw new Error(done.error);
+      this.#tick = done;
+      this.#failures = isFailure(done) ? this.#failures + 1 : 0;
+      this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
+      await this.#tasks.look(done.view);
+    } catch {
+      // The agent died during its look. systemd restarts it.
+      this.end();
+    }
+    await this.#node.serving.synchronise();
+    await this.#node.installation.follow(
+      this.#node.local,
+      this.#node.mount.tree,
+      this.#surroundings.releases,
+    );
+  }
+
+  #startTasks(actions: Automation): Promise<Tasks> {
+    const { machine, local, glusterd, brick, storageTls, installation, log } = this.#node;
+    const inodes = { freeInodes: 1, totalInodes: 1 };
+    return startTasks(
+      simulatedTaskPorts({
+        log,
+        machine: {
+          ...machine,
+          ...this.#node.storeOf(this.#node.role),
+          ...this.#surroundings.taskPortsAt(machine.ip),
+          ...{ actions, local, glusterd, brick, storageTls },
+          clock: machine.host.clock,
+          served: this.#node.serving.files,
+          listening: async () => this.#node.foreignPorts,
+          routes: async () => this.#node.routes,
+          memoryBytes: () => this.#node.memoryBytes,
+          brickState: async () => this.#node.ownBrick.state(),
+          tryImage: (service) => this.#node.tryImage(service),
+          brickSeed: this.#node.brickSeed,
+          shared: this.#shared,
+          status: () => this.status(),
+          release: () => installation.present.release,
+          installationOf: async () => installation.state,
+          diskFacts: async () => [{ ...this.#node.disk, ...inodes }],
+        },
+      }),
+    );
+  }
+
+  /** What it tells the others with its heartbeats. */
+  get peerReport(): PeerReport & Pick<NodeStatus, 'cluster'> {
+    return {
+      cluster: this.#tick?.view.memory.cluster ?? null,
+      serves: this.#node.serving.published,
+      pause: this.actions?.pause() ?? null,
+      hasSeenKrill: this.#shared.hasSeenKrill,
+    };
+  }
+
+  async askControl(url: string) {
+    const { host } = this.#node.machine;
+    if (!host.up || !this.#node.agentActive || !this.actions || !this.#tasks)
+      throw new Error('no connection');
+    const [path = '', query] = url.split('?');
+    const readmit = (node: Ip) => void this.#node.log.push(`readmitting ${node}`);
+    const route = controlRoutes(this.actions, this.#tasks.collectEvents, host.clock, readmit)[path];
+    const { status = 404, body } = (await route?.(null, new URLSearchParams(query))) ?? {};
+    return { status, body: JSON.stringify(body) };
+  }
+
+  async status(): Promise<NodeStatus | null> {
+    // The agent may die during the request.
+    const [last, tasks] = [this.#tick, this.#tasks];
+    if (last === null || tasks === null) return null;
+    const containers = await this.#node.containers().catch(() => null);
+    const { mounted, answering } = await this.#node.storeOf(this.#node.role).mount.state();
+    const status = nodeStatus({
+      release: this.#node.installation.present.release,
+      view: { ...last.view, containers },
+      ...tasks.sources(),
+      brick: await this.#node.brick.report(),
+      copies: mounted && answering ? await this.#node.mount.copies() : undefined,
+      content: this.#node.serving.content(containers ?? [], this.#tick?.view.memory ?? {}),
+      krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),
+      krillRefusal: null,
+      held: this.#node.serving.held,
+      doing: describeTick(last),
+    });
+    tasks.learn(status);
+    const installation = this.#node.installation.state;
+    return {
+      ...status,
+      ...nodeListAge(last.view, this.#node.machine.host.clock.now()),
+      installation,
+    };
+  }
+
+  /** With a damaged record, the agent keeps what it has last read. */
+  async recall(): Promise<Partial<Memory>> {
+    return localStore(this.#node.local)
+      .recall()
+      .catch(() => this.#tick?.view.memory ?? {});
+  }
+
+  /** Only the files of the agent remain. */
+  end(): void {
+    this.#tick = null;
+    this.#tasks = null;
+    this.actions = null;
+    this.#shared = newShared();
+    this.#attempts = this.#newAttempts();
+    this.#membership = this.#newMembershipWatch();
+    this.#failures = 0;
+  }
+
+  get action(): Tick['action'] | null {
+    return this.#tick?.action ?? null;
+  }
+
+  #newAttempts(): Attempts {
+    return newAttempts(() => this.#node.machine.host.clock.now());
+  }
+
+  #newMembershipWatch(): MembershipWatch {
+    return membershipWatch({
+      membership: this.#surroundings.agentsAt(this.#node.machine.ip).membership,
+      pool: this.#node.machine.pool,
+      monotonicMs: () => this.#node.machine.host.clock.now(),
+      isOutdated: () => this.#shared.peers.isOutdated,
+    });
+  }
+}
