@@ -116,4 +116,5 @@ export { missingModules, originOptions, originsForNginx, originsOf } from './ser
 export * from './services/proxy.ts';
 export * from './services/services.ts';
 export * from './services/serving-spec.ts';
-export * from './services/stay-current.ts';
+export * from './config/changed-defaults.ts';
+export * from './config/missing-defaults.ts';

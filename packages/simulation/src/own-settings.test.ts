@@ -58,6 +58,21 @@ describe('the comparison with BGP', () => {
   });
 });
 
+test('config show lists what an upgraded cluster lacks, apart from its result', async () => {
+  const world = await formedWorld(3);
+  const show = (options = '') => krillmanager(world, h1, `config show${options}`);
+  expect((await show()).stderr).not.toContain('#');
+  const earlier = JSON.stringify({ ...stored(world), defaultsVersion: 4 });
+  await world.at(h1).files.write(onVolume.settings, earlier, readableToAll);
+  const { stdout, stderr } = await show();
+  expect(stderr).toMatch(/^# .*: set serving.stayCurrent to true$/m);
+  expect(stderr).not.toContain('shutOutDegraded');
+  expect(stdout).not.toContain('#');
+  expect((await show(' --json')).stderr).not.toContain('#');
+  await initWith(world, nodes, { more: { serving: { stayCurrent: false } } });
+  expect((await show()).stderr).not.toContain('stayCurrent');
+});
+
 describe('a trial', () => {
   const krill = { ...own, settings: { timing_publish_next_hours: 72 }, files: [vendorFiles] };
 

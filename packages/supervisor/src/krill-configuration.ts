@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import {
   type ClusterSettings,
   comparesWithBgp,
-  hasNewDefaults,
+  defaultOf,
   type Ip,
   type KrillSettings,
   krillPortOf,
@@ -15,9 +15,6 @@ import { snapshotBytes } from '@krillmanager/krill-data';
 import { type KrillKeys, withSecrets } from './krill-secrets.ts';
 import type { Places } from './paths.ts';
 import type { Permission } from './supervision.ts';
-
-/** The IETF's draft for publication servers advises it. Krill drops what exceeds the snapshot. */
-const deltaSeconds = 4 * 3600;
 
 interface Start {
   readonly places: Pick<Places, 'data' | 'socket' | 'pid'>;
@@ -34,13 +31,14 @@ export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
   const { places, adminToken, secrets, secondsBetweenSerials } = start;
   const { logLevel, messages } = settingsForKrill(settings);
   const { api, publication, provisioning } = messageBytes(settings);
+  const deltaSeconds = defaultOf('deltaSeconds', settings);
   const operators = withSecrets(settings.krill.settings ?? {}, secrets);
   return {
     post_limit_api: api,
     post_limit_rfc8181: publication,
     post_limit_rfc6492: provisioning,
     rrdp_delta_interval_min_seconds: secondsBetweenSerials,
-    ...(hasNewDefaults(settings) && {
+    ...(deltaSeconds !== null && {
       rrdp_delta_files_min_seconds: deltaSeconds,
       rrdp_delta_files_max_seconds: deltaSeconds,
     }),

@@ -1,4 +1,4 @@
-import { allRoles, dayMs, hourMs, paths, prunesCopies } from '@krillmanager/core';
+import { allRoles, dayMs, hourMs, paths, defaultOf } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { keepEventsMs } from '@krillmanager/logs/events/event-log';
 import { damagedOf } from '@krillmanager/storage/brick/brick-layout';
@@ -26,7 +26,7 @@ export const pruneRecords = ({
     if (!link.sharesTime(view)) return;
     await actions.removeExpired();
     const limit = timeInName(new Date(clock.now() - keepEventsMs));
-    const kinds = prunesCopies(view.memory.settings ?? {}) ? [logs, copies] : [logs];
+    const kinds = defaultOf('pruneCopies', view.memory.settings ?? {}) ? [logs, copies] : [logs];
     for (const [directory, pattern] of kinds) {
       for (const name of await local.list(directory))
         if ((pattern.exec(name)?.[1] ?? limit) < limit) await local.remove(`${directory}/${name}`);

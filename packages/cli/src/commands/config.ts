@@ -8,6 +8,9 @@ import {
   configurationJsonSchema,
   configurationYaml,
   defaultsVersion,
+  describeMissingDefaults,
+  type ClusterSettings,
+  volumeName,
   exitCodes,
   holdDelayMinutes,
   holdPassesRenewals,
@@ -33,7 +36,8 @@ import type { Context } from '../run/context.ts';
 /** Shows the values in effect. Without a file, they are the settings of the cluster. */
 export async function configShow(context: Context): Promise<number> {
   const { configuration: given } = await read(context);
-  const { defaultsVersion: version = 1 } = (await applied(context)) ?? { defaultsVersion };
+  const present = await applied(context);
+  const { defaultsVersion: version = 1 } = present ?? { defaultsVersion };
   const settings = { ...given, defaultsVersion: version };
   const bgp = comparesWithBgp(settings);
   const maxDelayMinutes = holdDelayMinutes(settings);
@@ -50,7 +54,18 @@ export async function configShow(context: Context): Promise<number> {
       }
     : given;
   context.print(configuration, configurationYaml(configuration));
+  const isCluster = present !== null && present.publication === undefined;
+  if (isCluster && !context.options.json) await sayMissingDefaults(present, context);
   return exitCodes.ok;
+}
+
+/** On standard error and as comments, so that the output stays YAML even if both streams are merged. */
+async function sayMissingDefaults(settings: ClusterSettings, { machine, say }: Context) {
+  const volume = await machine.pool.volume(volumeName).catch(() => null);
+  const lines = describeMissingDefaults(settings, volume);
+  if (lines.length === 0) return;
+  say('# Defaults of a new cluster that this one lacks. Set keys with "krillmanager edit":');
+  for (const line of lines) say(`#   ${line}`);
 }
 
 /** Checks the file and the files it names; changes nothing. */

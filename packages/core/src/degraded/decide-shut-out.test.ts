@@ -1,9 +1,10 @@
+import { shutsOutDegraded } from '../config/changed-defaults.ts';
 import { expect, test } from '@jest/globals';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { fault } from '../model/fault.ts';
 import { foldFaults } from '../model/fold-faults.ts';
 import { type Ip, parseIp } from '../model/ip.ts';
-import { decideShutOut, noShutOuts, shutsOutDegraded } from './decide-shut-out.ts';
+import { decideShutOut, noShutOuts } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
 import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';
 

@@ -1,4 +1,3 @@
-import type { ClusterSettings } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { hourMs, minuteMs } from '../model/units.ts';
 import { isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
@@ -42,13 +41,6 @@ export interface Decision {
 const firstWaitMs = 20_000;
 const longestWaitMs = 30 * minuteMs;
 const forgetsAfterMs = hourMs;
-
-/** A wrong shut-out costs the spare brick, so an upgrade does not switch this on. */
-export const shutsOutDegraded = ({
-  storage,
-  defaultsVersion = 1,
-}: Pick<ClusterSettings, 'storage' | 'defaultsVersion'>): boolean =>
-  storage.shutOutDegraded ?? defaultsVersion >= 4;
 
 export const switchedOff = 'storage.shutOutDegraded is off';
 

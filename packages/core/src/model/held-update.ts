@@ -1,4 +1,3 @@
-import type { ClusterSettings } from './cluster.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
 
@@ -40,19 +39,6 @@ export interface HoldReview {
   /** The number of new or repaired payloads that relying parties do not get. */
   readonly waiting: number;
 }
-
-/** How long a hold may delay a new or repaired payload; 0: no limit. */
-export const holdDelayMinutes = ({
-  hold,
-  defaultsVersion = 1,
-}: Pick<ClusterSettings, 'hold' | 'defaultsVersion'>): number =>
-  hold.maxDelayMinutes ?? (defaultsVersion >= 3 ? 30 : 0);
-
-export const holdPassesRenewals = ({
-  hold,
-  defaultsVersion = 1,
-}: Pick<ClusterSettings, 'hold' | 'defaultsVersion'>): boolean =>
-  hold.passRenewals ?? defaultsVersion >= 4;
 
 /** "12 of 300 ROA payloads would vanish, such as …" */
 export function describeHeldUpdate(update: HeldUpdate): string {

@@ -10,9 +10,6 @@ export const objectWarningBytes = 3_000_000;
 export const objectMinBytes = 100;
 /** A path has 1,023 bytes on OpenBSD, and rpki-client puts about 70 of its own first. */
 export const uriMaxLength = 950;
-/** An upgrade must delete nothing more, so an older cluster keeps rpki-client's limit on Linux. */
-export const uriMaxLengthFor = (defaultsVersion = 1): number =>
-  defaultsVersion >= 5 ? uriMaxLength : 2048;
 /** rpki-client and FORT store each object as a file. */
 export const nameMaxLength = 255;
 

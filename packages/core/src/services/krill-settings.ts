@@ -2,28 +2,7 @@ import type { ClusterSettings, ServiceSettings } from '../model/cluster.ts';
 import { hourMs } from '../model/units.ts';
 import { limits } from './limits.ts';
 
-type OfKrill = Pick<ClusterSettings, 'krill' | 'defaultsVersion'>;
-
-/** A cluster keeps the defaults with which it was formed, so that an upgrade changes no traffic. */
-export const defaultsVersion = 5;
-
-/** Since version 2: the comparison with BGP, and deltas for four hours. */
-export const hasNewDefaults = (settings: OfKrill): boolean => (settings.defaultsVersion ?? 1) >= 2;
-
-/** The routes of a test bed are in no dump, and a repository alone has no ROAs to compare. */
-export const comparesWithBgp = (settings: OfKrill): boolean =>
-  settings.krill.bgp ??
-  (hasNewDefaults(settings) && !['testbed', 'repository'].includes(settings.krill.mode));
-
-export const isBgpOffByOldDefault = (settings: OfKrill): boolean =>
-  comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);
-
-/** Whether the copies of replaced files and of former publishers' objects expire. */
-export const prunesCopies = ({ defaultsVersion = 1 }: Pick<OfKrill, 'defaultsVersion'>): boolean =>
-  defaultsVersion >= 5;
-
-export const removesRefusedObjects = ({ krill, defaultsVersion = 1 }: OfKrill): boolean =>
-  krill.removeRefusedObjects ?? defaultsVersion >= 4;
+type OfKrill = Pick<ClusterSettings, 'krill'>;
 
 /** What the operator adds to Krill's configuration and container; null if nothing. */
 export function ownKrillSettings({ krill }: Pick<ServiceSettings, 'krill'>) {

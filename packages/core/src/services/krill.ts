@@ -1,3 +1,4 @@
+import { comparesWithBgp, removesRefusedObjects } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { mebibyte } from '../model/units.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../paths.ts';
@@ -9,7 +10,7 @@ import {
   tmpfs,
   writable,
 } from './container-spec.ts';
-import { comparesWithBgp, ownKrillSettings, removesRefusedObjects } from './krill-settings.ts';
+import { ownKrillSettings } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { executable, type Release, releaseDir, restartsOf } from './services.ts';
 

@@ -1,5 +1,5 @@
+import { holdPassesRenewals, staysCurrent } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { holdPassesRenewals } from '../model/held-update.ts';
 import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
 import { agentReports, krillsyncUid, onVolume, paths } from '../paths.ts';
@@ -19,7 +19,6 @@ import {
   type ServingName,
   servingNames,
 } from './services.ts';
-import { staysCurrent } from './stay-current.ts';
 
 /** A file on the volume that every node copies to its own disk and keeps up to date. */
 export interface FollowedFile {

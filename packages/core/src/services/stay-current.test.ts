@@ -1,9 +1,8 @@
+import { defaultsVersion, staysCurrent } from '../config/changed-defaults.ts';
 import { expect, test } from '@jest/globals';
 import { paths } from '../paths.ts';
 import { release, settings as three } from '../testing/three-nodes.ts';
-import { defaultsVersion } from './krill-settings.ts';
 import { servingSpec } from './serving-spec.ts';
-import { staysCurrent } from './stay-current.ts';
 
 test.each([
   [{}, false],

@@ -8,10 +8,9 @@ import {
   type KrillCapabilities,
   messageOf,
   minuteMs,
-  prunesCopies,
+  defaultOf,
   removesRefusedObjects,
 } from '@krillmanager/core';
-import { uriMaxLengthFor } from '@krillmanager/core/validator-limits';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
 import { unlessAborted } from '../abortable.ts';
@@ -124,7 +123,7 @@ export class PublisherGuard {
     const outcome = await this.#deltas.drop(refused.map(({ publisher }) => publisher));
     this.#isSessionOverBudget = outcome === 'over-budget';
     this.#checked = { notification, atMs: performance.now() };
-    if (prunesCopies(this.#given.settings))
+    if (defaultOf('pruneCopies', this.#given.settings))
       await dropFormerPublishers(places.removed, this.#found.removals, stats.publishers);
   }
 
@@ -142,7 +141,7 @@ export class PublisherGuard {
         if (known.has(publisher) || !(await this.#isOwn(publisher, stats)))
           customers.push(publisher);
       }
-      const maxUriLength = uriMaxLengthFor(settings.defaultsVersion);
+      const maxUriLength = defaultOf('maxUriLength', settings);
       const restrictions = await restrictPublishers(api, customers, stats, maxUriLength);
       this.#found = { ...this.#found, restrictions };
     } catch (error) {
@@ -173,7 +172,7 @@ export class PublisherGuard {
 
   async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
     const publishers = new Set(Object.keys(stats.publishers));
-    const maxUriLength = uriMaxLengthFor(this.#given.settings.defaultsVersion);
+    const maxUriLength = defaultOf('maxUriLength', this.#given.settings);
     const all = findRefused(snapshot.objects, stats.rsync_base, publishers, maxUriLength);
     this.#found = {
       ...this.#found,
