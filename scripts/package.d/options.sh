@@ -1,11 +1,19 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The options of a release, for scripts/package and scripts/refresh.
 
-# Sets krill (the options for scripts/build), key (a fingerprint, or empty) and repository.
+# shellcheck source=scripts/package.d/signing.sh
+source scripts/package.d/signing.sh
+
+# Sets krill (the options for scripts/build), key (a fingerprint, or empty), repository and has_sbom.
 read_release_options() {
   local help="see scripts/${0##*/} --help"
-  krill=() key='' repository=''
+  krill=() key='' repository='' has_sbom=true
   while [[ $# -gt 0 ]]; do
+    if [[ $1 == --no-sbom ]]; then
+      has_sbom=false
+      shift
+      continue
+    fi
     [[ $1 != --*=* ]] || set -- "${1%%=*}" "${1#*=}" "${@:2}"
     [[ $1 =~ ^--(krill|key|repository)$ ]] || fail "unknown option $1" "$help"
     [[ ${2-} && $2 != --* ]] || fail "$1 needs a value" "$help"
@@ -24,7 +32,8 @@ read_release_options() {
 # A wrong key has to fail now, and not after Krill is compiled.
 choose_key() {
   local found
-  hash gpg apt-ftparchive 2>/dev/null || fail 'signing needs gpg and apt-ftparchive' 'apt-get install gnupg apt-utils'
+  hash gpg sqv apt-ftparchive 2>/dev/null ||
+    fail 'signing needs gpg, sqv and apt-ftparchive' 'apt-get install gnupg sqv apt-utils'
   [[ ! -f $key ]] || fail "--key takes the name of a key, and $key is a file" "run \"gpg --import $key\" first"
   # A capital S: the key or one of its subkeys can sign today.
   mapfile -t found < <(gpg --list-secret-keys --with-colons -- "$key" 2>/dev/null |
@@ -35,4 +44,5 @@ choose_key() {
   key=${found[0]}
   # gpg gets its text on stdin, so it would not find the terminal to ask for a passphrase.
   [[ ! -t 0 ]] || export GPG_TTY=${GPG_TTY:-$(tty)}
+  sign_for_apt <<<'A test of the key' >/dev/null
 }

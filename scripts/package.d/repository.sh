@@ -1,12 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The signed apt repository. It is static files, so any web server can serve it.
 
-# sign --clearsign|--detach-sign: from stdin to stdout.
-sign() {
-  gpg --armor --digest-algo SHA512 --local-user "$key" "$1" ||
-    fail "gpg cannot sign with the key $key" 'see its message above, then run this again'
-}
-
 # add_to_repository PACKAGE…: prints the repository's directory.
 add_to_repository() {
   local package
@@ -46,8 +40,8 @@ write_index() {
     fields+=(-o "APT::FTPArchive::Release::$field")
   done
   # With today's date: apt ignores an index that is older than the one it has.
-  env -u SOURCE_DATE_EPOCH apt-ftparchive "${fields[@]}" release "$new" | sign --clearsign >"$staging/InRelease"
-  gpg --armor --export --export-options export-minimal "$key" >"$staging/key"
+  env -u SOURCE_DATE_EPOCH apt-ftparchive "${fields[@]}" release "$new" | sign_for_apt >"$staging/InRelease"
+  public_key >"$staging/key"
   place "$staging/key" "$repository/krillmanager.asc"
   place "$new/$list" "$repository/dists/stable/$list"
   place "$staging/InRelease" "$repository/dists/stable/InRelease"

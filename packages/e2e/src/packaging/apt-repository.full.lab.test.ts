@@ -22,8 +22,8 @@ const sh = (script: string): string =>
     encoding: 'utf8',
     stdio: 'pipe',
   });
-const release = (name = key) =>
-  runScript('scripts/package', '--release', '--key', name, `--repository=${dir}/apt`);
+const release = (name = key, ...options: string[]) =>
+  runScript('scripts/package', '--release', '--key', name, `--repository=${dir}/apt`, ...options);
 const server = createServer(({ url = '' }, response) =>
   createReadStream(`${dir}${decodeURIComponent(url)}`)
     .on('error', () => response.writeHead(404).end())
@@ -116,10 +116,12 @@ test.each(['bookworm', 'trixie'])(
   },
 );
 
-test('a second run changes no package, and another build needs another version', async () => {
+test('a second run without the SBOM changes no package, and another build needs another version', async () => {
   const index = () => sh('sort apt/dists/stable/main/*/Packages');
   const before = index();
-  await release();
+  await release(key, '--no-sbom');
+  expect(globSync(`${root}dist/krillmanager-${version}.cdx.json`)).toEqual([]);
+  expect(sh(`cd ${root}dist; sha256sum --check SHA256SUMS`).match(/: OK$/gm)).toHaveLength(3);
   expect(index()).toBe(before);
   const [kept] = globSync(`${dir}/apt/pool/krillsync_${version}*`);
   sh(`echo >>${kept}`);
@@ -133,3 +135,16 @@ test.each([
   [`${dir}/apt/krillmanager.asc`, 'is a file'],
   ['', '--key needs a value'],
 ])('the key "%s" is refused', (name, why) => expect(release(name)).rejects.toThrow(why));
+
+test('a key with a SHA-1 self-signature is refused before the build, and the remedy works', () => {
+  sh(`gpg --batch --passphrase '' --cert-digest-algo SHA1 --faked-system-time 20150101T000000 \\
+    --quick-generate-key old@example.org rsa3072 sign never`);
+  // With a Krill that does not exist, the build stops at once.
+  const tryKey = () =>
+    sh(`! ${root}scripts/package --release --key old@example.org --krill ${dir}/no-krill 2>&1`);
+  const refusal = tryKey();
+  expect(refusal).toContain('Debian 13 would refuse');
+  expect(refusal).not.toContain('no-krill');
+  sh(/gpg --cert-digest-algo.*/.exec(refusal)?.[0] ?? 'false');
+  expect(tryKey()).toContain('no-krill');
+});
