@@ -15,7 +15,7 @@ needed_packages() {
   ! is_for local hosts lab || echo gcc libc6-dev make pkg-config libssl-dev patch
   ! is_for hosts lab || echo systemd dbus docker.io glusterfs-server glusterfs-client iptables iproute2 kmod attr \
     nftables e2fsprogs xfsprogs mmdebstrap debian-archive-keyring binutils xz-utils
-  ! is_for lab || echo gpg gpg-agent apt-utils
+  ! is_for lab || echo gpg gpg-agent sqv apt-utils
   # From Debian 13 on, the client is a package of its own.
   if is_for hosts lab && ! command -v docker >/dev/null && ! grep -qs '^12[.]' /etc/debian_version &&
     grep -qx ID=debian /etc/os-release; then echo docker-cli; fi

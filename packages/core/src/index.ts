@@ -1,6 +1,8 @@
+export * from './config/changed-defaults.ts';
 export { configurationText } from './config/configuration-text.ts';
 export { isKrillSecret, krillKeyFaults, whyClusterOwns } from './config/krill-keys.ts';
 export * from './config/krill-users.ts';
+export * from './config/missing-defaults.ts';
 export { nearest } from './config/nearest.ts';
 export * from './config/nginx-risks.ts';
 export * from './config/parse-configuration.ts';
@@ -116,5 +118,3 @@ export { missingModules, originOptions, originsForNginx, originsOf } from './ser
 export * from './services/proxy.ts';
 export * from './services/services.ts';
 export * from './services/serving-spec.ts';
-export * from './config/changed-defaults.ts';
-export * from './config/missing-defaults.ts';

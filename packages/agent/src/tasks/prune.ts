@@ -1,4 +1,4 @@
-import { allRoles, dayMs, hourMs, paths, defaultOf } from '@krillmanager/core';
+import { allRoles, dayMs, defaultOf, hourMs, paths } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { keepEventsMs } from '@krillmanager/logs/events/event-log';
 import { damagedOf } from '@krillmanager/storage/brick/brick-layout';

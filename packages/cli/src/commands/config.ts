@@ -2,6 +2,7 @@ import { realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   allOrFaults,
+  type ClusterSettings,
   type Configuration,
   cachingView,
   comparesWithBgp,
@@ -9,8 +10,6 @@ import {
   configurationYaml,
   defaultsVersion,
   describeMissingDefaults,
-  type ClusterSettings,
-  volumeName,
   exitCodes,
   holdDelayMinutes,
   holdPassesRenewals,
@@ -18,6 +17,7 @@ import {
   serviceSettings,
   shutsOutDegraded,
   staysCurrent,
+  volumeName,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';

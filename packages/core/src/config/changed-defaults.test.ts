@@ -15,7 +15,13 @@ import { configurationSchema } from './schema.ts';
 import { serviceSettings } from './service-settings.ts';
 
 const rows: readonly ChangedDefault[] = Object.values(changedDefaults);
-const oldVolume: VolumeState = { name: 'v', status: 'started', replica: 3, bricks: [], options: {} };
+const oldVolume: VolumeState = {
+  name: 'v',
+  status: 'started',
+  replica: 3,
+  bricks: [],
+  options: {},
+};
 const newVolume = { ...oldVolume, options: tlsOptions };
 const oldest = { ...settings, krill: { mode: 'own', ca: 'ca' }, defaultsVersion: 1 } as const;
 

@@ -132,7 +132,7 @@ type Settings<Section extends keyof ClusterSettings = never> = Pick<
 export function defaultOf<Name extends keyof Table>(
   name: Name,
   { defaultsVersion: version = 1 }: Settings,
-): Table[Name]['value' | 'former'] {
+): Table[Name]['value'] | Table[Name]['former'] {
   const row = changedDefaults[name];
   return version >= row.since ? row.value : row.former;
 }

@@ -1,6 +1,6 @@
-import { comparesWithBgp } from './changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { canonicalJson } from '../services/container-spec.ts';
+import { comparesWithBgp } from './changed-defaults.ts';
 import { isMap } from './overrides.ts';
 import { nodesAt, type SchemaNode } from './schema-tree.ts';
 import { servicesOf } from './service-settings.ts';

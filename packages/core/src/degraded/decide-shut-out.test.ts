@@ -1,5 +1,5 @@
-import { shutsOutDegraded } from '../config/changed-defaults.ts';
 import { expect, test } from '@jest/globals';
+import { shutsOutDegraded } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { fault } from '../model/fault.ts';
 import { foldFaults } from '../model/fold-faults.ts';

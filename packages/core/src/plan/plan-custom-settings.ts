@@ -7,10 +7,10 @@
  * shared volume now.
  */
 
+import { comparesWithBgp } from '../config/changed-defaults.ts';
 import type { Desired, Observed, VolumeContents } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { canonicalJson, contentHash } from '../services/container-spec.ts';
-import { comparesWithBgp } from '../config/changed-defaults.ts';
 import { ownKrillSettings } from '../services/krill-settings.ts';
 import { servingHash } from '../services/serving-spec.ts';
 import type { Step } from './step.ts';

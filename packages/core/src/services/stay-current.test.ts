@@ -1,5 +1,5 @@
-import { defaultsVersion, staysCurrent } from '../config/changed-defaults.ts';
 import { expect, test } from '@jest/globals';
+import { defaultsVersion, staysCurrent } from '../config/changed-defaults.ts';
 import { paths } from '../paths.ts';
 import { release, settings as three } from '../testing/three-nodes.ts';
 import { servingSpec } from './serving-spec.ts';

@@ -3,12 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import {
   budgetFault,
   type ClusterSettings,
+  defaultOf,
   type Fault,
   isOverBudget,
   type KrillCapabilities,
   messageOf,
   minuteMs,
-  defaultOf,
   removesRefusedObjects,
 } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
