@@ -274,6 +274,17 @@ test('a node that DNS forgot is named, but not behind a balancer', async () => {
   expect(await run({}, [])).toMatchObject({ ok: false });
 });
 
+test('behind a service address, each node is checked, too', async () => {
+  const target = { nodes: [second, third], serviceAddresses: [first] };
+  expect(await run(target, [first])).toMatchObject({ ok: true });
+  await replaceThird(null);
+  expect(problemsOf(await run(target, [first]))).toEqual([
+    [],
+    [],
+    [expect.stringContaining('ECONNREFUSED')],
+  ]);
+});
+
 describe('over rsync', () => {
   const rsyncName = 'rsync.example.net';
   const fresh = manifest('20990102000000Z');

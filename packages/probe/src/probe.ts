@@ -21,6 +21,8 @@ interface Target {
   readonly rsync?: string | undefined;
   /** The cluster's nodes, if this server is one of them. */
   readonly nodes?: readonly Ip[];
+  /** Each leads to one node at a time, so all nodes are asked beside it. */
+  readonly serviceAddresses?: readonly Ip[];
   readonly trust: SecureContext;
 }
 
@@ -30,15 +32,19 @@ const timeoutMs = 30_000;
 
 /** Fetches as a relying party does, from every address of the names. */
 export async function probe(
-  { uri, rsync, nodes = [], trust }: Target,
+  { uri, rsync, nodes = [], serviceAddresses = [], trust }: Target,
   reader: RrdpReader,
   resolve: typeof resolveName = resolveName,
 ) {
   const client = { trust, stop: AbortSignal.timeout(timeoutMs) };
   const source = { uri, read: reader.notificationReader(uri) };
+  const withNodes = (addresses: readonly string[]): readonly string[] =>
+    serviceAddresses.some((ip) => addresses.includes(ip))
+      ? [...new Set([...addresses, ...nodes])]
+      : addresses;
   const web = await lookUp(new URL(uri).hostname, resolve);
   const asked = await Promise.all(
-    web.addresses.map((address) => askOverRrdp(address, source, client)),
+    withNodes(web.addresses).map((address) => askOverRrdp(address, source, client)),
   );
   const overRrdp = await compareResults(asked, (address, url) => publishedAt(address, url, client));
   const content = await contentOf(overRrdp, client, reader.readManifests);
@@ -46,7 +52,7 @@ export async function probe(
   const files = place === undefined ? null : await lookUp(new URL(place).hostname, resolve);
   const server = { port: place === undefined ? '' : new URL(place).port, sample: content.sample };
   const overRsync = await Promise.all(
-    (files?.addresses ?? []).map((address) =>
+    withNodes(files?.addresses ?? []).map((address) =>
       askOverRsync(address, server, reader.manifestTimes, client.stop),
     ),
   );
@@ -102,7 +108,7 @@ function missingFamilies({ name, addresses }: LookedUp): readonly string[] {
   ];
 }
 
-/** If the name leads to no node at all, it leads to a balancer or a CDN. */
+/** If the name leads to no node at all, it leads to a service address, a balancer or a CDN. */
 function missingNodes({ name, addresses }: LookedUp, nodes: readonly Ip[]): readonly string[] {
   const found = addresses.filter(isIp).map(parseIp);
   const families = found.filter((ip) => nodes.includes(ip)).map(familyOf);

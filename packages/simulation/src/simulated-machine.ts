@@ -118,6 +118,7 @@ export function simulatedMachine(
       hostName: async () => `host-${ip}`,
       resolve: async () => [ip],
       addressTowards: async () => ip,
+      serviceAddresses: () => [],
       reaches: async (other) => world.at(other).machine.host.up,
       roundTrip: async () => 0,
       isForeign: async () => false,

@@ -41,7 +41,8 @@ export async function probeCommand(
   // With --textfile, it runs unattended.
   const slow =
     textfile ?? setTimeout(say, slowMs, 'waiting for slow addresses, for 30 s at most …');
-  const result = await probe({ uri, rsync: rsync ?? own, nodes, trust }, reader);
+  const serviceAddresses = machine.network.serviceAddresses();
+  const result = await probe({ uri, rsync: rsync ?? own, nodes, serviceAddresses, trust }, reader);
   clearTimeout(slow);
   if (textfile === undefined) print(result, probeText(result));
   else await writeTextfile(textfile, await probeMetrics(result));

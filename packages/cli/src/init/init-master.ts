@@ -35,6 +35,7 @@ import {
   clusterNodes,
   otherNodes,
   ownClusterAddress,
+  refuseServiceAddress,
   ownListed,
   parseSeconds,
   parseSlaveIps,
@@ -172,6 +173,8 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const addresses = machine.addresses();
   const told = slaveIps === undefined ? null : parseSlaveIps(slaveIps, addresses);
   const known = present?.nodes ?? [];
+  const serviceAddresses = machine.network.serviceAddresses();
+  refuseServiceAddress([advertise ?? [], told ?? []].flat(), serviceAddresses);
   // If this server has several addresses, the kernel may choose another one than the cluster uses.
   const selfFor = (others: readonly Ip[], named: readonly Ip[] = []): Promise<Ip> =>
     ownClusterAddress(
@@ -183,6 +186,7 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const listed = told && [await selfFor(told), ...told];
   const requested = await requestedSettings(context, present, listed, draft);
   const { services, given, restarts, text } = requested;
+  refuseServiceAddress(requested.nodes ?? [], serviceAddresses);
   const slaves = otherNodes(requested.nodes, addresses);
   const self = await selfFor(slaves ?? known, requested.nodes ?? []);
   const nodes = clusterNodes(self, slaves, present?.nodes ?? null);

@@ -41,7 +41,8 @@ export async function mirrorFiles(
 ): Promise<Pick<ClusterSettings, 'originAuthorities'>> {
   const { publication, ports } = settings;
   if (publication === undefined) return {};
-  const isHere = (ip: string) => /^(127\.|::1$)/.test(ip) || addresses().some((own) => own === ip);
+  const localIps: readonly string[] = [...addresses(), ...network.serviceAddresses()];
+  const isHere = (ip: string) => /^(127\.|::1$)/.test(ip) || localIps.includes(ip);
   for (const { uri, host, port } of originsOf(settings)) {
     const found = await network.resolve(host).catch(() => []);
     if (port !== ports.https || found.length === 0 || !found.every(isHere)) continue;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
 import { addressTowards } from '@krillmanager/host';
-import { ownAddressIn, ownClusterAddress, ownListed } from './parse-options.ts';
+import { ownAddressIn, ownClusterAddress, ownListed, refuseServiceAddress } from './parse-options.ts';
 
 const [a, b, c] = ['192.0.2.1', 'fd55::1', '192.0.2.3'].map(parseIp) as [Ip, Ip, Ip];
 
@@ -23,6 +23,11 @@ describe('the address of this server in the cluster', () => {
       });
     },
   );
+
+  test('is never a service address', () => {
+    expect(() => refuseServiceAddress([a, 'FD55:0::1'], [b])).toThrow('is a service address');
+    expect(() => refuseServiceAddress([a, 'server'], [b])).not.toThrow();
+  });
 
   test('is an error if no route leads to the others', async () => {
     // The kernel refuses a socket to the broadcast address, as it does without a route.

@@ -127,6 +127,16 @@ export async function ownClusterAddress(
   throw noAddress(`this server has no route to ${slave ?? 'any other'}`, addresses);
 }
 
+/** @throws UserError (usage) if a node is named by an anycast or floating address */
+export function refuseServiceAddress(nodes: readonly string[], serviceAddresses: readonly Ip[]) {
+  const node = nodes.find((text) => isIp(text) && serviceAddresses.includes(parseIp(text)));
+  if (node === undefined) return;
+  throw usageError(
+    `${node} is a service address, which moves between servers`,
+    'name each node by its own, fixed address',
+  );
+}
+
 const noAddress = (message: string, addresses: readonly Ip[]): UserError =>
   usageError(
     message,

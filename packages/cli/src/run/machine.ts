@@ -38,6 +38,7 @@ import {
   readSmallFile,
   requireRoot,
   resolveName,
+  serviceAddresses,
   runCommand,
   tcpReaches,
   thisHolder,
@@ -126,6 +127,7 @@ function openParts(machine: Machine) {
         (await runCommand(['hostname', '-f'], { timeoutMs: 10_000 })).stdout.trim(),
       resolve: resolveName,
       addressTowards,
+      serviceAddresses,
       reaches: (ip: Ip, port: number) => tcpReaches(ip, port),
       /** The shortest time of some connections to its agent, in ms; null if it takes none. */
       roundTrip: async (ip: Ip): Promise<number | null> => {

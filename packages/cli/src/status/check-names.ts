@@ -53,7 +53,7 @@ export async function describeName(
     };
   return {
     isExpected: false,
-    note: `${pointsTo}, which is right only for a balancer, a CDN or a translated address`,
+    note: `${pointsTo}, which is right only for a service address, a balancer, a CDN or NAT`,
   };
 }
 

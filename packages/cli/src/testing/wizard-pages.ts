@@ -10,6 +10,7 @@ const known: Readonly<Record<string, readonly string[]>> = {
   'rpki.example.net': ['192.0.2.1'],
   'rrdp.rpki.example.net': ['192.0.2.1'],
   'rsync.rpki.example.net': ['192.0.2.1'],
+  'anycast.example.net': ['192.0.2.80'],
   'balancer.example.net': ['198.51.100.7'],
 };
 const own = (file: string): BackupOrigin => {
@@ -53,6 +54,7 @@ const pages = pagesFor({
     throw new UserError(`${file} contains no data of a Krill`);
   },
   addresses: [parseIp('192.0.2.1')],
+  serviceAddresses: [parseIp('192.0.2.80')],
   hostName: 'rpki.example.net',
   isInitialised: false,
   resolve: async (name) => known[name] ?? [],

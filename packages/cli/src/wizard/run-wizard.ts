@@ -157,6 +157,7 @@ async function look(
   return {
     operator: isIp(from) ? parseIp(from) : null,
     addresses,
+    serviceAddresses: network.serviceAddresses(),
     members,
     hostName: isPublicName(name) ? name : null,
     isInitialised: (await readKrillState(machine).catch(() => 'absent')) !== 'absent',

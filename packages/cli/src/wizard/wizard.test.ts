@@ -96,6 +96,19 @@ test(
 );
 
 test(
+  'a name that points to a service address needs no confirmation',
+  async () => {
+    start(80);
+    for (const page of ['Servers:', 'Krill:', 'Repository:', 'Name of your CA:'])
+      await terminal.answer(page);
+    await terminal.answer("Krill's interface", 'anycast.example.net');
+    await terminal.shows('Domain name for RRDP');
+    expect(terminal.text).toContain('anycast.example.net points to 192.0.2.80\n');
+  },
+  patienceMs,
+);
+
+test(
   'a present file is where it begins, and Ctrl-C ends it',
   async () => {
     start(80, {}, 'domains: rpki.example.net\ntls: { mode: private }\nkrill: { ca: ours }\n');

@@ -12,6 +12,7 @@ import {
   paths,
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing } from '../files/read-text.ts';
+import { serviceAddresses } from '../network/service-addresses.ts';
 import { ownIpv4Routes } from './net-tables.ts';
 
 interface LocalFactsOptions {
@@ -40,11 +41,13 @@ export async function collectLocalFacts(options: LocalFactsOptions) {
   };
 }
 
-/** Addresses of this machine that others can use: neither loopback nor link-local. */
+/** Addresses of this machine that others can use: no loopback, link-local or service address. */
 export function ownAddresses(): readonly Ip[] {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   const usable = all.filter(({ address, internal }) => !internal && !isLinkLocal(address));
-  return [...new Set(usable.map(({ address }) => parseIp(address)))];
+  const ips = new Set(usable.map(({ address }) => parseIp(address)));
+  for (const ip of serviceAddresses()) ips.delete(ip);
+  return [...ips];
 }
 
 /** RFC 3927 and RFC 4291, 2.5.6: fe80::/10. */

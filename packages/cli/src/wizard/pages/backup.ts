@@ -75,10 +75,10 @@ async function read(file: string, { readBackup }: Surroundings): Promise<BackupO
 async function takeOver(
   backup: BackupOrigin,
   answers: Answers,
-  { addresses, resolve }: Surroundings,
+  { addresses, serviceAddresses, resolve }: Surroundings,
 ): Promise<Answers> {
   const { krill, domains, tls, clients } = firstAnswers(backup.configuration, []);
-  const nodes = [...addresses, ...answers.others];
+  const nodes = [...addresses, ...serviceAddresses, ...answers.others];
   const { krill: interfaceName, ...repository } = backup.configuration.domains;
   const known = backup.text === null ? repository : { ...repository, interfaceName };
   if (krill.mode !== 'third-party') {

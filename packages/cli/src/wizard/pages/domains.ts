@@ -32,7 +32,8 @@ const domain = (
         fault: (text) => keyFault(`domains.${key}`, text),
       });
       const isNew = !Object.values(domains).includes(name);
-      if (isNew) await requireExpected(name, [...around.addresses, ...answers.others], around);
+      const addresses = [...around.addresses, ...around.serviceAddresses, ...answers.others];
+      if (isNew) await requireExpected(name, addresses, around);
       // Without a repository, the other names lead nowhere.
       const all = { krill: name, rrdp: name, rsync: name };
       return { ...answers, domains: hasRepository(answers) ? { ...domains, [key]: name } : all };

@@ -6,6 +6,8 @@ import type { BackupOrigin } from '../read-origin.ts';
 /** What the pages need to know of this server and others. */
 export interface Surroundings {
   readonly addresses: readonly Ip[];
+  /** Anycast and floating addresses. Names may point to them, but they are no node's own. */
+  readonly serviceAddresses: readonly Ip[];
   /** The nodes of this server's cluster. */
   readonly members: readonly Ip[];
   /** This server's name; null if it is not a public one. */

@@ -1,0 +1,11 @@
+import { writeFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { serviceAddresses } from './service-addresses.ts';
+
+test('service addresses are read in any spelling, and there are none without the list', () => {
+  const list = `${temporaryDirectory()}/list`;
+  expect(serviceAddresses(list)).toEqual([]);
+  writeFileSync(list, '192.0.2.80\n2001:DB8:0::80\n');
+  expect(serviceAddresses(list)).toEqual(['192.0.2.80', '2001:db8::80']);
+});

@@ -1,0 +1,9 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { type Ip, isIp, parseIp } from '@krillmanager/core';
+
+/**
+ * The anycast and floating addresses that this server may hold. The kernel cannot tell them from its
+ * own, so templates/service-address lists them. The list is on a tmpfs: reading it never blocks.
+ */
+export const serviceAddresses = (list = '/run/krillmanager-address.list'): readonly Ip[] =>
+  existsSync(list) ? readFileSync(list, 'utf8').split('\n').filter(isIp).map(parseIp) : [];
