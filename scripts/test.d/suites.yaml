@@ -525,6 +525,14 @@ sequence:
     - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
     - packages/cli/src/commands/leave
+service-address:
+  needs: [hosts, pebble]
+  minutes: 15
+  proves: The manual's anycast and floating addresses follow the ready servers through faults, a drain and an upgrade
+  paths:
+    - "{docs/service-address.md,templates/service-address}"
+    - packages/host/src/network/service-addresses
+    - packages/agent/src/api/ready-route
 step-aside:
   needs: [hosts, routinator]
   minutes: 9

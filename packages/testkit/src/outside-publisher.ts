@@ -1,5 +1,6 @@
 import { generateKeyPairSync, hash, type KeyObject, sign } from 'node:crypto';
-import { request } from 'node:http';
+import { request as http } from 'node:http';
+import { request as https, type RequestOptions } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 
 /** Paths below the publisher's directory that Krill accepts and a validator refuses, with a size. */
@@ -14,25 +15,28 @@ export const refusedObjects = {
 
 const publicationSpace = 'http://www.hactrn.net/uris/rpki/publication-spec/';
 
+/** The socket of a Krill whose administrator this user is, or HTTPS options with its token. */
+type KrillEndpoint = string | RequestOptions;
+
 /** A customer's CA that is no Krill. It speaks RFC 8181, and publishes whatever it is told. */
 export class OutsidePublisher {
   readonly handle: string;
   /** Its rsync directory, with a slash at the end. */
   readonly base: string;
-  readonly #socket: string;
+  readonly #krill: KrillEndpoint;
 
-  private constructor(socket: string, handle: string, base: string) {
-    this.#socket = socket;
+  private constructor(krill: KrillEndpoint, handle: string, base: string) {
+    this.#krill = krill;
     this.handle = handle;
     this.base = base;
   }
 
-  /** Adds a publisher to a Krill. @param socket of a Krill whose administrator this user is */
-  static async add(socket: string, handle: string): Promise<OutsidePublisher> {
+  /** Adds a publisher to a Krill. */
+  static async add(krill: KrillEndpoint, handle: string): Promise<OutsidePublisher> {
     const body = { id_cert: identity().anchor.toString('base64'), publisher_handle: handle };
     const json = Buffer.from(JSON.stringify({ ...body, tag: null }));
-    const answer = await post(socket, '/api/v1/pubd/publishers', 'application/json', json);
-    return new OutsidePublisher(socket, handle, JSON.parse(String(answer)).repo_info.sia_base);
+    const answer = await post(krill, '/api/v1/pubd/publishers', 'application/json', json);
+    return new OutsidePublisher(krill, handle, JSON.parse(String(answer)).repo_info.sia_base);
   }
 
   /** The SHA-256 of each of its objects, by URI. */
@@ -70,15 +74,17 @@ export class OutsidePublisher {
     const query = `<msg xmlns="${publicationSpace}" version="4" type="query">${elements}</msg>`;
     const path = `/rfc8181/${encodeURIComponent(this.handle)}/`;
     const message = signedMessage(Buffer.from(query));
-    const reply = await post(this.#socket, path, 'application/rpki-publication', message);
+    const reply = await post(this.#krill, path, 'application/rpki-publication', message);
     return reply.toString('latin1', reply.indexOf('<msg'), reply.lastIndexOf('</msg>'));
   }
 }
 
-function post(socketPath: string, path: string, type: string, body: Buffer): Promise<Buffer> {
+function post(krill: KrillEndpoint, path: string, type: string, body: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const headers = { 'content-type': type, 'content-length': body.length };
-    const asked = request({ socketPath, path, method: 'POST', headers, agent: false }, (answer) => {
+    const options: RequestOptions = typeof krill === 'string' ? { socketPath: krill } : krill;
+    const request = options.socketPath === undefined ? https : http;
+    const headers = { ...options.headers, 'content-type': type, 'content-length': body.length };
+    const asked = request({ ...options, path, method: 'POST', headers, agent: false }, (answer) => {
       buffer(answer).then((bytes) => {
         if (answer.statusCode === 200) resolve(bytes);
         else reject(new Error(`Krill answers ${answer.statusCode} to ${path}: ${bytes}`));

@@ -35,10 +35,10 @@ import {
   clusterNodes,
   otherNodes,
   ownClusterAddress,
-  refuseServiceAddress,
   ownListed,
   parseSeconds,
   parseSlaveIps,
+  refuseServiceAddress,
   requireOneFamily,
   requireQuorum,
 } from './parse-options.ts';

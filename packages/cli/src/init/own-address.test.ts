@@ -1,7 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
 import { addressTowards } from '@krillmanager/host';
-import { ownAddressIn, ownClusterAddress, ownListed, refuseServiceAddress } from './parse-options.ts';
+import {
+  ownAddressIn,
+  ownClusterAddress,
+  ownListed,
+  refuseServiceAddress,
+} from './parse-options.ts';
 
 const [a, b, c] = ['192.0.2.1', 'fd55::1', '192.0.2.3'].map(parseIp) as [Ip, Ip, Ip];
 

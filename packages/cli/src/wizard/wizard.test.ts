@@ -105,7 +105,7 @@ test(
     await terminal.shows('Domain name for RRDP');
     expect(terminal.text).toContain('anycast.example.net points to 192.0.2.80\n');
   },
-  patienceMs,
+  timeoutMs,
 );
 
 test(

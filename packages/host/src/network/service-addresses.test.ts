@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { temporaryDirectory } from '../../../testkit/src/temporary-directory.ts';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { serviceAddresses } from './service-addresses.ts';
 
 test('service addresses are read in any spelling, and there are none without the list', () => {
