@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import type { NodeStatus, PartStatus } from '@krillmanager/core';
 import { usualSettings } from '@krillmanager/core';
 import { recordKrillSeen } from './krill-seen.ts';
-import { checkPeers } from './peers.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 test('a node that stays up forgets Krill after a long loss of the volume, but not at a failover', async () => {
@@ -11,6 +10,7 @@ test('a node that stays up forgets Krill after a long loss of the volume, but no
   let parts: PartStatus[] = [];
   const { after } = tryTasks(recordKrillSeen, {
     answers: async () => answers,
+    askPeer: async () => null,
     agents: { status: async () => ({ parts }) as unknown as NodeStatus },
     local: {
       write: async (path) => void files.add(path),
@@ -50,8 +50,7 @@ test.each<[string, boolean, readonly (object | null)[], boolean]>([
   ['GlusterFS is stopped, as for a revert of its disks', false, [witness, witness], false],
 ])('if %s, the session goes on: %s', async (_what, goesOn, reports, runsGluster) => {
   const files = new Set<string>();
-  const { after } = tryTasks((ports) => [...recordKrillSeen(ports), checkPeers(ports)], {
-    served: { rrdp: async () => null },
+  const { after } = tryTasks(recordKrillSeen, {
     answers: async (_ip: string, port: number) => port !== 24_007 || runsGluster,
     askPeer: async (ip: string) => reports[Number(ip)],
     agents: {
@@ -64,10 +63,7 @@ test.each<[string, boolean, readonly (object | null)[], boolean]>([
   });
   const view = {
     addresses: ['2'],
-    memory: {
-      cluster: { id: 'c1', epoch: 1 },
-      settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] },
-    },
+    memory: { settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] } },
   };
   await after(0, view);
   expect(files.size).toBe(1);

@@ -3,6 +3,7 @@ import {
   glusterdPort,
   hasPart,
   type Ip,
+  isUnverified,
   krillPortOf,
   membersOnly,
   minuteMs,
@@ -28,13 +29,16 @@ export async function recallKrillSeen({
 export function recordKrillSeen({
   agents,
   answers,
+  askPeer,
   local,
   shared,
-}: Pick<TaskPorts, 'agents' | 'answers' | 'local' | 'shared'>): readonly Task[] {
+}: Pick<TaskPorts, 'agents' | 'answers' | 'askPeer' | 'local' | 'shared'>): readonly Task[] {
   /** A node is a witness if it has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const isWitness = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
-    const hasSeenKrill = addresses.includes(ip) || shared.krillWitnesses.includes(ip);
-    return hasSeenKrill && answers(ip, glusterdPort);
+    // Asked anew: the report that the task `peers` has may be from before a reboot.
+    const report = addresses.includes(ip) ? shared : await askPeer(ip);
+    if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
+    return answers(ip, glusterdPort);
   };
   /** Data goes back only if most bricks do. Mounts that merely stall revert nothing. */
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {

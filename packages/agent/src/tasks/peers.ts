@@ -67,7 +67,6 @@ export function checkPeers({
           return hostname === undefined ? [] : [[ip, hostname]];
         }),
       );
-      shared.krillWitnesses = others.filter((_ip, at) => reports[at]?.hasSeenKrill);
       shared.barrierNames = Object.fromEntries(
         others.map((ip, at) => [ip, reports[at]?.barrierName]),
       );

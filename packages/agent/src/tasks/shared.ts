@@ -1,4 +1,4 @@
-import type { Installation, Ip } from '@krillmanager/core';
+import type { Installation } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import { newShared as sharedBySubjects } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
@@ -21,8 +21,6 @@ export const newShared = () => ({
   isKrillPortTaken: false,
   isKrillImageDamaged: false,
   hasSeenKrill: false,
-  /** The other nodes that report the same, by authenticated answers. */
-  krillWitnesses: [] as readonly Ip[],
   /** Two requests, each reset by its reader. */
   images: {
     /** To the task: a check for `drain` has failed. */

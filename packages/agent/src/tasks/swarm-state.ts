@@ -1,11 +1,4 @@
-import {
-  fault,
-  managerCountFor,
-  membersOnly,
-  minuteMs,
-  shutOutIn,
-  statusOfAll,
-} from '@krillmanager/core';
+import { fault, managerCountFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
@@ -77,12 +70,12 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
       about?.some((ip) => addresses.includes(ip)),
     );
 
-  // An agent that has started during its node's shut-out learns of it from the others' health reports.
-  // These do not reach a node that loses large packets, so no answer is no proof.
+  // An agent that has started during its node's shut-out may not know of it.
   const isAdmitted = async (view: NodeView): Promise<boolean> => {
     const others = settingsOf(view).nodes.filter((ip) => !view.addresses.includes(ip));
-    const answers = await statusOfAll(others, agents);
-    return answers.size > 0 && !shutOutIn(answers)?.nodes.some((ip) => view.addresses.includes(ip));
+    const answers = [...(await statusOfAll(others, agents)).values()];
+    const shutOut = answers.flatMap((status) => status.shutOut?.nodes ?? []);
+    return answers.length > 0 && !shutOut.some((ip) => view.addresses.includes(ip));
   };
 
   // The others know this manager by an earlier or a later id.

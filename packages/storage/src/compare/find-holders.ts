@@ -4,7 +4,6 @@ import {
   copyState,
   faultsOf,
   type Ip,
-  shutOutIn,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
@@ -34,11 +33,13 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
  * @param mayBeBehind GlusterFS will not heal the file by itself
  */
 export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): string | null {
-  if (shutOutIn(answers)?.nodes.includes(node)) return 'is shut out';
+  const all = [...answers.values()];
+  // Each agent decides for itself, so they can disagree for a moment.
+  if (all.some(({ shutOut }) => shutOut?.nodes.includes(node))) return 'is shut out';
   const { storage = 'down' } = answers.get(node) ?? {};
   if (storage !== 'ok' && storage !== 'healing') return 'is down or cut off';
   const state = copyState(node, answers);
-  const isKnown = [...answers.values()].every(({ brick }) => brick?.aheadOf !== null);
+  const isKnown = all.every(({ brick }) => brick?.aheadOf !== null);
   if (!isKnown || (state !== 'good' && state !== 'behind')) return 'is in an unknown state';
   return state === 'behind' && !mayBeBehind ? 'is behind' : null;
 }
