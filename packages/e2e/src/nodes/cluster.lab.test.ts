@@ -153,6 +153,9 @@ test('pause and resume reach all nodes, and events tells of them and of the outa
   expect(events).toMatch(/command .* init/);
   expect(events).toMatch(/session-reset: .* all nodes were down/);
   expect(events).toContain('krill-start: Krill starts here');
+  const report = `krillmanager report --yes /root/report.tgz >&2
+    tar -xOf /root/report.tgz --wildcards '*events.txt'`;
+  expect(await lab.sh('h1', report)).toContain('alice: krillmanager pause');
 });
 
 describeRotatedLogs(cluster, hosts);
