@@ -27,12 +27,13 @@ const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | nu
   recallRecord(local, file, keptSchema);
 
 /**
- * Keeps this backup in place of the former one, unless a CA of that one has lost its directory. A Krill
- * that had no CA must still have its repository.
+ * Keeps this backup in place of the former one, unless a CA of that one has lost its directory. In the mode
+ * `repository`, Krill needs no CA, but must still have its repository.
  * @returns a note for `status` in that case
  */
 export async function keepBackup(
   name: string,
+  { krill }: ClusterSettings,
   { local, files }: { readonly local: HostFiles; readonly files: Pick<VolumeFiles, 'list'> },
 ): Promise<readonly string[]> {
   const former = await readKeptBackup(local);
@@ -41,7 +42,7 @@ export async function keepBackup(
   const objects = new Set(await files.list(onVolume.krillObjects));
   const lost = former?.cas.find((ca) => !cas.has(ca) && objects.has(`${ca}.json`));
   if (lost !== undefined) return [`the last backup with CA ${lost} is ${former?.name}`];
-  const isGood = cas.size > 0 || (!former?.cas.length && (await hasRepository(files)));
+  const isGood = krill.mode === 'repository' ? await hasRepository(files) : cas.size > 0;
   if (isGood) await local.write(file, JSON.stringify({ name, cas: [...cas] }), rootOnly);
   return [];
 }

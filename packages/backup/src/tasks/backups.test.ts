@@ -24,6 +24,7 @@ function keeper(own = nodes[1], change: object = {}) {
     busyUntil: 0,
     keysSinceMs: 0,
     complete: true,
+    krill: { mode: 'own' },
     behind: [] as typeof nodes,
     cas: ['a', 'b'],
     objects: ['a.json', 'b.json'],
@@ -77,7 +78,7 @@ function keeper(own = nodes[1], change: object = {}) {
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
   const view = {
     addresses: own ? [own] : [],
-    memory: { settings: { backup, nodes, krill: {}, storage: {} } },
+    memory: { settings: { backup, nodes, krill: state.krill, storage: {} } },
   };
   const after = async (hours: number) => {
     state.now += hours * hourMs;
@@ -134,15 +135,19 @@ test('the last backup with a CA stays while its directory is missing, and backup
 
 test('without a CA, the last backup with the repository stays', async () => {
   const { after, state } = keeper(nodes[1], { everyHours: 1, keep: 1 });
+  state.krill.mode = 'repository';
+  // The operator has tried CAs, and deletes them.
+  await after(1);
   state.cas = [];
+  state.objects = ['0'];
   await after(1);
   // All other directories of Krill are empty now.
   state.objects = [];
   await after(1);
   await after(1);
   expect(await readdir(directory)).toEqual([
-    'backup-20261223-010000.tgz',
-    'backup-20261223-030000.tgz',
+    'backup-20261223-020000.tgz',
+    'backup-20261223-040000.tgz',
   ]);
 });
 

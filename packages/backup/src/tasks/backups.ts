@@ -63,10 +63,13 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       settingsOf(view).backup.everyHours * hourMs;
 
   /** If the volume does not answer, the former one stays. */
-  const keepIfGood = async (backup: MadeBackup | undefined): Promise<readonly string[]> => {
+  const keepIfGood = async (
+    view: NodeView,
+    backup: MadeBackup | undefined,
+  ): Promise<readonly string[]> => {
     if (backup === undefined || ['awaited', 'unsynchronised'].includes(shared.clock.state))
       return [];
-    return keepBackup(backup.name, ports).catch(() => []);
+    return keepBackup(backup.name, settingsOf(view), ports).catch(() => []);
   };
 
   const list: Task = {
@@ -82,7 +85,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       made = await backupsIn(ports, directory);
       const last = made.at(-1);
       const file = last && { lastBackupFile: join(directory, last.name) };
-      return { notes: await keepIfGood(last), status: { lastBackup: lastAt(), ...file } };
+      return { notes: await keepIfGood(view, last), status: { lastBackup: lastAt(), ...file } };
     },
     explain: ({ error }, view) => backupFails(messageOf(error), view),
   };
@@ -112,7 +115,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
-      await keepIfGood((await backupsIn(ports, directory)).at(-1));
+      await keepIfGood(view, (await backupsIn(ports, directory)).at(-1));
       await deleteOldBackups(ports, settingsOf(view));
       made = await backupsIn(ports, directory);
       say(`backup made in ${directory}`);
