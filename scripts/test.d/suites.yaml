@@ -420,7 +420,7 @@ killed-init:
   proves: "A first `init` that is killed converges to the same state when it runs again. No process, log or answer has a secret"
   paths:
     - packages/cli/src/{commands/init,init,run}
-    - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-storage}
+    - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-cluster,plan/plan-pool,plan/plan-storage}
     - packages/agent/src/machine/machine
     - packages/core/src/plan/steps/{cluster,join,krill,volume}
     - packages/supervisor/src/{guard,initialise}
@@ -438,8 +438,8 @@ nodes:
   minutes: 6
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
-    - packages/core/src/execute/observe
-    - packages/core/src/plan/{plan-members,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
+    - packages/core/src/execute/{observe,peer-facts,read-volume-contents}
+    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{next-membership,membership-watch}
 own-settings:
   needs: [hosts, routinator, pebble]
@@ -486,7 +486,7 @@ replace:
     - packages/core/src/plan/steps/seed-brick
     - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
     - packages/{cli/src/run,core/src/policy,peers/src/agents-client}
-    - packages/core/src/plan/{replaced-servers,plan-members,plan-storage,bricks,steps/volume}
+    - packages/core/src/plan/{replaced-servers,plan-members,plan-leaving,plan-pool,plan-storage,bricks,steps/volume}
 restore:
   needs: [hosts, routinator]
   minutes: 10
@@ -514,7 +514,7 @@ security:
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
     - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
     - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,listen,take-trust}
-    - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/steps/storage-tls,model/storage-trust}
+    - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/check-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - docs/after-a-theft.md
     - packages/agent/src/tasks/{firewall,closed-ports,krill-port,peers}
 sequence:
@@ -522,7 +522,7 @@ sequence:
   minutes: 11
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
-    - packages/core/src/plan/{plan-members,plan-storage,layout,steps/leave}
+    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
     - packages/cli/src/commands/leave
 service-address:
@@ -578,7 +578,7 @@ upgrade-command:
   minutes: 8
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
-    - packages/core/src/{execute/observe,plan/plan-release,plan/steps/release}
+    - packages/core/src/{execute/observe,execute/peer-facts,execute/read-volume-contents,plan/plan-release,plan/steps/release}
     - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
 

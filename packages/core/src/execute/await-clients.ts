@@ -48,12 +48,16 @@ export async function awaitPublished(
   const isPublished = async (): Promise<boolean> => {
     const queuedTasks = new Set(await krillData.publishingTasks(clock.now()));
     awaitedTasks = awaitedTasks.filter((name) => queuedTasks.has(name));
-    if (awaitedTasks.length === 0 && rounds < maxRounds) {
+    const isRoundOver = awaitedTasks.length === 0;
+    if (isRoundOver && queuedTasks.size > 0 && rounds < maxRounds) {
       awaitedTasks = [...queuedTasks];
-      if (awaitedTasks.length > 0) rounds += 1;
+      rounds += 1;
     }
-    if (awaitedTasks.length > 0) progress('waiting until Krill has published its changes …');
-    const notificationXml = awaitedTasks.length > 0 ? null : await files.read(notificationPath);
+    if (awaitedTasks.length > 0) {
+      progress('waiting until Krill has published its changes …');
+      return false;
+    }
+    const notificationXml = await files.read(notificationPath);
     version = notificationXml === null ? undefined : sessionAndSerial(notificationXml);
     return version !== undefined;
   };
@@ -121,7 +125,8 @@ function isBehind({ session, serial, rsync, copies }: NodeStatus, wanted: Reposi
   const hasVolume = copies !== undefined;
   // An agent of an earlier release does not report its rsync tree.
   const isRsyncUpToDate = rsync === undefined || isUpToDate(rsync);
-  return hasVolume && !(isUpToDate({ session, serial }) && isRsyncUpToDate);
+  const servesVersion = isUpToDate({ session, serial }) && isRsyncUpToDate;
+  return hasVolume && !servesVersion;
 }
 
 /**

@@ -16,33 +16,22 @@
 
 import { answersOf } from '../model/answers-of.ts';
 import type { Observed, ObservedFinish, VolumeContents } from '../model/cluster.ts';
-import { type Ip, isIp, parseIp } from '../model/ip.ts';
+import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import { Secret } from '../model/secret.ts';
 import { UserError } from '../model/user-error.ts';
 import { onVolume, paths, volumeName } from '../paths.ts';
 import { leavingNodes } from '../plan/plan-members.ts';
 import { recruitText } from '../plan/steps/join.ts';
-import { isKrillCertified, readKrillState } from '../plan/steps/krill.ts';
 import { agentUnit, timeoutsMs } from '../policy.ts';
 import type { Ports } from '../ports/ports.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
 import { readReplaced } from '../records/applied-configuration.ts';
-import { readRecord, readSettings } from '../records/read-record.ts';
-import { readReissued } from '../records/reissue-records.ts';
-import {
-  acmeAccountSchema,
-  clusterSchema,
-  memberSchema,
-  restoreSchema,
-  servingSchema,
-  trustSchema,
-} from '../records/stored-records.ts';
-import { acceptFromOutsider } from './enrolment-facts.ts';
+import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';
+import { readVolumeContents } from './read-volume-contents.ts';
 import { lacksQuorum } from './readable-volume.ts';
 
-const agentRetryMs = 1000;
 const glusterdRetryMs = 5000;
 
 export interface Observation {
@@ -63,20 +52,20 @@ export interface Observation {
 /** Docker does not answer for about 20 s on a manager that has just lost its quorum. */
 const leaderlessTimeoutMs = 30_000;
 
-export async function observe(observation: Observation): Promise<Observed> {
-  const { ports, self, nodes, joinSecret, lost, ownFacts: readOwnFacts } = observation;
-  const { swarm, pool, units, names, clock } = ports;
+/** Reads what this server knows without asking other agents. */
+async function observeLocally({ ports, nodes, lost, ownFacts: readOwnFacts }: Observation) {
+  const { swarm, pool, units, names } = ports;
   const isRecovery = lost !== undefined;
   // If Docker or glusterd is down, the other findings are still reported in the same run.
   const [swarmMembership, glusterState, volumeState, ownFacts, agentEnabled, namedNodes] =
     await Promise.all([
-      swarm.membership(lost && leaderlessTimeoutMs).catch(() => null),
+      swarm.membership(isRecovery ? leaderlessTimeoutMs : undefined).catch(() => null),
       Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
       // The volume counts as not mounted if a read fails during a recovery, or for lack of quorum. An
       // incomplete brick may leave single files without a quorum.
       readVolumeIfMounted(ports, nodes).catch((error: unknown) => {
-        if (!isRecovery && !lacksQuorum(error)) throw error;
-        return { mounted: false, contents: null };
+        if (isRecovery || lacksQuorum(error)) return { mounted: false, contents: null };
+        throw error;
       }),
       readOwnFacts(),
       units.isActive(agentUnit),
@@ -91,9 +80,21 @@ export async function observe(observation: Observation): Promise<Observed> {
     ...(swarmMembership === null && { docker: null }),
     ...(glusterState === null && { gluster: null }),
   };
+  return { facts, initialMembership, peers, volume, volumeState, agentEnabled, namedNodes };
+}
+
+export async function observe(observation: Observation): Promise<Observed> {
+  const { ports, self, nodes, joinSecret, lost } = observation;
+  const { swarm, clock } = ports;
+  const { facts, initialMembership, peers, volume, volumeState, agentEnabled, namedNodes } =
+    await observeLocally(observation);
+
+  const isRecovery = lost !== undefined;
+  const hadLeader = initialMembership.problem === null;
   const isManager = initialMembership.state === 'active' && initialMembership.manager;
   // Queries wait for a Swarm leader. During a recovery, there may never be one.
-  const canQuerySwarm = isManager && (!isRecovery || initialMembership.problem === null);
+  const canQuerySwarm = isManager && (hadLeader || !isRecovery);
+
   const recordedNodes = listRecordedNodes(volumeState.contents);
   const leaving = leavingNodes({ contents: volumeState.contents, peers }, { nodes });
   const allNodes = [...new Set([...nodes, ...recordedNodes, ...leaving])];
@@ -112,24 +113,19 @@ export async function observe(observation: Observation): Promise<Observed> {
     fetchOnlineBricks(volume, ports, brickAttempts),
     canQuerySwarm ? swarm.services().catch(explainSwarmFailure(initialMembership)) : [],
   ]);
+
   const reusedAddresses = leaving.filter((ip) =>
     isAddressReused(ip, replies, { nodes, recordedNodes }),
   );
   // Read after the facts, or a node that joins in between seems to belong to another Swarm.
   const swarmNodes = canQuerySwarm ? await swarm.nodes() : [];
-  // An unauthenticated reply claims that a new server has this address. That must be false while
-  // the Swarm, which authenticates its nodes, still sees the recorded member as ready.
-  const isImpostor = ({ ip, isUnverified }: (typeof replies)[number]): boolean =>
-    isUnverified &&
-    !volumeState.contents?.evicted.includes(ip) &&
-    swarmNodes.some(
-      ({ id, ready }) => ready && id === volumeState.contents?.members.get(ip)?.swarmNodeId,
-    );
   const validReplies = replies.filter(
-    (reply) => !reusedAddresses.includes(reply.ip) && !isImpostor(reply),
+    (reply) =>
+      !reusedAddresses.includes(reply.ip) &&
+      !isImpostor(reply, { contents: volumeState.contents, swarmNodes }),
   );
   // Listing the nodes waits for a leader. Once there is one, the first membership is outdated.
-  const hasLeaderNow = canQuerySwarm && initialMembership.problem !== null;
+  const hasLeaderNow = canQuerySwarm && !hadLeader;
   const membership = hasLeaderNow ? await swarm.membership() : initialMembership;
   return {
     self,
@@ -227,105 +223,4 @@ async function fetchOnlineBricks(
     if (online !== null || attempt >= attempts) return online;
     await clock.sleep(glusterdRetryMs);
   }
-}
-
-/**
- * Fetches the facts of the other servers, and leaves out those that do not answer. The clock skew
- * is measured when each reply arrives, so a slow node does not distort that of the others.
- */
-async function fetchPeerFacts(
-  nodes: readonly Ip[],
-  { recordedNodes, leaving }: Record<'recordedNodes' | 'leaving', readonly Ip[]>,
-  clusterId: string | undefined,
-  { agents, clock }: Ports,
-) {
-  const fetchFacts = async (ip: Ip, timeoutMs: number | undefined) => {
-    const facts = await agents.facts(ip, timeoutMs);
-    if (facts !== null) return { facts, isUnverified: false };
-    const plainAnswer = await agents.plainFacts(ip, timeoutMs);
-    const outsiderFacts = acceptFromOutsider(plainAnswer, (id) => id !== clusterId);
-    return outsiderFacts && { facts: outsiderFacts, isUnverified: true };
-  };
-  const requests = nodes.map(async (ip) => {
-    // A leaving node gets its own timeout, and retries. If it does not answer, it is removed by
-    // force, and the cluster's data stays on its disk.
-    const isLeaving = leaving.includes(ip);
-    const timeoutMs = isLeaving ? timeoutsMs.lastWord : undefined;
-    let answer = await fetchFacts(ip, timeoutMs);
-    // A member may be down. A new server must be observed, even if it is slow.
-    const shouldRetry = isLeaving || !recordedNodes.includes(ip);
-    for (let retries = 2; retries > 0 && answer === null && shouldRetry; retries -= 1) {
-      // The agent may be starting.
-      if (isLeaving) await clock.sleep(agentRetryMs);
-      answer = await fetchFacts(ip, timeoutMs);
-    }
-    return answer === null ? [] : [{ ip, ...answer, skewMs: answer.facts.clockMs - clock.now() }];
-  });
-  return (await Promise.all(requests)).flat();
-}
-
-/**
- * Whether another configured server, a member or a new one, has taken over the address of a leaving
- * node. That server must not be evicted in its place.
- */
-function isAddressReused(
-  ip: Ip,
-  replies: Awaited<ReturnType<typeof fetchPeerFacts>>,
-  { nodes, recordedNodes }: Record<'nodes' | 'recordedNodes', readonly Ip[]>,
-): boolean {
-  const facts = replies.find((reply) => reply.ip === ip)?.facts;
-  if (facts === undefined) return false;
-  const configuredAddresses = nodes.filter((node) => facts.addresses.includes(node));
-  return configuredAddresses.some((node) => recordedNodes.includes(node) || facts.cluster === null);
-}
-
-async function readVolumeContents(ports: Ports, nodes: readonly Ip[]): Promise<VolumeContents> {
-  const { files, certificates } = ports;
-  const settings = await readSettings(files);
-  const certificate = await files.read(onVolume.certificate);
-  // Includes nodes that are no longer configured, because a removal may have been interrupted.
-  const nodesWithRecords = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
-  const allNodes = [...new Set([...nodes, ...nodesWithRecords])];
-  const token = await files.read(onVolume.krillToken);
-  const secrets = await files.read(onVolume.krillSecrets);
-  const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
-  const servingSpecs = await answersOf(nodes, (ip) =>
-    readRecord(files, onVolume.wanted(ip), servingSchema),
-  );
-  return {
-    cluster: await readRecord(files, onVolume.cluster, clusterSchema),
-    settings,
-    members: await answersOf(allNodes, (ip) =>
-      readRecord(files, onVolume.member(ip), memberSchema),
-    ),
-    wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
-    evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
-    // Includes the partial file of an interrupted write, because it may hold a token.
-    joinOpen: (await files.list(onVolume.join)).length > 0,
-    trust: await readRecord(files, onVolume.storageTrust, trustSchema),
-    // A damaged record must not stop a restore, which writes another one.
-    restore: await readRecord(files, onVolume.restore, restoreSchema).catch(() => null),
-    reissued: await readReissued(files),
-    releases: await files.list(onVolume.releases),
-    certificate:
-      certificate === null
-        ? null
-        : { pem: certificate, ...(await certificates.inspect(certificate)) },
-    acmeFiles: account && { authority: account.authority, eabKey: account.eabKey },
-    krill: {
-      // Krill's first start uses up this permit, and writes the state. If the state were read
-      // first, both could seem absent, and the plan would permit a second initialisation.
-      permit: (await files.read(onVolume.krillPermit)) !== null,
-      state: await readKrillState(ports),
-      // Data restored from another cluster contains that cluster's certificate.
-      prepared:
-        (await files.read(onVolume.krillSentinel)) !== null &&
-        (await files.read(onVolume.krillSettings)) !== null &&
-        (await isKrillCertified(ports)),
-      token: token?.trim() ? new Secret(token.trim()) : null,
-    },
-    krillSecrets: secrets === null ? null : new Secret(secrets),
-    hasFormerKrill: (await files.read(onVolume.krillFormer)) !== null,
-    tried: await answersOf(nodes, (ip) => files.read(onVolume.tried(ip))),
-  };
 }

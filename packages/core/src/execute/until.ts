@@ -48,10 +48,13 @@ export async function until(
  * Polling takes CPU from the awaited work, above all from a GlusterFS heal. So the interval grows
  * to a tenth of the time waited so far, in steps of 250 ms.
  */
-const pollIntervalMs = (
-  { everyMs, longestPauseMs = everyMs ?? 2000 }: WaitOptions,
-  waitedMs: number,
-) => Math.max(everyMs ?? 250, Math.min(250 * Math.floor(waitedMs / 2500), longestPauseMs));
+function pollIntervalMs({ everyMs, longestPauseMs }: WaitOptions, waitedMs: number): number {
+  const stepMs = 250;
+  const minMs = everyMs ?? stepMs;
+  const maxMs = longestPauseMs ?? everyMs ?? 2000;
+  const tenthMs = stepMs * Math.floor(waitedMs / 10 / stepMs);
+  return Math.max(minMs, Math.min(tenthMs, maxMs));
+}
 
 /** A best-effort wait: it ignores errors of the condition, and just returns after the timeout. */
 export async function waitAWhile(

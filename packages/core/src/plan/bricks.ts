@@ -26,8 +26,7 @@ export function wantedBricks(
 ): readonly Brick[] {
   const path = desiredVolume.bricks[0]?.path ?? '';
   const brickOn = (ip: Ip): Brick => ({ host: hostName(ip), path });
-  const exists = (brick: Brick): boolean =>
-    currentVolume?.bricks.some((other) => isSameBrick(other, brick)) ?? false;
+  const exists = (brick: Brick): boolean => includesBrick(currentVolume?.bricks ?? [], brick);
   // A lost arbiter is replaced by the one that the configuration names now.
   const keepsArbiter =
     currentVolume !== null && nodes.some((ip) => isArbiter(currentVolume, brickOn(ip)));
@@ -47,6 +46,9 @@ export const isArbiter = (
 
 export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
 
+export const includesBrick = (bricks: readonly Brick[], brick: Brick): boolean =>
+  bricks.some((other) => isSameBrick(brick, other));
+
 /** GlusterFS needs more than half of the bricks. With exactly half, the first brick breaks the tie. */
 export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Brick[]): boolean {
   const half = allBricks.length / 2;
@@ -56,7 +58,7 @@ export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Br
 
 /** Whether glusterd reports the brick as down. False if glusterd does not answer. */
 export const isOffline = ({ online }: Observed, brick: Brick): boolean =>
-  online !== null && !online.some((other) => isSameBrick(other, brick));
+  online !== null && !includesBrick(online, brick);
 
 /**
  * Compares the volume's bricks with the wanted ones. A brick that is no longer wanted is `lost` if
@@ -64,14 +66,11 @@ export const isOffline = ({ online }: Observed, brick: Brick): boolean =>
  */
 export function diffBricks(volume: VolumeState, observed: Observed, desired: Desired) {
   const targetBricks = wantedBricks(observed, desired);
-  const isWanted = (brick: Brick): boolean =>
-    targetBricks.some((other) => isSameBrick(other, brick));
+  const isWanted = (brick: Brick): boolean => includesBrick(targetBricks, brick);
   const unwantedBricks = volume.bricks.filter((brick) => !isWanted(brick));
   return {
     kept: volume.bricks.filter(isWanted),
-    added: targetBricks.filter(
-      (brick) => !volume.bricks.some((other) => isSameBrick(other, brick)),
-    ),
+    added: targetBricks.filter((brick) => !includesBrick(volume.bricks, brick)),
     lost: unwantedBricks.filter((brick) => isOffline(observed, brick)),
     surplus: unwantedBricks.filter((brick) => !isOffline(observed, brick)),
   };
@@ -116,14 +115,14 @@ export const isRepairable = (brick: StoppedBrick): boolean => isEmpty(brick) || 
 export function planBrickRepair(observed: Observed, desired: Desired): readonly Step[] {
   if (observed.volume === null) return [];
   const volume = observed.volume.name;
-  const { kept: keptBricks } = diffBricks(observed.volume, observed, desired);
   // An unreadable volume cannot heal a brick, and may need even its unwanted bricks for a quorum.
-  const isUnreadable = isVolumeUnreadable(observed);
-  const candidates = stoppedBricks(observed).filter(
-    ({ brick }) => isUnreadable || keptBricks.some((other) => isSameBrick(other, brick)),
+  if (isVolumeUnreadable(observed)) return planRestart(volume, stoppedBricks(observed));
+  const { kept: keptBricks } = diffBricks(observed.volume, observed, desired);
+  const candidates = stoppedBricks(observed).filter(({ brick }) =>
+    includesBrick(keptBricks, brick),
   );
-  const resets = isUnreadable ? [] : candidates.filter(isEmpty);
-  const restarts = candidates.filter((candidate) => !resets.includes(candidate));
+  const resets = candidates.filter(isEmpty);
+  const restarts = candidates.filter((candidate) => !isEmpty(candidate));
 
   // A member's old disk may be just unmounted, so the operator has to confirm its reset.
   const memberHosts = [...(observed.contents?.members.keys() ?? [])].map(hostName);
@@ -133,23 +132,22 @@ export function planBrickRepair(observed: Observed, desired: Desired): readonly 
     return isOnMember(reset) ? { ...step, destructive: true } : step;
   });
 
-  // GlusterFS can only start all stopped bricks at once, so all of them must be intact.
-  const canRestart = restarts.length > 0 && restarts.every(isIntact);
-  if (canRestart) {
-    steps.push({
-      kind: 'volume.restartBricks',
-      volume,
-      bricks: restarts.map(({ brick }) => brick),
-    });
-  }
+  steps.push(...planRestart(volume, restarts));
 
   // Wait for the heal of a member's brick, so that the operator does not replace the next disk too
   // early. That wait needs all bricks to run. The brick of a new server heals in the background.
-  const runningCount = keptBricks.filter((brick) => !isOffline(observed, brick)).length;
-  const repairedCount = resets.length + (canRestart ? restarts.length : 0);
-  if (resets.some(isOnMember) && runningCount + repairedCount === keptBricks.length) {
+  const offlineCount = keptBricks.filter((brick) => isOffline(observed, brick)).length;
+  const willAllRun = candidates.filter(isRepairable).length === offlineCount;
+  if (resets.some(isOnMember) && willAllRun) {
     const nodes = [...observed.facts.keys()];
     steps.push({ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes });
   }
   return steps;
+}
+
+/** GlusterFS can only start all stopped bricks at once, so all of them must be intact. */
+function planRestart(volume: string, candidates: readonly StoppedBrick[]): readonly Step[] {
+  const canRestart = candidates.length > 0 && candidates.every(isIntact);
+  const bricks = candidates.map(({ brick }) => brick);
+  return canRestart ? [{ kind: 'volume.restartBricks', volume, bricks }] : [];
 }

@@ -18,7 +18,7 @@ import { type Ip, ipOfHost } from '../model/ip.ts';
 import { hasPart, isShutOut, type NodeStatus, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick, VolumeState } from '../ports/storage-pool.ts';
-import { hasQuorum, isSameBrick } from './bricks.ts';
+import { hasQuorum, includesBrick } from './bricks.ts';
 
 export interface DrainView {
   readonly nodes: readonly Ip[];
@@ -82,7 +82,8 @@ export function findDrainBlocker(node: Ip, view: DrainView): string | null {
       ? `the agent on ${node} does not answer`
       : null;
   const otherNodes = nodes.filter((ip) => ip !== node);
-  if (otherNodes.length > 0 && nodeStatus.stopped !== true) {
+  const needsFailover = otherNodes.length > 0 && !nodeStatus.stopped;
+  if (needsFailover) {
     // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it
     // forever.
     if (hasPart(nodeStatus, 'krill') && !isShutOut(node, status))
@@ -121,13 +122,11 @@ function checkBricks(
     healPending,
   } = storage;
   const otherBricks = bricks.filter(({ host }) => ipOfHost(host) !== node);
-  if (otherBricks.length === bricks.length)
-    return { missingNodes: [], isIndispensable: false, problems: [] };
+  const hasBrick = otherBricks.length < bricks.length;
+  if (!hasBrick) return { missingNodes: [], isIndispensable: false, problems: [] };
   const isUp = (brick: Brick): boolean => {
     const ip = ipOfHost(brick.host);
-    return (
-      ip !== null && isAvailable(ip, view) && online.some((other) => isSameBrick(other, brick))
-    );
+    return ip !== null && isAvailable(ip, view) && includesBrick(online, brick);
   };
 
   const isIndispensable = !hasQuorum(otherBricks, bricks);
@@ -139,6 +138,7 @@ function checkBricks(
   const missingBricks = hasTooFew
     ? otherBricks.filter((brick) => !usableBricks.includes(brick))
     : [];
+  // If anything is shut out here, it includes this node: `assessOutage` has refused the other case.
   const healProblems = shutOutIn(view.status)
     ? findHealProblemsOfOthers(node, view)
     : findHealProblems(healPending, view);
@@ -188,10 +188,12 @@ function checkManagers(node: Ip, view: DrainView): QuorumImpact {
   const managerCount = isAnyUnknown ? Math.max(managers, knownCount) : knownCount;
   const otherNodes = nodes.filter((ip) => ip !== node);
   const availableManagers = otherNodes.filter((ip) => isManager(ip) && isAvailable(ip, view));
-  const isIndispensable = (managerCount - 1) * 2 <= managerCount;
-  const losesQuorum = !isIndispensable && availableManagers.length * 2 <= managerCount;
+  const quorum = Math.floor(managerCount / 2) + 1;
+  const isIndispensable = managerCount - 1 < quorum;
+  if (isIndispensable || availableManagers.length >= quorum)
+    return { missingNodes: [], isIndispensable };
   const isDown = (ip: Ip): boolean => !isAvailable(ip, view) || status.get(ip)?.swarm === 'down';
-  return { missingNodes: losesQuorum ? otherNodes.filter(isDown) : [], isIndispensable };
+  return { missingNodes: otherNodes.filter(isDown), isIndispensable };
 }
 
 /** An operator may have drained a node with Docker itself. Meanwhile, no other node may go. */
@@ -232,12 +234,10 @@ function checkServices(node: Ip, view: DrainView, isKrillLost: boolean): readonl
   return problems;
 }
 
-/**
- * Krill needs its port, the Swarm and the volume (without which a status has no `copies`). Its
- * supervisor must not refuse to start it, except to wait for something.
- */
-const canRunKrill = ({ swarm, copies, krillRefusal, krillPortTaken }: NodeStatus): boolean =>
-  krillPortTaken !== true &&
-  (swarm === 'manager' || swarm === 'worker') &&
-  copies !== undefined &&
-  (krillRefusal === undefined || krillRefusal.waits === true);
+function canRunKrill({ swarm, copies, krillRefusal, krillPortTaken }: NodeStatus): boolean {
+  const isInSwarm = swarm === 'manager' || swarm === 'worker';
+  const hasVolume = copies !== undefined;
+  // A supervisor that only waits for something will start Krill later.
+  const isRefused = krillRefusal !== undefined && !krillRefusal.waits;
+  return isInSwarm && hasVolume && !isRefused && !krillPortTaken;
+}

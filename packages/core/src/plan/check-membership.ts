@@ -33,6 +33,7 @@ export type CheckNode = (
 export function checkMembership(observed: Observed, desired: Desired): readonly UserError[] {
   const { self, swarm, facts, status, contents } = observed;
   // If Docker does not answer, the membership is unknown, and another check reports that.
+  // Docker's states: `active` is in a Swarm, `inactive` in none, and `pending` still connects.
   if (swarm.state === 'active' || facts.get(self)?.docker === null) return [];
   const otherMembers = [...(contents?.members.keys() ?? [])].filter((ip) => ip !== self);
   const nodesInSwarm = otherMembers.filter((ip) => mayBeInSwarm(ip, observed, desired));
@@ -42,9 +43,9 @@ export function checkMembership(observed: Observed, desired: Desired): readonly 
       hint: 'see whether most of the managers are up and reach each other, then run this command again',
     });
   }
-  // If the Docker of a node does not answer, the node may be a manager.
+  const isRoleUnknown = (ip: Ip): boolean => !facts.get(ip)?.docker;
   const mayBeManager = (ip: Ip): boolean =>
-    facts.get(ip)?.docker == null || status.get(ip)?.swarm === 'manager';
+    isRoleUnknown(ip) || status.get(ip)?.swarm === 'manager';
   const mayHaveManager = nodesInSwarm.some(mayBeManager);
   const nodesToReset = swarm.state === 'inactive' ? nodesInSwarm : [...nodesInSwarm, self];
   return finding(`this server, ${self}, is not in the Docker Swarm of its cluster any more`, {
@@ -105,6 +106,7 @@ function mayBeMember(ip: Ip, observed: Observed): boolean {
   return observed.facts.get(observed.self)?.cluster !== null;
 }
 
+/** The pool is unknown while this server's glusterd is down. */
 export const isPoolKnown = ({ facts, self }: Observed): boolean =>
   facts.get(self)?.gluster !== null;
 
@@ -155,23 +157,31 @@ function isInOtherSwarm(ip: Ip, { swarm }: NodeFacts, observed: Observed): boole
  */
 export const checkFounder: CheckNode = (ip, _facts, observed, { nodes }) => {
   const { self, contents, peers, swarm, swarmNodes } = observed;
-  const mayBeFounded = !isPoolKnown(observed) || isVolumeUnreadable(observed) || contents?.cluster;
-  if (ip !== self || mayBeFounded) return [];
+  const mayClusterExist =
+    !isPoolKnown(observed) || isVolumeUnreadable(observed) || contents?.cluster;
+  if (ip !== self || mayClusterExist) return [];
   const foreignPeers = peers
     .filter((peer) => nodeOf(peer) === null && !nodes.some((node) => isPeer(peer, node)))
     .map(({ hosts, uuid }) => hosts[0] ?? uuid);
   const foreignSwarmNodes = swarmNodes
     .filter(({ id }) => id !== swarm.nodeId)
     .map((node) => node.hostname);
-  const groups = [
-    ['storage pool', foreignPeers, 'pool is not needed, end it with "gluster peer detach"'],
-    ['Docker Swarm', foreignSwarmNodes, 'Swarm is not needed, run "krillmanager leave" here'],
-  ] as const;
-  return groups
-    .filter(([, others]) => others.length > 0)
-    .flatMap(([group, others, remedy]) =>
-      finding(`${self} shares a ${group} with ${others.join(', ')}`, {
-        hint: `choose another server; or, if that ${remedy}`,
-      }),
-    );
+  const refuseSharing = (group: string, others: readonly string[], remedy: string) => {
+    if (others.length === 0) return [];
+    return finding(`${self} shares a ${group} with ${others.join(', ')}`, {
+      hint: `choose another server; or, ${remedy}`,
+    });
+  };
+  return [
+    ...refuseSharing(
+      'storage pool',
+      foreignPeers,
+      'if that pool is not needed, end it with "gluster peer detach"',
+    ),
+    ...refuseSharing(
+      'Docker Swarm',
+      foreignSwarmNodes,
+      'if that Swarm is not needed, run "krillmanager leave" here',
+    ),
+  ];
 };

@@ -42,6 +42,7 @@ export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
   });
 };
 
+/** Adds to a server's facts what the plan intends for it. That decides which checks apply. */
 function toCheckedServer(
   ip: Ip,
   facts: NodeFacts,
@@ -57,31 +58,36 @@ function toCheckedServer(
   };
   const server = { name: ip, settings, peers: nodes.filter((node) => node !== ip), getsData };
   if (roleOf(settings) === 'mirror') {
+    // A mirror does not use GlusterFS. A fact that is left out is not checked.
     const { gluster: _gluster, ...mirrorFacts } = facts;
     return { ...server, facts: mirrorFacts };
   }
-  const isIdle = stoppedBricks(observed).some(({ brick }) => brick.host === hostName(ip));
-  const presentBrick = isIdle ? 'idle' : undefined;
+  // `krillHost` selects the checks for a server that may run Krill, which an arbiter never does.
   const krillHost = facts.cluster === null ? 'new' : 'present';
   return {
     ...server,
     facts,
     krillHost: settings.storage.arbiter === ip ? undefined : krillHost,
-    brickUse: getsNewBrick(ip, observed, desired) ? 'new' : presentBrick,
+    brickUse: brickUseOf(ip, observed, desired),
     skew: { from: 'this server', ms: Math.abs(observed.skewMs.get(ip) ?? 0) },
   };
+}
+
+/** Why the brick's directory is checked: it gets a `new` brick, or its brick has stopped (`idle`). */
+function brickUseOf(ip: Ip, observed: Observed, desired: Desired): CheckedServer['brickUse'] {
+  if (getsNewBrick(ip, observed, desired)) return 'new';
+  const isStopped = stoppedBricks(observed).some(({ brick }) => brick.host === hostName(ip));
+  return isStopped ? 'idle' : undefined;
 }
 
 function refusalsOf(server: CheckedServer): UserError[] {
   const { name, facts, settings } = server;
   const hasSpecificDockerFault =
     dockerFaults(name, { docker: null, ...facts }, roleOf(settings)).length > 0;
+  const isDockerJustDown = facts.docker === null && !hasSpecificDockerFault;
+  const hint = 'run "systemctl start docker" there';
   return [
-    ...(facts.docker !== null || hasSpecificDockerFault
-      ? []
-      : finding(`Docker does not answer on ${name}`, {
-          hint: 'run "systemctl start docker" there',
-        })),
+    ...(isDockerJustDown ? finding(`Docker does not answer on ${name}`, { hint }) : []),
     ...checkForInit(server, 'refuses').flatMap(({ what, todo }) => finding(what, { hint: todo })),
   ];
 }

@@ -12,6 +12,7 @@ import { finding, UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import {
   diffBricks,
+  includesBrick,
   isOffline,
   isRepairable,
   isSameBrick,
@@ -56,28 +57,24 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
   const leaving = leavingNodes(observed, desired);
   const { nodes } = desired;
   const bricks = wantedBricks(observed, desired);
-  const removesBrick = observed.volume?.bricks.some(
-    (brick) => !bricks.some((wantedBrick) => isSameBrick(wantedBrick, brick)),
-  );
-  if (leaving.length === 0 && removesBrick !== true) return [];
-  const tallies = [
-    ['nodes', nodes.length, nodes.filter((ip) => observed.facts.has(ip)).length],
-    [
-      'bricks',
-      bricks.length,
-      bricks.filter((wantedBrick) => isBrickUp(observed, wantedBrick)).length,
-    ],
-  ] as const;
+  const removesBrick = observed.volume?.bricks.some((brick) => !includesBrick(bricks, brick));
+  if (leaving.length === 0 && !removesBrick) return [];
   const change = leaving.length > 0 ? `without ${leaving.join(', ')}` : 'with fewer replicas';
-  return tallies.flatMap(([group, total, upCount]) => {
-    if (upCount * 2 > total) return [];
-    if (group === 'bricks' && observed.volume?.status === 'started' && observed.online === null) {
-      const hint = 'it may be busy: run the command again, or see "gluster volume status"';
-      return finding('glusterd does not say which bricks run', { hint });
-    }
+  const checkMajority = (group: string, upCount: number, total: number): UserError[] => {
+    if (upCount > total / 2) return [];
     const message = `${change} only ${upCount} of ${total} ${group} would answer, which is no majority`;
     return finding(message, { hint: startServersHint });
-  });
+  };
+  const liveNodes = nodes.filter((ip) => observed.facts.has(ip));
+  const nodeErrors = checkMajority('nodes', liveNodes.length, nodes.length);
+  const liveBricks = bricks.filter((brick) => isBrickUp(observed, brick));
+  const brickErrors = checkMajority('bricks', liveBricks.length, bricks.length);
+  const isBrickStateUnknown = observed.volume?.status === 'started' && observed.online === null;
+  if (brickErrors.length > 0 && isBrickStateUnknown) {
+    const hint = 'it may be busy: run the command again, or see "gluster volume status"';
+    return [...nodeErrors, ...finding('glusterd does not say which bricks run', { hint })];
+  }
+  return [...nodeErrors, ...brickErrors];
 }
 
 /** More than half of the remaining managers must answer. Those that are down are demoted first. */
@@ -94,9 +91,8 @@ const startServersHint = 'start the servers that are down, or remove those from 
 
 /** An existing brick is up if glusterd says so. A planned one counts if its node is reachable. */
 function isBrickUp({ facts, online, volume }: Observed, brick: Brick): boolean {
-  const exists =
-    volume?.status === 'started' && volume.bricks.some((other) => isSameBrick(other, brick));
-  if (exists) return online?.some((other) => isSameBrick(other, brick)) ?? false;
+  const exists = volume?.status === 'started' && includesBrick(volume.bricks, brick);
+  if (exists) return includesBrick(online ?? [], brick);
   const ip = ipOfHost(brick.host);
   return ip !== null && facts.has(ip);
 }
@@ -107,6 +103,7 @@ function isBrickUp({ facts, online, volume }: Observed, brick: Brick): boolean {
  */
 function checkBrickMoves(observed: Observed, desired: Desired): UserError[] {
   if (observed.volume === null || isVolumeUnreadable(observed)) return [];
+  // A brick that is no longer wanted is `lost` if it is offline, and `surplus` if it still runs.
   const { kept, added, lost, surplus } = diffBricks(observed.volume, observed, desired);
   const waitsForHeal = added.length > lost.length || surplus.length > 0;
   const repairs = stoppedBricks(observed).filter(isRepairable);

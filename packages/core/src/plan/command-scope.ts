@@ -162,7 +162,9 @@ function planDrainChange(
   // A node that is off or stays shut out is not waited for. It reads the settings when it is back.
   const status = observed.status.get(node);
   const staysShutOut = isShutOut(node, observed.status) && !mayReadmit;
-  if (status !== undefined && !staysShutOut && (status.drained ?? false) !== shouldBeDrained) {
+  const canFollow = status !== undefined && !staysShutOut;
+  const isDrained = status?.drained ?? false;
+  if (canFollow && isDrained !== shouldBeDrained) {
     steps.push({ kind: shouldBeDrained ? 'node.drain' : 'node.undrain', node });
   }
   // A Swarm label decides whether Krill may run on a node.
@@ -173,9 +175,13 @@ function planDrainChange(
   return { version: 1, steps };
 }
 
-/** Another node's agent, Docker or volume is down. Without the volume, a status has no `copies`. */
-const isUnavailable: IsUnavailable = ({ self, status, facts }, ip) =>
-  ip !== self && (status.get(ip)?.copies === undefined || facts.get(ip)?.docker === null);
+/** Another node's agent, Docker or volume is down. */
+const isUnavailable: IsUnavailable = ({ self, status, facts }, ip) => {
+  if (ip === self) return false;
+  const reportsVolume = status.get(ip)?.copies !== undefined;
+  const isDockerDown = facts.get(ip)?.docker === null;
+  return !reportsVolume || isDockerDown;
+};
 
 const volumeError = (message: string): UserError =>
   new UserError(message, { hint: 'see "krillmanager status", then run the command again' });

@@ -30,14 +30,17 @@ export function planServingTrial({ contents }: Observed, desired: Desired): read
   ];
 }
 
-/** If a secrets file is configured but this command has not read it, the stored secrets stay. */
-const haveSecretsChanged = (
+function haveSecretsChanged(
   contents: VolumeContents | null,
   { settings, krillSecrets }: Desired,
-) =>
-  settings.krill.secretsFile === undefined
-    ? contents?.krillSecrets != null
-    : krillSecrets !== undefined && krillSecrets.reveal() !== contents?.krillSecrets?.reveal();
+): boolean {
+  const storedSecrets = contents?.krillSecrets ?? null;
+  // Without a configured secrets file, the stored secrets have to go.
+  if (settings.krill.secretsFile === undefined) return storedSecrets !== null;
+  // This command has not read the file, so the stored secrets stay.
+  if (krillSecrets === undefined) return false;
+  return krillSecrets.reveal() !== storedSecrets?.reveal();
+}
 
 /** Updates Krill's secrets on the volume. The step must come after Krill's directories exist. */
 export const planKrillSecrets = ({ contents }: Observed, desired: Desired): readonly Step[] =>
@@ -46,13 +49,13 @@ export const planKrillSecrets = ({ contents }: Observed, desired: Desired): read
 /**
  * Plans the trials of Krill's custom settings. A member that is down gets its trial in a later
  * `init`.
- * @returns `early`, the trial on current members, which runs before the settings are stored; and
- * `late`, the trial on new nodes, which runs after they have joined
+ * @returns `onMembers`, to run before the settings are stored, and `onNewNodes`, to run after these
+ * have joined
  */
 export function planKrillTrials({ contents, status }: Observed, desired: Desired) {
   const { settings, nodes, self } = desired;
   const customSettings = ownKrillSettings(settings);
-  if (customSettings === null) return { early: [], late: [] };
+  if (customSettings === null) return { onMembers: [], onNewNodes: [] };
   const hash = contentHash(customSettings);
   const isChanged =
     haveSecretsChanged(contents, desired) ||
@@ -62,16 +65,19 @@ export function planKrillTrials({ contents, status }: Observed, desired: Desired
   const untriedNodes = nodes.filter((ip) => isChanged || contents?.tried.get(ip) !== hash);
   // Settings that refer to local files, such as an HSM's library, need a trial on every node. For
   // other settings, one successful trial on any node is enough.
-  const singleTrial = untriedNodes.length === nodes.length ? [self] : [];
-  const trialNodes = (customSettings.files ?? []).length > 0 ? untriedNodes : singleTrial;
+  const usesLocalFiles = (customSettings.files ?? []).length > 0;
+  const hasPassedSomewhere = untriedNodes.length < nodes.length;
+  if (hasPassedSomewhere && !usesLocalFiles) return { onMembers: [], onNewNodes: [] };
+  const trialNodes = usesLocalFiles ? untriedNodes : [self];
+  const isUp = (ip: Ip): boolean => ip === self || status.has(ip);
   const planTrial = (targets: readonly Ip[]): readonly Step[] =>
     // This server is first: it may create a key in an HSM, which the other nodes then have to find.
     targets.length === 0
       ? []
       : [{ kind: 'krill.try', nodes: [...new Set([self, ...targets])], hash }];
   return {
-    early: planTrial(trialNodes.filter((ip) => isMember(ip) && (ip === self || status.has(ip)))),
-    late: planTrial(trialNodes.filter((ip) => !isMember(ip))),
+    onMembers: planTrial(trialNodes.filter((ip) => isMember(ip) && isUp(ip))),
+    onNewNodes: planTrial(trialNodes.filter((ip) => !isMember(ip))),
   };
 }
 
@@ -86,8 +92,8 @@ export function planKrillFallback(
 ): readonly Step[] {
   const { settings: storedSettings, hasFormerKrill: hasFallback, krill } = contents ?? {};
   const isKrillRunning = services.some(({ name, running }) => name === 'krill' && running === 1);
-  if (!storedSettings || hasFallback || krill?.state !== 'initialised' || !isKrillRunning)
-    return [];
+  const isKrillWorking = isKrillRunning && krill?.state === 'initialised';
+  if (!storedSettings || hasFallback || !isKrillWorking) return [];
   const [oldValues, newValues] = [storedSettings, desired.settings].map((settings) =>
     canonicalJson([ownKrillSettings(settings), comparesWithBgp(settings), settings.proxy]),
   );

@@ -13,31 +13,18 @@
  * The caller then observes and plans again.
  */
 
-import {
-  type Desired,
-  isVolumeUnreadable,
-  type Observed,
-  type TlsSettings,
-  type VolumeContents,
-} from '../model/cluster.ts';
+import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { shutOutIn } from '../model/node-status.ts';
-import { certificateDays, covers, isLasting } from '../policy.ts';
-import { canonicalJson } from '../services/container-spec.ts';
+import { planCluster } from './plan-cluster.ts';
 import {
   planKrillFallback,
   planKrillSecrets,
   planKrillTrials,
   planServingTrial,
 } from './plan-custom-settings.ts';
-import { clusterOf, onlyReplacesKrill, planKrill } from './plan-krill.ts';
-import {
-  leavingNodes,
-  planDrain,
-  planLeaving,
-  planMembers,
-  planPromotions,
-  planUnfinishedRemovals,
-} from './plan-members.ts';
+import { onlyReplacesKrill, planKrill } from './plan-krill.ts';
+import { planLeaving, planUnfinishedRemovals } from './plan-leaving.ts';
+import { leavingNodes, planDrain, planMembers, planPromotions } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
 import { planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
@@ -52,6 +39,7 @@ import type { Plan, Step } from './step.ts';
 
 export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
   const desired = withTlsOptions(rawObserved, rawDesired);
+  // A new server at the address of a lost node joins like any other, so that node is hidden.
   const observed = withoutLostNodes(rawObserved, desired);
   const infrastructureSteps = [
     ...planNode(observed, desired),
@@ -65,57 +53,60 @@ export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
     ...insertBefore('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
   ];
   if (isVolumeUnreadable(observed)) return { version: 1, steps: infrastructureSteps };
+  // If nodes leave, new managers come first, so that the quorum holds while old ones are demoted.
+  const promotesFirst = leavingNodes(observed, desired).length > 0;
   const promotions = planPromotions(observed, desired);
-  const krillSteps = planKrill(observed, desired);
-  // Krill's directories are prepared early, while other nodes join. That is possible only if it is
-  // Krill's first step: after a failed initialisation, the old data has to be moved aside before.
-  const prepareSteps = krillSteps[0]?.kind === 'krill.prepare' ? krillSteps.slice(0, 1) : [];
-  const hasLeavingNodes = leavingNodes(observed, desired).length > 0;
-  const stepsDuringKrillStart = [
-    ...planFirstServing(observed, desired),
-    ...(hasLeavingNodes ? [] : promotions),
-  ];
-  const servingSteps = planServing(observed, desired);
   // A trial tests the operator's custom settings in a throw-away container.
   const trials = planKrillTrials(observed, desired);
-  const secretSteps = planKrillSecrets(observed, desired);
-  // A working Krill is replaced last, so that it still runs if another service fails to start.
-  const serviceSteps = onlyReplacesKrill(krillSteps, observed)
-    ? [...stepsDuringKrillStart, ...servingSteps, ...krillSteps]
-    : [
-        ...insertBefore(
-          'krill.await',
-          krillSteps.slice(prepareSteps.length),
-          stepsDuringKrillStart,
-        ),
-        ...servingSteps,
-      ];
   return {
     version: 1,
     steps: [
       ...infrastructureSteps,
       ...planServingTrial(observed, desired),
-      ...trials.early,
+      ...trials.onMembers,
       ...planKrillFallback(observed, desired),
       ...planCluster(observed, desired),
-      // The settings that were just published may need Krill's secrets. So these follow at once, or
-      // as soon as Krill's directories exist.
-      ...(prepareSteps.length > 0 ? [] : secretSteps),
-      ...insertBefore(
-        'member.await',
-        planMembers(observed, desired),
-        prepareSteps.length > 0 ? [...prepareSteps, ...secretSteps] : [],
-      ),
-      ...trials.late,
-      // New managers come first, so that the quorum holds while the old ones are demoted.
-      ...(hasLeavingNodes ? promotions : []),
+      ...planMembersAndKrillFiles(observed, desired),
+      ...trials.onNewNodes,
+      ...(promotesFirst ? promotions : []),
       ...planDrain(observed, desired),
-      ...serviceSteps,
+      ...planServiceStart(observed, desired, promotesFirst ? [] : promotions),
       ...planLeaving(observed, desired),
       ...planTrustRevocation(observed, desired),
       ...planTlsSwitch(observed, desired),
     ],
   };
+}
+
+/**
+ * Krill's directories are prepared while nodes join. Its secrets are written as soon as those
+ * directories exist, because the settings that were just published may need them.
+ */
+function planMembersAndKrillFiles(observed: Observed, desired: Desired): readonly Step[] {
+  const memberSteps = planMembers(observed, desired);
+  const secretSteps = planKrillSecrets(observed, desired);
+  const [firstKrillStep] = planKrill(observed, desired);
+  // Only a first step can move up: after a failed initialisation, the old data has to go before.
+  return firstKrillStep?.kind === 'krill.prepare'
+    ? insertBefore('member.await', memberSteps, [firstKrillStep, ...secretSteps])
+    : [...secretSteps, ...memberSteps];
+}
+
+/** Starts or updates Krill and serving. Work that does not need Krill is done while it starts. */
+function planServiceStart(
+  observed: Observed,
+  desired: Desired,
+  promotions: readonly Step[],
+): readonly Step[] {
+  const krillSteps = planKrill(observed, desired);
+  const independentSteps = [...planFirstServing(observed, desired), ...promotions];
+  const servingSteps = planServing(observed, desired);
+  // A working Krill is replaced last, so that it still runs if another service fails to start.
+  if (onlyReplacesKrill(krillSteps, observed))
+    return [...independentSteps, ...servingSteps, ...krillSteps];
+  const isPreparedDuringJoin = krillSteps[0]?.kind === 'krill.prepare';
+  const startSteps = isPreparedDuringJoin ? krillSteps.slice(1) : krillSteps;
+  return [...insertBefore('krill.await', startSteps, independentSteps), ...servingSteps];
 }
 
 /**
@@ -138,62 +129,4 @@ function insertBefore(
 ): readonly Step[] {
   const index = steps.findIndex(({ kind }) => kind === slowKind);
   return steps.toSpliced(index < 0 ? steps.length : index, 0, ...extraSteps);
-}
-
-/** Plans the cluster's records on the volume: its id, its TLS certificate and its settings. */
-export function planCluster(observed: Observed, desired: Desired): readonly Step[] {
-  const { contents } = observed;
-  const { settings } = desired;
-  const steps: Step[] = [];
-  if (contents?.cluster == null) {
-    steps.push({ kind: 'cluster.found', cluster: clusterOf(observed, desired) });
-  }
-  // The certificate comes first. Only the stored `tls.mode` shows where the stored certificate is
-  // from. If a run changed the mode and then crashed, the next one would keep the old certificate.
-  steps.push(...planCertificate(observed, desired));
-  if (canonicalJson(contents?.settings ?? null) !== canonicalJson(settings)) {
-    steps.push({ kind: 'settings.publish', settings });
-  }
-  return steps;
-}
-
-/**
- * The certificate is the operator's (`own`), from ACME, or from the cluster's TLS CA (`private`).
- */
-function planCertificate({ contents, nowMs }: Observed, desired: Desired): readonly Step[] {
-  const { settings, certificate: operatorCertificate } = desired;
-  const certificate = contents?.certificate ?? null;
-  if (settings.tls.mode === 'own') {
-    const isUnchanged =
-      operatorCertificate === undefined || certificate?.pem === operatorCertificate.certificate;
-    return isUnchanged ? [] : [{ kind: 'certificate.copy', names: operatorCertificate.names }];
-  }
-  const names = [...new Set(Object.values(settings.domains))].sort();
-  const issueStep = { kind: 'certificate.issue', names } as const;
-  if (settings.tls.mode === 'acme') {
-    // The ACME order comes later. Until then, any valid certificate will do, or a self-issued one.
-    const isUsable =
-      certificate !== null &&
-      names.every((name) => covers(certificate.names, name)) &&
-      certificate.notBeforeMs <= nowMs &&
-      nowMs < certificate.notAfterMs;
-    return [...(isUsable ? [] : [issueStep]), ...planAcmeAccount(contents, desired, settings.tls)];
-  }
-  const storedMode = contents?.settings?.tls.mode ?? 'private';
-  const isFromClusterCa = certificate !== null && storedMode === 'private';
-  const coversNames = isFromClusterCa && names.every((name) => certificate.names.includes(name));
-  const canStay = coversNames && isLasting(certificate, certificateDays.server, nowMs);
-  return canStay ? [] : [issueStep];
-}
-
-function planAcmeAccount(
-  contents: VolumeContents | null,
-  { acmeFiles: configuredFiles }: Desired,
-  { directory }: Extract<TlsSettings, { mode: 'acme' }>,
-): readonly Step[] {
-  const storedFiles = contents?.acmeFiles ?? null;
-  const isUnchanged =
-    storedFiles !== null &&
-    (!configuredFiles || canonicalJson(configuredFiles) === canonicalJson(storedFiles));
-  return isUnchanged ? [] : [{ kind: 'acme.prepare', directory }];
 }

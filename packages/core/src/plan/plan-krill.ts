@@ -26,10 +26,12 @@ export const clusterOf = ({ contents }: Observed, { newClusterId }: Desired): Cl
 const refusals = ({ status }: Observed): readonly KrillRefusal[] =>
   [...status.values()].flatMap(({ krillRefusal }) => krillRefusal ?? []);
 
-/** Whether a supervisor refuses Krill, and does not just wait. If Krill runs, that is outdated. */
-const isRefused = (observed: Observed): boolean =>
-  refusals(observed).some(({ waits }) => !waits) &&
-  ![...observed.status.values()].some((status) => hasPart(status, 'krill'));
+/** Whether a supervisor refuses Krill for good. If Krill runs, such a report is outdated. */
+function isRefused(observed: Observed): boolean {
+  const isKrillRunning = [...observed.status.values()].some((status) => hasPart(status, 'krill'));
+  if (isKrillRunning) return false;
+  return refusals(observed).some(({ waits: isTemporary }) => !isTemporary);
+}
 
 /** An initialisation has begun, and a supervisor reports that it has to be started over. */
 export const hasKrillInitFailed = (observed: Observed): boolean =>
@@ -66,17 +68,15 @@ export function planKrill(observed: Observed, desired: Desired): readonly Step[]
   ];
 }
 
-/**
- * The admin token is written if it is missing, or differs from the configured one. If Krill is not
- * prepared yet, `krill.prepare` creates a missing token.
- */
-const needsToken = (
-  { prepared, token }: VolumeContents['krill'],
+/** The admin token is written if it is missing, or differs from the configured one. */
+function needsToken(
+  { prepared: isPrepared, token: storedToken }: VolumeContents['krill'],
   configuredToken: Desired['adminToken'],
-): boolean =>
-  token === null
-    ? prepared
-    : configuredToken !== undefined && configuredToken.reveal() !== token.reveal();
+): boolean {
+  // If Krill is not prepared yet, `krill.prepare` creates the missing token.
+  if (storedToken === null) return isPrepared;
+  return configuredToken !== undefined && configuredToken.reveal() !== storedToken.reveal();
+}
 
 /** Prepares Krill, and starts, updates or stops its service. It never discards Krill's data. */
 export function planKrillService(observed: Observed, desired: Desired): readonly Step[] {

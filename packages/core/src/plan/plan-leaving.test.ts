@@ -3,7 +3,7 @@ import type { Observed } from '../model/cluster.ts';
 import { hostName } from '../model/ip.ts';
 import type { PoolPeer } from '../ports/storage-pool.ts';
 import { desired, except, formed, h1, h2, h3, thirdIsDead } from '../testing/three-nodes.ts';
-import { planLeaving } from './plan-members.ts';
+import { planLeaving } from './plan-leaving.ts';
 import { describe as describeStep } from './steps/handlers.ts';
 
 /** How a third node with a peer in this state is removed from the pool; undefined if not at all. */

@@ -1,20 +1,20 @@
 /**
- * Plans how nodes join and leave the cluster, and their roles in Docker Swarm.
+ * Plans how nodes join the cluster and their roles in Docker Swarm, and finds those that leave.
  *
  * Terms:
  * - Member record: a file on the shared volume (`contents`) that maps a node's IP to its Swarm id.
- * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`.
+ * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`. The value
+ *   `leads` keeps it off the Swarm's leader.
  * - Leaving node: a node that the cluster still knows, but that is no longer configured.
  * - Evicted node: a leaving node whose agent has been ordered to leave.
  * - Brick: a node's replica of the GlusterFS volume.
  *
- * Invariant: the server that runs the command (`self`) stays a manager. A node's records are
- * deleted last, so the next run finds and completes an interrupted removal.
+ * Invariant: the server that runs the command (`self`) stays a manager.
  */
 
 import type { Desired, Observed } from '../model/cluster.ts';
 import { hostName, type Ip } from '../model/ip.ts';
-import { isPeer, nodeOf } from '../ports/storage-pool.ts';
+import { nodeOf } from '../ports/storage-pool.ts';
 import type { SwarmNode } from '../ports/swarm.ts';
 import { krillLabel, krillLabelValues } from '../services/krill.ts';
 import type { Step } from './step.ts';
@@ -43,7 +43,8 @@ function planJoining(observed: Observed, desired: Desired): readonly Step[] {
   const waitSteps = joiningNodes.map(
     (node): Step => ({ kind: 'member.await', node, deadlineSeconds }),
   );
-  if (joiningNodes.every((ip) => ip === self)) {
+  const needsToken = joiningNodes.some((ip) => ip !== self);
+  if (!needsToken) {
     return isTokenShared ? [...waitSteps, { kind: 'join.close' }] : waitSteps;
   }
   return [{ kind: 'join.open', managers: [self], nodes }, ...waitSteps, { kind: 'join.close' }];
@@ -123,14 +124,14 @@ export function countRemainingManagers(observed: Observed, desired: Desired) {
 /** Promotes the missing managers, which takes about a second each. */
 export function planPromotions(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes, managers } = desired;
-  const missingCount = Math.max(
-    0,
-    managers - Math.max(1, stayingManagers(observed, desired).length),
-  );
-  // This node is, or becomes, a manager anyway. A node that is down cannot become one.
+  // A Swarm that does not exist yet will have one manager: this node.
+  const managerCount = Math.max(1, stayingManagers(observed, desired).length);
+  const missingCount = Math.max(0, managers - managerCount);
   const candidates = nodes.filter((ip) => {
     const node = swarmNodeOf(observed, ip);
-    return ip !== self && node?.role !== 'manager' && node?.ready !== false;
+    const isManager = ip === self || node?.role === 'manager';
+    const isDown = node !== null && !node.ready;
+    return !isManager && !isDown;
   });
   return candidates.slice(0, missingCount).map((node): Step => ({ kind: 'swarm.promote', node }));
 }
@@ -141,7 +142,8 @@ function stayingManagers(observed: Observed, desired: Desired): readonly SwarmNo
   return managers.filter(({ id }) => !leavingIds.includes(id));
 }
 
-function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
+/** Null if the node has not joined the Swarm, or has no member record yet. */
+export function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
   const record = observed.contents?.members.get(ip);
   return observed.swarmNodes.find(({ id }) => id === record?.swarmNodeId) ?? null;
 }
@@ -160,55 +162,6 @@ export function planKrillEvacuation(observed: Observed, desired: Desired): reado
   return [...leavingNodes(observed, desired), ...drainedNodes]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
     .map((node): Step => ({ kind: 'krill.vacate', node }));
-}
-
-/** Completes the removals that an earlier run began, before anything else moves. */
-export const planUnfinishedRemovals = (observed: Observed, desired: Desired): readonly Step[] =>
-  evictedNodes(observed, desired).flatMap((node) => planNodeRemoval(observed, node));
-
-/** Removes the leaving nodes, then their right to mount, when nothing depends on them any more. */
-export function planLeaving(observed: Observed, desired: Desired): readonly Step[] {
-  const leaving = leavingNodes(observed, desired);
-  if (leaving.length === 0) return [];
-  // `planUnfinishedRemovals` has removed these earlier in the plan.
-  const handledNodes = evictedNodes(observed, desired);
-  return [
-    ...leaving
-      .filter((node) => !handledNodes.includes(node))
-      .flatMap((node) => planNodeRemoval(observed, node)),
-    ...planMountRestriction(desired),
-    { kind: 'names.assign', nodes: desired.nodes },
-  ];
-}
-
-/**
- * Restricts `auth.allow` to the configured nodes, even if the observed value is right. Earlier
- * steps of this plan extend the list, and so does GlusterFS when it replaces a lost brick.
- */
-function planMountRestriction({ volume }: Desired): readonly Step[] {
-  const allowList = volume.options['auth.allow'];
-  if (allowList === undefined) return [];
-  return [{ kind: 'volume.set', volume: volume.name, options: { 'auth.allow': allowList } }];
-}
-
-function planNodeRemoval(observed: Observed, node: Ip): readonly Step[] {
-  const steps: Step[] = [];
-  const member = swarmNodeOf(observed, node);
-  const isAgentReachable = observed.facts.has(node);
-  if (isAgentReachable) steps.push({ kind: 'node.evict', node, destructive: true });
-  if (member !== null) {
-    steps.push({ kind: 'swarm.remove', node, nodeId: member.id, destructive: true });
-  }
-  // In any state: a peer that was rejected while it joined must be removed too.
-  const peer = observed.peers.find((candidate) => isPeer(candidate, node));
-  if (peer !== undefined) {
-    const host = peer.hosts[0] ?? hostName(node);
-    const isServerUp = peer.connected || member?.ready === true;
-    const forceDetails = isAgentReachable ? {} : ({ silent: isServerUp ? 'up' : 'down' } as const);
-    steps.push({ kind: 'pool.detach', node, host, ...forceDetails, destructive: true });
-  }
-  steps.push({ kind: 'member.forget', node });
-  return steps;
 }
 
 /**

@@ -8,8 +8,8 @@ import { finding } from '../model/user-error.ts';
 import { paths, volumeName } from '../paths.ts';
 import { checkServer, serverWarnings } from './check-node.ts';
 import type { CommandScope } from './command-scope.ts';
+import { planCluster } from './plan-cluster.ts';
 import { planServingTrial } from './plan-custom-settings.ts';
-import { planCluster } from './plan-init.ts';
 import { planServing } from './plan-serving.ts';
 
 /** The plan and the preflight check of every command that changes a mirror. */

@@ -152,12 +152,17 @@ const mayBeIncomplete = ({ status }: Observed, ip: Ip): boolean =>
 function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): boolean {
   const bricks = observed.volume?.bricks ?? [];
   const brickNodes = nodesOfBricks(bricks);
-  const survivors = brickNodes.filter((ip) => nodes.includes(ip));
-  if (survivors.length === brickNodes.length) return false;
-  const usableNodes = survivors.filter((ip) => copyState(ip, observed.status) !== 'incomplete');
+  const isSurvivor = (ip: Ip): boolean => nodes.includes(ip);
+  const isIncomplete = (ip: Ip): boolean => copyState(ip, observed.status) === 'incomplete';
+  if (brickNodes.every(isSurvivor)) return false;
   // A readable volume proves the quorum, unless it relies on an incomplete brick.
-  if (!isVolumeUnreadable(observed) && usableNodes.length === survivors.length) return false;
-  const usableBricks = bricks.filter(({ host }) => usableNodes.some((ip) => ip === ipOfHost(host)));
+  const isQuorumInDoubt =
+    isVolumeUnreadable(observed) || brickNodes.filter(isSurvivor).some(isIncomplete);
+  if (!isQuorumInDoubt) return false;
+  const usableBricks = bricks.filter(({ host }) => {
+    const ip = ipOfHost(host);
+    return ip !== null && isSurvivor(ip) && !isIncomplete(ip);
+  });
   return !hasQuorum(usableBricks, bricks);
 }
 

@@ -45,7 +45,7 @@ export const releaseOnly = (target: WantedRelease): CommandScope => ({
 });
 
 function planRelease(observed: Observed, desired: Desired, target: WantedRelease): Plan {
-  const { file, sha256, schema } = target;
+  const { file, sha256 } = target;
   const changes = planChanges(observed, desired, target);
   const stagedArchives = observed.contents?.releases ?? [];
   const installsArchive = file !== undefined && changes.length > 0;
@@ -55,19 +55,18 @@ function planRelease(observed: Observed, desired: Desired, target: WantedRelease
     steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
   if (installsArchive && !stagedArchives.includes(name))
     steps.push({ kind: 'release.stage', file, name });
-  // Remove the keys that the target release does not know, before any server runs it.
-  const currentSettings = observed.contents?.settings;
-  const supportedSettings = currentSettings && schema && knownSettings(currentSettings, schema);
-  if (
-    supportedSettings &&
-    changes.length > 0 &&
-    canonicalJson(supportedSettings) !== canonicalJson(currentSettings)
-  ) {
-    steps.push({ kind: 'settings.publish', settings: supportedSettings });
-  }
+  if (changes.length > 0) steps.push(...planUnknownKeyRemoval(observed, target));
   steps.push(...changes);
   if (installsArchive || stagedArchives.length > 0) steps.push({ kind: 'release.clear' });
   return { version: 1, steps };
+}
+
+/** Removes the keys that the target release does not know from the settings on the volume. */
+function planUnknownKeyRemoval({ contents }: Observed, { schema }: WantedRelease): readonly Step[] {
+  if (!contents?.settings || schema === undefined) return [];
+  const settings = knownSettings(contents.settings, schema);
+  const isUnchanged = canonicalJson(settings) === canonicalJson(contents.settings);
+  return isUnchanged ? [] : [{ kind: 'settings.publish', settings }];
 }
 
 /** One step for each server that lacks the release. The server that runs Krill is last. */
@@ -116,18 +115,18 @@ function checkServers(observed: Observed, { nodes }: Desired, target: WantedRele
   return nodes.flatMap((ip) => {
     const status = observed.status.get(ip);
     if (status !== undefined && hasRelease(status, target.to)) return [];
-    return checkServer(ip, status, target) ?? checkFreeSpace(ip, observed);
+    const errors = checkServer(ip, status, target);
+    return errors.length > 0 ? errors : checkFreeSpace(ip, observed);
   });
 }
 
 const manualUpgradeDocs = `${paths.release}/docs/upgrading.md, "By package or by hand"`;
 
-/** Null if the server can change its release. */
 function checkServer(
   ip: Ip,
   status: NodeStatus | undefined,
   { to, sha256 }: WantedRelease,
-): readonly UserError[] | null {
+): readonly UserError[] {
   if (status === undefined) {
     const hint = `start the server, or remove it with "krillmanager init", then run this command again`;
     return finding(`the agent of ${ip} does not answer`, { hint });
@@ -143,18 +142,19 @@ function checkServer(
   }
   const { change, previous } = installation;
   // An interrupted upgrade may continue.
-  if (change && isUnderWay(change)) return null;
+  if (change && isUnderWay(change)) return [];
   // A rollback is also allowed on a server that is drained or unhealthy.
-  if (sha256 === null) {
+  const isRollback = sha256 === null;
+  if (isRollback) {
     const hint = 'run "krillmanager upgrade FILE" with the archive of that release';
     const message = `${ip} does not have release ${to} any more`;
-    return previous === to ? null : finding(message, { hint });
+    return previous === to ? [] : finding(message, { hint });
   }
   if (status.drained) {
     const hint = `run "krillmanager undrain ${ip}": each server needs the others while it changes`;
     return finding(`${ip} is drained`, { hint });
   }
-  if (isWell(status)) return null;
+  if (isWell(status)) return [];
   const hint = 'remove the cause first: an upgrade begins with servers that work';
   return finding(`${ip} is unhealthy: ${problems.join('; ') || status.doing}`, { hint });
 }

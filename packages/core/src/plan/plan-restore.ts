@@ -6,13 +6,12 @@
  * and the command waits until all nodes serve the new RRDP session.
  *
  * The caller plans repeatedly until the plan is empty, but the data does not show whether it was
- * restored. So the steps record the run's id and the last completed step on the volume, in this
- * order: data.stage, data.replace, configuration.save, parents.rejoin, session.await.
+ * restored. So the steps record the run's id and the last completed step on the volume.
  *
  * Invariant: a run replaces the data only once, and the former data stays on the volume.
  */
 
-import type { Desired, Observed } from '../model/cluster.ts';
+import type { Desired, Observed, RestoreRecord } from '../model/cluster.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import { onVolume, paths } from '../paths.ts';
@@ -45,36 +44,55 @@ export const restoreOnly = (request: WantedRestore): CommandScope => ({
   asks: ['docker'],
 });
 
+type RecordedStep = RestoreRecord['done'];
+
+/** The steps that remain, by the last one that this run has completed. */
+const remainingAfter: Record<RecordedStep | 'nothing', readonly RecordedStep[]> = {
+  nothing: ['data.stage', 'data.replace', 'configuration.save', 'parents.rejoin', 'session.await'],
+  'data.stage': ['data.replace', 'configuration.save', 'parents.rejoin', 'session.await'],
+  'data.replace': ['configuration.save', 'parents.rejoin', 'session.await'],
+  'configuration.save': ['parents.rejoin', 'session.await'],
+  'parents.rejoin': ['session.await'],
+  'session.await': [],
+  // The rollback: the data is not replaced again.
+  'data.return': ['parents.rejoin', 'session.await'],
+};
+
+const storeConfigurationOnVolume: Step = { kind: 'configuration.keep' };
+const rewriteLocalConfiguration = (id: string): Step => ({ kind: 'configuration.save', id });
+
 function planRestore(
   observed: Observed,
   desired: Desired,
   { id, from, cas, hasSettings }: WantedRestore,
 ): Plan {
   const record = observed.contents?.restore;
-  const lastStep = record?.id === id ? record.done : null;
-  const isReplaced = lastStep !== null && lastStep !== 'data.stage';
-  // In mode `third-party`, Krill publishes elsewhere, so there is no session to wait for.
-  const isServed = lastStep === 'session.await' || desired.settings.krill.mode === 'third-party';
-  const startPlan = planServices(isReplaced ? observed : stateAfterDataSwap(observed), desired, {
-    krill: true,
-  });
+  const lastStep = record?.id === id ? record.done : 'nothing';
+  const isPending = (kind: RecordedStep): boolean => remainingAfter[lastStep].includes(kind);
   const steps: Step[] = [];
-  if (lastStep === null && hasSettings) steps.push(...planKrillTrials(observed, desired).early);
-  if (lastStep === null)
+
+  if (isPending('data.stage')) {
+    // A throw-away Krill tries the new settings before anything changes.
+    if (hasSettings) steps.push(...planKrillTrials(observed, desired).onMembers);
     steps.push({ kind: 'roas.save', restored: from.data }, { kind: 'data.stage', id, from });
-  if (!isReplaced) steps.push({ kind: 'data.replace', id, from, destructive: true });
-  // Record the new settings at once. If the command is killed later, `init` can then tell that this
-  // server's configuration file is outdated.
-  if (!isReplaced && hasSettings) steps.push({ kind: 'configuration.keep' });
-  steps.push(...startPlan.steps);
-  // That file is rewritten only after Krill has started with the new settings.
-  if (hasSettings && (!isReplaced || lastStep === 'data.replace'))
-    steps.push({ kind: 'configuration.save', id });
+  }
+  if (isPending('data.replace')) {
+    steps.push({ kind: 'data.replace', id, from, destructive: true });
+    // If the command is killed later, `init` can tell by this that the local file is outdated.
+    if (hasSettings) steps.push(storeConfigurationOnVolume);
+  }
+
+  const stateBeforeStart = isPending('data.replace') ? stateAfterDataSwap(observed) : observed;
+  steps.push(...planServices(stateBeforeStart, desired, { krill: true }).steps);
+
+  // From here on, Krill runs with the restored data and settings.
+  if (isPending('configuration.save') && hasSettings) steps.push(rewriteLocalConfiguration(id));
   // Rejoin before the long wait: soon after its start, Krill revokes keys that it does not know.
-  if (cas.length > 0 && lastStep !== 'parents.rejoin' && lastStep !== 'session.await') {
+  if (isPending('parents.rejoin') && cas.length > 0) {
     steps.push({ kind: 'parents.rejoin', id, cas, destructive: true });
   }
-  if (!isServed) steps.push({ kind: 'session.await', id });
+  const hasOwnRepository = desired.settings.krill.mode !== 'third-party';
+  if (isPending('session.await') && hasOwnRepository) steps.push({ kind: 'session.await', id });
   return { version: 1, steps };
 }
 
@@ -84,7 +102,7 @@ export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope =
     if (observed.contents?.restore?.done === 'data.return')
       return planServices(observed, desired, { krill: true });
     const { steps } = planServices(stateAfterDataSwap(observed), desired, { krill: true });
-    const configurationSteps: readonly Step[] = hadSettings ? [{ kind: 'configuration.keep' }] : [];
+    const configurationSteps: readonly Step[] = hadSettings ? [storeConfigurationOnVolume] : [];
     return { version: 1, steps: [{ kind: 'data.return', id }, ...configurationSteps, ...steps] };
   },
   check: () => [],
@@ -110,8 +128,10 @@ function checkFreeSpace({ facts }: Observed, { bytes }: WantedRestore): readonly
   return [...facts].flatMap(([ip, { brick, disks }]) => {
     // The last disk is that of the brick.
     const disk = disks.at(-1);
-    const freeMiB = Math.floor((disk?.freeBytes ?? Number.POSITIVE_INFINITY) / mebibyte);
-    if (brick !== 'used' || freeMiB >= neededMiB) return [];
+    const hasBrick = brick === 'used';
+    if (!hasBrick || disk === undefined) return [];
+    const freeMiB = Math.floor(disk.freeBytes / mebibyte);
+    if (freeMiB >= neededMiB) return [];
     return finding(`the restored data needs ${neededMiB} MiB, and ${ip} has ${freeMiB} MiB free`, {
       hint: `free disk space for ${paths.brick} there, or remove former data: ${paths.volume}/${onVolume.krillData}-*`,
     });

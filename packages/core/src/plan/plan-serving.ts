@@ -46,24 +46,25 @@ export function planServing(
 ): readonly Step[] {
   const hash = servingHash(serving);
   const isAssigned = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;
+  const isAvailable = (ip: Ip): boolean => !isUnavailable(observed, ip);
+  const reportsNotServing = (ip: Ip): boolean => {
+    const status = observed.status.get(ip);
+    return status !== undefined && !serves(status, hash);
+  };
   const unavailableNodes = nodes.filter((ip) => isUnavailable(observed, ip));
   const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip));
-  const outdatedNodes = nodes
-    .filter((ip) => !deferredNodes.includes(ip))
-    .filter((ip) => {
-      const status = observed.status.get(ip);
-      return !isAssigned(ip) || (status !== undefined && !serves(status, hash));
-    })
-    .toSorted(
-      (a, b) => Number(unavailableNodes.includes(a)) - Number(unavailableNodes.includes(b)),
-    );
+  const outdatedNodes = [
+    ...nodes.filter(isAvailable).filter((ip) => !isAssigned(ip) || reportsNotServing(ip)),
+    ...unavailableNodes.filter((ip) => isAssigned(ip) && reportsNotServing(ip)),
+  ];
   const stopFlag = settings.stopped && ({ stopped: true } as const);
   return [
     ...(deferredNodes.length > 0
       ? [{ kind: 'serving.leaveWord', nodes: deferredNodes, hash } as const]
       : []),
     ...outdatedNodes.map((node): Step => {
-      const hasOtherSpec = (observed.contents?.wanted.get(node) ?? hash) !== hash;
+      const hasOtherSpec = observed.contents?.wanted.has(node) && !isAssigned(node);
+      // Both kinds assign and wait. `roll` runs alone, and `await` on several nodes at once.
       return { kind: hasOtherSpec ? 'serving.roll' : 'serving.await', node, hash, ...stopFlag };
     }),
   ];

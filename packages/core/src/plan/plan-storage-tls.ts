@@ -1,5 +1,5 @@
 /**
- * Plans and checks mutual TLS between the GlusterFS daemons of the nodes.
+ * Plans mutual TLS between the GlusterFS daemons of the nodes.
  *
  * Terms:
  * - Trust list: the certificates that GlusterFS accepts, by node, with a serial number. It is on
@@ -14,18 +14,16 @@
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
-import { hostName, type Ip } from '../model/ip.ts';
+import type { Ip } from '../model/ip.ts';
 import {
   hasTlsOptions,
   type NodeCertificateList,
   newerTrust,
   tlsOptions,
 } from '../model/storage-trust.ts';
-import { finding, type UserError } from '../model/user-error.ts';
 import { isMember } from '../ports/storage-pool.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { krillSpec } from '../services/krill.ts';
-import { wantedBricks } from './bricks.ts';
 import { clusterOf } from './plan-krill.ts';
 import { leavingNodes } from './plan-members.ts';
 import type { Step } from './step.ts';
@@ -35,7 +33,7 @@ const tlsOf = ({ facts }: Observed, ip: Ip) => facts.get(ip)?.storageTls;
 /** False if the operator has given GlusterFS other certificates. The plan then leaves TLS alone. */
 const isTlsManaged = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
 
-const isVolumeInUse = ({ volume }: Observed): boolean =>
+export const isVolumeInUse = ({ volume }: Observed): boolean =>
   volume !== null && volume.status !== 'created';
 
 /** For a volume in use, its options decide. For a new volume, the settings do. */
@@ -45,7 +43,7 @@ export const usesTls = (observed: Observed, { settings }: Desired): boolean =>
     ? hasTlsOptions(observed.volume?.options)
     : (settings.storage.tls ?? true));
 
-const wantsSwitch = (observed: Observed, { settings }: Desired): boolean =>
+export const wantsSwitch = (observed: Observed, { settings }: Desired): boolean =>
   settings.storage.tls === true &&
   isVolumeInUse(observed) &&
   !hasTlsOptions(observed.volume?.options);
@@ -58,7 +56,7 @@ export function withTlsOptions(observed: Observed, desired: Desired): Desired {
 
 const currentTrustList = ({ trust, contents }: Observed) => newerTrust(trust, contents?.trust);
 
-const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>
+export const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>
   nodes.filter((ip) => ip !== self && facts.get(ip)?.cluster === null);
 
 /**
@@ -89,7 +87,7 @@ function buildTrustList(observed: Observed, nodes: readonly Ip[]): NodeCertifica
   return Object.fromEntries(nodes.map((ip) => [ip, certificatesFor(ip)]));
 }
 
-const reachableNodes = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
+export const reachableNodes = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
   nodes.filter((ip) => facts.has(ip));
 
 /**
@@ -103,40 +101,58 @@ const liveLeavingNodes = (observed: Observed, desired: Desired): readonly Ip[] =
 /** Plans the steps after which the GlusterFS daemons of all nodes, old and new, accept each other. */
 export function planTrust(observed: Observed, desired: Desired): readonly Step[] {
   if (!usesTls(observed, desired)) return planTlsOff(observed, desired);
-  const { self, nodes, joinSecret } = desired;
-  const newNodes = newcomers(observed, desired);
-  const liveNodes = reachableNodes(observed, nodes);
-  const steps: Step[] = [];
+  return [...planInterruptedSwitch(observed, desired), ...planTrustList(observed, desired)];
+}
 
-  // A member without TLS on a volume with TLS is in the middle of an interrupted switch.
-  const nodesWithoutTls = liveNodes.filter((ip) => tlsOf(observed, ip)?.isOn === false);
-  const switchingNodes = isVolumeInUse(observed)
-    ? nodesWithoutTls.filter((ip) => !newNodes.includes(ip))
-    : [];
-  if (switchingNodes.length > 0) steps.push({ kind: 'tls.await', nodes: switchingNodes });
+const hasTlsOff = (observed: Observed, ip: Ip): boolean => tlsOf(observed, ip)?.isOn === false;
 
-  // While the volume is unreadable, it is unknown which nodes leave, so all listed ones stay. Members
-  // cannot read a new list then, so only the newcomers are waited for.
-  const trustList = currentTrustList(observed);
-  const isUnreadable = isVolumeUnreadable(observed);
-  const extraNodes = isUnreadable
-    ? (Object.keys(trustList?.certificates ?? {}) as Ip[])
+/** The servers that begin to use the volume: the newcomers, or all nodes if the volume is new. */
+const enteringNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
+  isVolumeInUse(observed) ? newcomers(observed, desired) : desired.nodes;
+
+/** A member without TLS on a volume with TLS is in the middle of a switch. Its agent completes it. */
+function planInterruptedSwitch(observed: Observed, desired: Desired): readonly Step[] {
+  const isEntering = (ip: Ip): boolean => enteringNodes(observed, desired).includes(ip);
+  const nodes = desired.nodes.filter((ip) => hasTlsOff(observed, ip) && !isEntering(ip));
+  return nodes.length === 0 ? [] : [{ kind: 'tls.await', nodes }];
+}
+
+function nodesToTrust(observed: Observed, desired: Desired): readonly Ip[] {
+  // While the volume is unreadable, it is unknown which nodes leave, so all listed ones stay.
+  const stillTrustedNodes = isVolumeUnreadable(observed)
+    ? (Object.keys(currentTrustList(observed)?.certificates ?? {}) as Ip[])
     : liveLeavingNodes(observed, desired);
-  const certificates = buildTrustList(observed, [...new Set([...nodes, ...extraNodes])]);
-  const awaitedNodes = isUnreadable ? newNodes : liveNodes.filter((ip) => ip !== self);
+  return [...new Set([...desired.nodes, ...stillTrustedNodes])];
+}
 
-  const isListCurrent = canonicalJson(certificates) === canonicalJson(trustList?.certificates);
-  const isDistributed = awaitedNodes.every(
-    (ip) => tlsOf(observed, ip)?.serial === trustList?.serial,
+/** The other servers that can get a new list now. Members get it only from a readable volume. */
+function listRecipients(observed: Observed, desired: Desired): readonly Ip[] {
+  if (isVolumeUnreadable(observed)) return newcomers(observed, desired);
+  return reachableNodes(observed, desired.nodes).filter((ip) => ip !== desired.self);
+}
+
+/** Newcomers that have not proved their certificate with the join secret. They cause a warning. */
+function unprovenNewcomers(observed: Observed, desired: Desired): readonly Ip[] {
+  if (desired.joinSecret === undefined) return [];
+  return newcomers(observed, desired).filter((ip) => !observed.facts.get(ip)?.recruit?.proof);
+}
+
+/** Distributes the trust list, which also turns TLS on for the entering nodes. */
+function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
+  const currentList = currentTrustList(observed);
+  const certificates = buildTrustList(observed, nodesToTrust(observed, desired));
+  const recipients = listRecipients(observed, desired);
+
+  const isListChanged = canonicalJson(certificates) !== canonicalJson(currentList?.certificates);
+  const isRecipientBehind = recipients.some(
+    (ip) => tlsOf(observed, ip)?.serial !== currentList?.serial,
   );
-  const mustTurnTlsOn = nodesWithoutTls.some((ip) => !switchingNodes.includes(ip));
-  if (isListCurrent && isDistributed && !mustTurnTlsOn) return steps;
-  // The step warns about newcomers that have not proved their certificate with the join secret.
-  const unproven = newNodes.filter((ip) => joinSecret && !observed.facts.get(ip)?.recruit?.proof);
-  return [
-    ...steps,
-    { kind: 'trust.set', certificates, awaited: awaitedNodes, unproven, isOn: true },
-  ];
+  const mustTurnTlsOn = enteringNodes(observed, desired).some((ip) => hasTlsOff(observed, ip));
+  if (isListChanged || isRecipientBehind || mustTurnTlsOn) {
+    const unproven = unprovenNewcomers(observed, desired);
+    return [{ kind: 'trust.set', certificates, awaited: recipients, unproven, isOn: true }];
+  }
+  return [];
 }
 
 /** A server has to turn TLS off before it founds or joins a cluster without TLS. */
@@ -161,68 +177,19 @@ export function planTrustRevocation(observed: Observed, desired: Desired): reado
 export function planTlsSwitch(observed: Observed, desired: Desired): readonly Step[] {
   if (!isTlsManaged(observed) || !wantsSwitch(observed, desired)) return [];
   const { self, nodes, release, settings } = desired;
-  const reportedCertificates = (ip: Ip) => [tlsOf(observed, ip)?.certificate ?? []].flat();
+  const reportedCertificates = (ip: Ip) => {
+    const certificate = tlsOf(observed, ip)?.certificate ?? null;
+    return certificate === null ? [] : [certificate];
+  };
   const certificates = Object.fromEntries(nodes.map((ip) => [ip, reportedCertificates(ip)]));
   const awaitedNodes = nodes.filter((ip) => ip !== self);
   const krill = settings.stopped
     ? null
     : krillSpec(release, clusterOf(observed, desired).id, settings);
   return [
+    // All nodes get the list while TLS is still off. Only the next step turns it on.
     { kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: false },
     { kind: 'tls.switch', nodes, krill, destructive: true },
     ...(krill === null ? [] : [{ kind: 'krill.await', mode: settings.krill.mode } as const]),
   ];
-}
-
-/**
- * Refuses to give most bricks to newcomers while a member is down. That member would need the new
- * trust list to mount the volume, but can read the list only from the volume.
- */
-export function checkLockedOut(observed: Observed, desired: Desired): readonly UserError[] {
-  if (!usesTls(observed, desired) || isVolumeUnreadable(observed)) return [];
-  const bricks = wantedBricks(observed, desired);
-  const newHosts = newcomers(observed, desired).map(hostName);
-  const newBricks = bricks.filter(({ host }) => newHosts.includes(host));
-  if (newBricks.length * 2 <= bricks.length) return [];
-  return desired.nodes
-    .filter((ip) => !observed.facts.has(ip) && observed.contents?.members.has(ip))
-    .flatMap((ip) =>
-      finding(`${ip} does not answer, and would not trust the new servers that get most bricks`, {
-        hint: 'start it first, or remove it from the list and add it again later',
-      }),
-    );
-}
-
-/** Refuses to turn TLS off, and checks that each server that begins to use TLS is able to. */
-export function checkStorageTls(observed: Observed, desired: Desired): readonly UserError[] {
-  const { self, nodes, settings } = desired;
-  const isSwitching = wantsSwitch(observed, desired);
-  if (settings.storage.tls === false && isVolumeInUse(observed) && usesTls(observed, desired)) {
-    return finding('storage.tls is false, but the volume has TLS', {
-      hint: 'it cannot be switched off: remove the key',
-    });
-  }
-  const createsTlsVolume = !isVolumeInUse(observed) && settings.storage.tls !== false;
-  if (!isSwitching && !createsTlsVolume && !usesTls(observed, desired)) return [];
-  const joiningNodes = createsTlsVolume
-    ? reachableNodes(observed, nodes)
-    : newcomers(observed, desired);
-  return (isSwitching ? nodes : joiningNodes).flatMap((ip) => {
-    const tls = tlsOf(observed, ip);
-    if (!observed.facts.has(ip)) {
-      return finding(`${ip} does not answer, and all nodes have to change to TLS together`, {
-        hint: 'start it, or remove it from the cluster before you set storage.tls',
-      });
-    }
-    if (observed.facts.get(ip)?.hasOwnGlusterTls) {
-      return finding(`GlusterFS on ${ip} has certificates that are not from Krill Manager`, {
-        hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent". To use them instead, set storage.tls to false',
-      });
-    }
-    // Another check reports an agent of an earlier release.
-    if (tls?.certificate !== null || ip === self) return [];
-    return finding(`${ip} has no key for GlusterFS`, {
-      hint: 'see "journalctl -u krillmanager-agent" there',
-    });
-  });
 }

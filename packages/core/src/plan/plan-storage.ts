@@ -2,8 +2,7 @@
  * Plans the GlusterFS storage: who may mount the volume, the pool, the volume, and its bricks.
  *
  * Terms:
- * - Pool: the servers (peers) that GlusterFS knows. `isPooled` means that a server has joined it,
- *   and `isMember` that it is also connected now.
+ * - Pool: the servers (peers) that GlusterFS knows.
  * - Brick: one server's replica of the volume. A heal copies to a brick what it lacks.
  * - Lost brick: one that is no longer wanted, and that glusterd reports as offline.
  * - Surplus brick: one that is no longer wanted, but still runs.
@@ -16,12 +15,11 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import { healOptions } from '../policy.ts';
-import { type Brick, isMember, isPooled, type VolumeState } from '../ports/storage-pool.ts';
+import type { Brick, VolumeState } from '../ports/storage-pool.ts';
 import { diffBricks, planBrickRepair, replacements } from './bricks.ts';
-import { evictedNodes, leavingNodes } from './plan-members.ts';
-import { isReinstalledPeer, poolRecord } from './replaced-servers.ts';
+import { leavingNodes } from './plan-members.ts';
+import { planPool } from './plan-pool.ts';
 import type { Step } from './step.ts';
-import { isConnected } from './steps/node.ts';
 
 export function planStorage(observed: Observed, desired: Desired): readonly Step[] {
   return [
@@ -31,76 +29,12 @@ export function planStorage(observed: Observed, desired: Desired): readonly Step
   ];
 }
 
-function planPool(observed: Observed, desired: Desired): readonly Step[] {
-  const { self, nodes } = desired;
-  const { peers, volume } = observed;
-  const otherNodes = nodes.filter((ip) => ip !== self);
-  const reinstalledNodes = otherNodes.filter((ip) => isReinstalledPeer(observed, ip));
-  // Creating the volume needs all peers connected. Once it exists, a disconnected peer is just a
-  // node that is down: it is not probed again, and no other node has to reach it.
-  const hasJoined = (ip: Ip): boolean => (volume ? isPooled(peers, ip) : isMember(peers, ip));
-  const isDown = (ip: Ip): boolean => isPooled(peers, ip) && !isMember(peers, ip);
-  const liveNodes = volume
-    ? nodes.filter((ip) => !isDown(ip) || reinstalledNodes.includes(ip))
-    : nodes;
-  const nodesToProbe = otherNodes.filter((ip) => !hasJoined(ip) && !reinstalledNodes.includes(ip));
-  const nodesToAwait = volume
-    ? nodesToProbe
-    : otherNodes.filter((ip) => lacksConnections(observed, ip, nodes));
-  const livePeers = liveNodes.filter((ip) => ip !== self && !nodesToProbe.includes(ip));
-  return [
-    ...planPeerReadmission(observed, reinstalledNodes, livePeers),
-    ...nodesToProbe.map((peer): Step => ({ kind: 'pool.probe', peer })),
-    ...nodesToAwait.map((node): Step => ({ kind: 'peers.await', node, nodes: liveNodes })),
-    ...planBrickHostConnections(observed, desired),
-  ];
-}
-
-/** Gives reinstalled servers their old place in the pool, and waits for connections both ways. */
-function planPeerReadmission(
-  observed: Observed,
-  reinstalledNodes: readonly Ip[],
-  livePeers: readonly Ip[],
-): readonly Step[] {
-  if (reinstalledNodes.length === 0) return [];
-  const peersToReach = (node: Ip) =>
-    reinstalledNodes.includes(node) ? livePeers : reinstalledNodes;
-  return [
-    ...reinstalledNodes.map(
-      (node): Step => ({ kind: 'pool.readmit', node, pool: poolRecord(observed) }),
-    ),
-    ...livePeers.map((node): Step => ({ kind: 'peers.await', node, nodes: peersToReach(node) })),
-  ];
-}
-
-/** Waits until each live peer reaches the hosts of new bricks by name, as GlusterFS requires. */
-function planBrickHostConnections(observed: Observed, desired: Desired): readonly Step[] {
-  const { volume, peers, facts } = observed;
-  if (volume === null || isVolumeUnreadable(observed)) return [];
-  const { self } = desired;
-  const newBrickNodes = diffBricks(volume, observed, desired)
-    .added.map(({ host }) => ipOfHost(host))
-    .filter((ip) => ip !== null)
-    .filter((ip) => ip !== self);
-  if (newBrickNodes.length === 0) return [];
-  const evictedPeers = evictedNodes(observed, desired);
-  return [...facts.keys()]
-    .filter((ip) => ip !== self && isMember(peers, ip) && !evictedPeers.includes(ip))
-    .map((node) => ({ kind: 'peers.await', node, nodes: [node, ...newBrickNodes] }) as const)
-    .filter(({ node, nodes }) => lacksConnections(observed, node, nodes));
-}
-
-function lacksConnections(observed: Observed, ip: Ip, nodes: readonly Ip[]): boolean {
-  const facts = observed.facts.get(ip);
-  return facts === undefined || !isConnected(facts, ip, nodes);
-}
-
 function planVolume(observed: Observed, desired: Desired): readonly Step[] {
   const { volume } = desired;
   const currentVolume = observed.volume;
   const steps: Step[] = [];
   if (currentVolume === null) steps.push({ kind: 'volume.create', volume });
-  // An earlier run may have died between the creation and its options.
+  // `created` means never started. An earlier run may have died before it set the options.
   if (currentVolume?.status === 'created' && currentVolume.replica > 1)
     steps.push(...planOptionChanges(observed, volume.name, healOptions));
   if (currentVolume?.status !== 'started') {
@@ -129,6 +63,7 @@ function planBricks(
   const volume = currentVolume.name;
   const diff = diffBricks(currentVolume, observed, desired);
   const replacementPairs = replacements(diff);
+  // Each pair uses up one added and one lost brick. The rest is plainly added, or removed.
   const extraBricks = diff.added.slice(replacementPairs.length);
   const lostBricks = diff.lost.slice(replacementPairs.length);
   const { surplus: surplusBricks } = diff;

@@ -26,8 +26,8 @@ import {
 import { checkNode } from './check-node.ts';
 import { checkPermanent } from './check-permanent.ts';
 import { checkRemoval } from './check-removal.ts';
+import { checkLockedOut, checkStorageTls } from './check-storage-tls.ts';
 import { hasKrillInitFailed } from './plan-krill.ts';
-import { checkLockedOut, checkStorageTls } from './plan-storage-tls.ts';
 
 type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 
@@ -90,12 +90,9 @@ const checkIncompleteBricks: Check = (observed) => {
   const brickNodes = (volume?.bricks ?? []).flatMap(({ host }) => ipOfHost(host) ?? []);
   const unreachableNodes = brickNodes.filter((ip) => !facts.has(ip));
   const incompleteNodes = brickNodes.filter((ip) => status.get(ip)?.brick?.complete === false);
-  if (
-    !isVolumeUnreadable(observed) ||
-    unreachableNodes.length === 0 ||
-    incompleteNodes.length === 0
-  )
-    return [];
+  const isStuck =
+    isVolumeUnreadable(observed) && unreachableNodes.length > 0 && incompleteNodes.length > 0;
+  if (!isStuck) return [];
   const completeNodes = brickNodes.filter((ip) => status.get(ip)?.brick?.complete);
   return finding(
     `the volume lacks its quorum: ${unreachableNodes.join(', ')} does not answer, and the brick on ${incompleteNodes.join(', ')} is not complete`,
@@ -129,6 +126,7 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
       hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
     });
   }
+  if (!hasArbiter) return [];
   const sameRoleReplacements = replacements(diffBricks(currentVolume, observed, desired)).filter(
     (pair) => isArbiter(currentVolume, pair.lost) === isArbiter(desiredVolume, pair.brick),
   );
@@ -136,9 +134,7 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
     ...nodes.map(hostName),
     ...sameRoleReplacements.map(({ lost }) => lost.host),
   ];
-  const removedBricks = currentVolume.bricks.filter(
-    ({ host }) => hasArbiter && !allowedHosts.includes(host),
-  );
+  const removedBricks = currentVolume.bricks.filter(({ host }) => !allowedHosts.includes(host));
   return removedBricks.map(
     ({ host }) =>
       new UserError(`${ipOfHost(host) ?? host} has a brick of a volume with an arbiter`, {
@@ -153,7 +149,8 @@ export function checkManager({ self, swarm }: Observed): UserError[] {
     const { what, todo } = swarmLocked(self);
     return finding(what, { hint: todo });
   }
-  if (swarm.state !== 'active' || swarm.manager) return [];
+  const isWorker = swarm.state === 'active' && !swarm.manager;
+  if (!isWorker) return [];
   return finding(`this server, ${self}, is a worker of its Docker Swarm`, {
     hint: 'run the command on a manager: "krillmanager status" names them',
   });

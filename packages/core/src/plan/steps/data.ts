@@ -70,10 +70,7 @@ export const dataHandlers: Handlers<DataStep> = {
       await saveConfiguration(desired).catch((error: unknown) =>
         warn?.(`! ${paths.configuration} may be outdated: ${messageOf(error)}`),
       );
-      await writeRestoreRecord(files, {
-        ...(await readRestoreRecord(files, id)),
-        done: 'configuration.save',
-      });
+      await recordCompletion(files, id, 'configuration.save');
     },
   },
   'data.stage': {
@@ -101,10 +98,7 @@ export const dataHandlers: Handlers<DataStep> = {
     apply: async ({ id }, context) => {
       await awaitSession(context);
       const { files } = context.ports;
-      await writeRestoreRecord(files, {
-        ...(await readRestoreRecord(files, id)),
-        done: 'session.await',
-      });
+      await recordCompletion(files, id, 'session.await');
     },
   },
   'parents.rejoin': {
@@ -114,10 +108,7 @@ export const dataHandlers: Handlers<DataStep> = {
     apply: async ({ id, cas }, { ports: { rejoinParents, files }, progress }) => {
       await rejoinParents(cas, progress);
       if (id === undefined) return;
-      await writeRestoreRecord(files, {
-        ...(await readRestoreRecord(files, id)),
-        done: 'parents.rejoin',
-      });
+      await recordCompletion(files, id, 'parents.rejoin');
     },
   },
   'objects.reissue': {
@@ -148,9 +139,9 @@ async function replaceData(
     const formerDataPath = await moveDataAside(ports);
     locks.requireHeld();
     await files.rename(onVolume.krillRestored, 'data');
-    await (formerDataPath === null
-      ? files.remove(onVolume.formerSecrets)
-      : saveSecretsForRollback(files));
+    const canRollBack = formerDataPath !== null;
+    if (canRollBack) await saveSecretsForRollback(files);
+    else await files.remove(onVolume.formerSecrets);
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillOnly);
@@ -234,7 +225,8 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
     hint,
     progress,
     onPoll: (statusByNode) => {
-      if (heldTogether(statusByNode) === null) return;
+      const isUpdateHeld = heldTogether(statusByNode) !== null;
+      if (!isUpdateHeld) return;
       throw new UserError(
         'the nodes serve no new manifests, because they hold an update that removes many objects',
         { hint },
@@ -245,6 +237,10 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
 
 const writeRestoreRecord = (files: VolumeFiles, restore: RestoreRecord): Promise<void> =>
   files.write(onVolume.restore, JSON.stringify(restore), rootOnly);
+
+async function recordCompletion(files: VolumeFiles, id: string, done: RestoreRecord['done']) {
+  await writeRestoreRecord(files, { ...(await readRestoreRecord(files, id)), done });
+}
 
 async function readRestoreRecord(files: VolumeFiles, id: string): Promise<RestoreRecord> {
   const record = await readRecord(files, onVolume.restore, restoreSchema);

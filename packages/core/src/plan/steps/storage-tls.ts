@@ -85,6 +85,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       const requestTlsOff = async (ip: Ip): Promise<NodeFacts | null> => {
         const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
         if (certificate == null) return null;
+        // The request has the form of a trust list with `tls: false`, which names both servers.
         const certificates = { [self]: [], [ip]: [certificate] };
         return sendTrust(ip, { serial: 0, tls: false, certificates }, context);
       };
@@ -176,7 +177,8 @@ async function distributeTrust(
   await ports.storageTls.adopt(trust);
   const deliver = async (ip: Ip): Promise<NodeFacts | null> => {
     const facts = await fetchEnrolmentFacts(ports.agents, ip);
-    return facts?.cluster === null ? sendTrust(ip, trust, context) : facts;
+    const isNewServer = facts?.cluster === null;
+    return isNewServer ? sendTrust(ip, trust, context) : facts;
   };
   await awaitTlsState(
     awaitedNodes,
@@ -196,6 +198,7 @@ async function sendTrust(
   return (await ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) }))?.unverified ?? null;
 }
 
+/** Polls each node until its TLS state `isDone`. An error in a poll is only shown as progress. */
 async function awaitTlsState(
   nodes: readonly Ip[],
   what: string,
@@ -209,7 +212,9 @@ async function awaitTlsState(
     const facts = await Promise.all(pendingNodes.map(fetchFacts));
     pendingNodes = pendingNodes.filter((_ip, index) => {
       const { gluster, storageTls } = facts[index] ?? {};
-      return !gluster || !storageTls || !isDone(storageTls);
+      const isGlusterdUp = Boolean(gluster);
+      const hasFinished = isGlusterdUp && storageTls !== undefined && isDone(storageTls);
+      return !hasFinished;
     });
     if (pendingNodes.length > 0) throw new Error(`waiting for ${pendingNodes.join(', ')}`);
     return true;

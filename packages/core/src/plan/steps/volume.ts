@@ -7,6 +7,8 @@
  * - Heal: GlusterFS copies to a brick the files that it lacks.
  * - Seed: a bulk copy into a new brick before it joins, which shortens the heal.
  *
+ * In a wait with `failing`, an error means "not yet", and its message is shown as progress.
+ *
  * Invariant: `volume.heal` succeeds only when the clients are connected to every brick, all bricks
  * run, and nothing is left to heal. Plans rely on that before they remove a running brick.
  */
@@ -197,8 +199,9 @@ async function awaitClientsConnected(
   // data, because it does not write to the volume.
   const fetchStatus = async (ip: Ip): Promise<NodeStatus | null> => {
     const status = await agents.status(ip);
-    if (status !== null || (await files.read(onVolume.member(ip))) !== null) return status;
-    return acceptFromOutsider(await agents.plainStatus(ip));
+    if (status !== null) return status;
+    const isNewServer = (await files.read(onVolume.member(ip))) === null;
+    return isNewServer ? acceptFromOutsider(await agents.plainStatus(ip)) : null;
   };
   const areConnected = async (): Promise<boolean> => {
     const bricks = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
@@ -226,7 +229,9 @@ function findConnectionProblem(
   bricks: readonly string[],
 ): string | null {
   if (status === null) return `the agent on ${ip} does not answer`;
-  const { copies: connectedBricks = bricks } = status;
+  const { copies: connectedBricks } = status;
+  const hasMount = connectedBricks !== undefined;
+  if (!hasMount) return null;
   // An empty list means that the client does not answer, e.g. because the volume is frozen.
   if (connectedBricks.length === 0) return `the volume on ${ip} does not say which bricks it uses`;
   const missingBrick = bricks.find((brick) => !connectedBricks.includes(brick));

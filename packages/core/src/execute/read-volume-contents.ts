@@ -1,0 +1,74 @@
+/** Reads the cluster's records from the shared volume (`files`). A missing file reads as null. */
+
+import { answersOf } from '../model/answers-of.ts';
+import type { VolumeContents } from '../model/cluster.ts';
+import { type Ip, isIp, parseIp } from '../model/ip.ts';
+import { Secret } from '../model/secret.ts';
+import { onVolume } from '../paths.ts';
+import { isKrillCertified, readKrillState } from '../plan/steps/krill.ts';
+import type { Ports } from '../ports/ports.ts';
+import { readRecord, readSettings } from '../records/read-record.ts';
+import { readReissued } from '../records/reissue-records.ts';
+import {
+  acmeAccountSchema,
+  clusterSchema,
+  memberSchema,
+  restoreSchema,
+  servingSchema,
+  trustSchema,
+} from '../records/stored-records.ts';
+
+/** `answersOf` reads one record for each node, and leaves out the nodes that have none. */
+export async function readVolumeContents(
+  ports: Ports,
+  nodes: readonly Ip[],
+): Promise<VolumeContents> {
+  const { files, certificates } = ports;
+  const settings = await readSettings(files);
+  const certificate = await files.read(onVolume.certificate);
+  // Includes nodes that are no longer configured, because a removal may have been interrupted.
+  const nodesWithRecords = (await files.list(onVolume.nodes)).filter(isIp).map(parseIp);
+  const allNodes = [...new Set([...nodes, ...nodesWithRecords])];
+  const token = await files.read(onVolume.krillToken);
+  const secrets = await files.read(onVolume.krillSecrets);
+  const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
+  const servingSpecs = await answersOf(nodes, (ip) =>
+    readRecord(files, onVolume.wanted(ip), servingSchema),
+  );
+  return {
+    cluster: await readRecord(files, onVolume.cluster, clusterSchema),
+    settings,
+    members: await answersOf(allNodes, (ip) =>
+      readRecord(files, onVolume.member(ip), memberSchema),
+    ),
+    wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
+    evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
+    // Includes the partial file of an interrupted write, because it may hold a token.
+    joinOpen: (await files.list(onVolume.join)).length > 0,
+    trust: await readRecord(files, onVolume.storageTrust, trustSchema),
+    // A damaged record must not stop a restore, which writes another one.
+    restore: await readRecord(files, onVolume.restore, restoreSchema).catch(() => null),
+    reissued: await readReissued(files),
+    releases: await files.list(onVolume.releases),
+    certificate:
+      certificate === null
+        ? null
+        : { pem: certificate, ...(await certificates.inspect(certificate)) },
+    acmeFiles: account && { authority: account.authority, eabKey: account.eabKey },
+    krill: {
+      // Krill's first start uses up this permit, and writes the state. If the state were read
+      // first, both could seem absent, and the plan would permit a second initialisation.
+      permit: (await files.read(onVolume.krillPermit)) !== null,
+      state: await readKrillState(ports),
+      // Data restored from another cluster contains that cluster's certificate.
+      prepared:
+        (await files.read(onVolume.krillSentinel)) !== null &&
+        (await files.read(onVolume.krillSettings)) !== null &&
+        (await isKrillCertified(ports)),
+      token: token?.trim() ? new Secret(token.trim()) : null,
+    },
+    krillSecrets: secrets === null ? null : new Secret(secrets),
+    hasFormerKrill: (await files.read(onVolume.krillFormer)) !== null,
+    tried: await answersOf(nodes, (ip) => files.read(onVolume.tried(ip))),
+  };
+}

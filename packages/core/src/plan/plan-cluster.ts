@@ -1,0 +1,65 @@
+/** Compares the cluster's records on the shared volume (`contents`) with the desired ones. */
+
+import type { Desired, Observed, TlsSettings, VolumeContents } from '../model/cluster.ts';
+import { certificateDays, covers, isLasting } from '../policy.ts';
+import { canonicalJson } from '../services/container-spec.ts';
+import { clusterOf } from './plan-krill.ts';
+import type { Step } from './step.ts';
+
+/** Plans the cluster's records on the volume: its id, its TLS certificate and its settings. */
+export function planCluster(observed: Observed, desired: Desired): readonly Step[] {
+  const { contents } = observed;
+  const { settings } = desired;
+  const steps: Step[] = [];
+  if (contents?.cluster == null) {
+    steps.push({ kind: 'cluster.found', cluster: clusterOf(observed, desired) });
+  }
+  // The certificate comes first. Only the stored `tls.mode` shows where the stored certificate is
+  // from. If a run changed the mode and then crashed, the next one would keep the old certificate.
+  steps.push(...planCertificate(observed, desired));
+  if (canonicalJson(contents?.settings ?? null) !== canonicalJson(settings)) {
+    steps.push({ kind: 'settings.publish', settings });
+  }
+  return steps;
+}
+
+/**
+ * The certificate is the operator's (`own`), from ACME, or from the cluster's TLS CA (`private`).
+ */
+function planCertificate({ contents, nowMs }: Observed, desired: Desired): readonly Step[] {
+  const { settings, certificate: operatorCertificate } = desired;
+  const certificate = contents?.certificate ?? null;
+  if (settings.tls.mode === 'own') {
+    const isUnchanged =
+      operatorCertificate === undefined || certificate?.pem === operatorCertificate.certificate;
+    return isUnchanged ? [] : [{ kind: 'certificate.copy', names: operatorCertificate.names }];
+  }
+  const names = [...new Set(Object.values(settings.domains))].sort();
+  const issueStep = { kind: 'certificate.issue', names } as const;
+  if (settings.tls.mode === 'acme') {
+    // The ACME order comes later. Until then, any valid certificate will do, or a self-issued one.
+    const isUsable =
+      certificate !== null &&
+      names.every((name) => covers(certificate.names, name)) &&
+      certificate.notBeforeMs <= nowMs &&
+      nowMs < certificate.notAfterMs;
+    return [...(isUsable ? [] : [issueStep]), ...planAcmeAccount(contents, desired, settings.tls)];
+  }
+  const storedMode = contents?.settings?.tls.mode ?? 'private';
+  const isFromClusterCa = certificate !== null && storedMode === 'private';
+  const coversNames = isFromClusterCa && names.every((name) => certificate.names.includes(name));
+  const canStay = coversNames && isLasting(certificate, certificateDays.server, nowMs);
+  return canStay ? [] : [issueStep];
+}
+
+function planAcmeAccount(
+  contents: VolumeContents | null,
+  { acmeFiles: configuredFiles }: Desired,
+  { directory }: Extract<TlsSettings, { mode: 'acme' }>,
+): readonly Step[] {
+  const storedFiles = contents?.acmeFiles ?? null;
+  const isUnchanged =
+    storedFiles !== null &&
+    (!configuredFiles || canonicalJson(configuredFiles) === canonicalJson(storedFiles));
+  return isUnchanged ? [] : [{ kind: 'acme.prepare', directory }];
+}
