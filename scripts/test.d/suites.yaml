@@ -37,7 +37,7 @@ audit-remedies:
   minutes: 4
   proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
   paths:
-    - packages/{audit/src/compare-ca,audit/src/evaluate-key,core/src/model/audit-faults}
+    - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/model/audit-faults}
     - docker/{krill,images.lock.json}
 ca-life:
   needs: [krill, routinator]
@@ -395,7 +395,7 @@ freshness:
   proves: A node without the volume follows its peers, across a new session, a power cut and a hold. It returns to the volume, and no serial goes back
   paths:
     - packages/krillsync/src/{source,checks/hold,daemon/watch,daemon/health}
-    - packages/agent/src/reconcile/{follow-peers,next-serving,observe-node}
+    - packages/agent/src/reconcile/{follow-peers,next-serving,observe-node,observe-lag,read-volume-records}
     - "{packages/core/src/services/serving-spec,templates/nginx.conf}"
 hold:
   needs: [hosts, routinator]
@@ -440,7 +440,7 @@ nodes:
   paths:
     - packages/core/src/execute/{observe,peer-facts,read-volume-contents}
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
-    - packages/agent/src/reconcile/{next-membership,membership-watch}
+    - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
 own-settings:
   needs: [hosts, routinator, pebble]
   releases: ["85a6ef85"]
@@ -476,7 +476,7 @@ recover:
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
-    - packages/agent/src/reconcile/{next-membership,membership-watch}
+    - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
 replace:
   needs: [hosts, routinator]
   minutes: 9
@@ -523,7 +523,7 @@ sequence:
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,layout,steps/leave}
-    - packages/{cli/src/leave,agent/src/reconcile/membership-watch}
+    - packages/{cli/src/leave,agent/src/reconcile/membership-watch,agent/src/reconcile/membership-answers}
     - packages/cli/src/commands/leave
 service-address:
   needs: [hosts, pebble]

@@ -36,15 +36,10 @@ import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
 import { prepareHost } from './machine/prepare-host.ts';
-import {
-  type FailedObservation,
-  loopWatchdog,
-  runLoop,
-  type Tick,
-  WakeUp,
-} from './reconcile/loop.ts';
+import { type FailedObservation, loopWatchdog, runLoop, type Tick } from './reconcile/loop.ts';
 import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
+import { WakeUp } from './reconcile/wake-up.ts';
 import { watchKrillKill } from './reconcile/watch-krill-kill.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';

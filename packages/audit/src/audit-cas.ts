@@ -21,7 +21,8 @@ import {
   readCaConfiguration,
   readCertifiedKeys,
 } from '@krillmanager/krill-data';
-import { type Ca, compareCa } from './compare-ca.ts';
+import type { Ca } from './classify-payloads.ts';
+import { compareCa } from './compare-ca.ts';
 import { keyEvaluator } from './evaluate-key.ts';
 import { type FetchCache, withCache } from './fetch-cache.ts';
 import { pendingChangeTest } from './pending-changes.ts';
@@ -91,15 +92,14 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
   const changeTimeByKey = new Map(
     cas.flatMap((ca) => ca.keys.map((key) => [key, ca.keysChangedAtMs])),
   );
+  const serialIntervalMs = own?.serialMs ?? 0;
+  const maxDelayMsAt = (uri: string): number =>
+    isOwnUri(uri, own) ? maxPublicationDelayMs.own + serialIntervalMs : maxPublicationDelayMs.other;
   const isPending = pendingChangeTest({
     submitted,
     resultOf,
     keyChangedAtMs: (key) => Math.max(changeTimeByKey.get(key) ?? 0, input.restoredAtMs ?? 0),
-    isRecent: (atMs, uri) =>
-      Math.abs(nowMs - atMs) <
-      (isOwnUri(uri, own)
-        ? maxPublicationDelayMs.own + (own?.serialMs ?? 0)
-        : maxPublicationDelayMs.other),
+    isRecent: (atMs, uri) => Math.abs(nowMs - atMs) < maxDelayMsAt(uri),
   });
   const canSign = (id: string): boolean => input.hasHsm || storedKeyIds.has(id);
   const context = { submitted, resultOf, isPending, canSign, lateBeforeMs: nowMs + input.lateMs };

@@ -1,58 +1,24 @@
 /**
- * The last step of the audit: compares what one CA has configured with what relying parties accept.
- * A payload is one ROA prefix, ASPA or router key, as text. Each payload gets exactly one state:
- * - valid: configured and accepted.
- * - missing: configured, but not accepted.
- * - extra: accepted, but not configured.
- * - pending: missing or extra, but a recent change that is still being published explains it.
- * - unchecked: it could not be validated, e.g. because a repository is unreachable.
+ * The last step of the audit: builds the report of one CA. It lists the payloads (ROA prefixes, ASPAs
+ * and router keys) that relying parties are missing or get in excess, grouped by cause. It adds the
+ * problems of the CA itself: a lost certificate, changed resources, or that it cannot sign.
+ *
+ * A difference is pending if a recent change explains it, and unchecked if it could not be validated.
+ * `krillCert` is Krill's copy of a key's certificate, and `publishedCert` is the parent's.
  */
 
+import { byGravity, type CaAudit, type Comparison } from '@krillmanager/core';
 import {
-  type AuditReason,
-  byGravity,
-  type CaAudit,
-  type Comparison,
-  interruptedChange,
-} from '@krillmanager/core';
-import type { CaConfiguration, CertifiedKey } from '@krillmanager/krill-data';
-import { findAs0BesideProviders } from './aspa-as0.ts';
-import type { KeyResult } from './evaluate-key.ts';
-import { aspaText, isCovered, kindOf } from './payload-text.ts';
+  type Ca,
+  type Cause,
+  type ComparisonContext,
+  classifyPayloads,
+  type Finding,
+} from './classify-payloads.ts';
+import { aspaText, kindOf } from './payload-text.ts';
 import { isoTime } from './publication-point.ts';
 import { containsAll } from './resources.ts';
 import { configuredRoa } from './roa-text.ts';
-import type { SubmittedKey } from './submit-keys.ts';
-
-export type Ca = CaConfiguration & {
-  readonly handle: string;
-  readonly keys: readonly CertifiedKey[];
-};
-
-interface ComparisonContext {
-  /**
-   * What was fetched for each key. `krillCert` is Krill's copy, and `publishedCert` the parent's.
-   */
-  readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
-  /**
-   * The validation result: why the whole key is rejected, or each payload's rejection (null: none).
-   */
-  readonly resultOf: (key: CertifiedKey) => KeyResult;
-  readonly isPending: (key: CertifiedKey, reason: AuditReason, changedAtMs?: number) => boolean;
-  readonly canSign: (keyId: string) => boolean;
-  /** A manifest that expires before this time is late. */
-  readonly lateBeforeMs: number;
-}
-
-interface Cause {
-  readonly reason: AuditReason;
-  readonly why: string;
-}
-
-type Finding = { readonly payload: string } & (
-  | { readonly state: 'valid' | 'unchecked' | 'pending' }
-  | ({ readonly state: 'missing' | 'extra' } & Cause)
-);
 
 export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   const { resultOf, isPending } = context;
@@ -74,6 +40,7 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
     return [{ reason: rejected.reason, why: rejected.message }];
   });
   const { reasons, ...roaSummary } = summarise(roas, configured, keyFailures);
+  // The other keys of a key rollover matter only if a payload could not be checked.
   const relevantKeys = findings.some(({ state }) => state === 'unchecked') ? ca.keys : currentKeys;
   return {
     handle: ca.handle,
@@ -90,84 +57,6 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
       relevantKeys.map((key) => resultOf(key).unchecked).find((why) => why !== null) ?? null,
   };
 }
-
-function classifyPayloads(
-  ca: Ca,
-  configured: ReadonlySet<string>,
-  context: ComparisonContext,
-): Finding[] {
-  const { resultOf, submitted, isPending } = context;
-  // During a key rollover, the payloads move from one key to the other.
-  const keysByValidPayload = Map.groupBy(
-    ca.keys.flatMap((key) =>
-      [...(resultOf(key).payloads ?? [])].flatMap(([payload, rejection]) =>
-        rejection ? [] : [{ payload, key }],
-      ),
-    ),
-    ({ payload }) => payload,
-  );
-  const changeTimes = new Map(
-    [...ca.changedAtMs].map(([name, atMs]) => [
-      kindOf(name) === 'roas' ? configuredRoa(name) : name,
-      atMs,
-    ]),
-  );
-  const classifyDifference = (payload: string, key: CertifiedKey, cause: Cause): Finding => {
-    // Changes of an ASPA are recorded under its customer AS.
-    const name = kindOf(payload) === 'aspas' ? payload.replace(/ .*/, '') : payload;
-    if (isPending(key, cause.reason, changeTimes.get(name))) return { payload, state: 'pending' };
-    return { payload, state: configured.has(payload) ? 'missing' : 'extra', ...cause };
-  };
-  // If Krill's latest manifest is published and still lacks the change, Krill never completed it.
-  const explainStalePublication = (key: CertifiedKey, reason: AuditReason, why: string): Cause =>
-    submitted.get(key)?.isLatestManifestPublished
-      ? { reason: 'interrupted', why: interruptedChange }
-      : { reason, why };
-
-  const classifyMissing = (payload: string): Finding => {
-    const key = ca.keys.find((each) => {
-      const resources = submitted.get(each)?.krillCert.resources;
-      return each.isCurrent && resources && isCovered(payload, resources);
-    });
-    if (key === undefined) return { payload, state: 'missing', ...whyUncovered(payload, ca) };
-    const { rejected, payloads } = resultOf(key);
-    if (rejected)
-      return classifyDifference(payload, key, { reason: rejected.reason, why: rejected.message });
-    if (payloads === null) return { payload, state: 'unchecked' };
-    const rejection = payloads.get(payload);
-    if (rejection) return classifyDifference(payload, key, { reason: 'object', why: rejection });
-    return classifyDifference(
-      payload,
-      key,
-      explainStalePublication(key, 'unpublished', 'it is not published'),
-    );
-  };
-
-  return [...configured.union(keysByValidPayload)].map((payload) => {
-    const keys = keysByValidPayload.get(payload)?.map(({ key }) => key) ?? [];
-    const [firstKey] = keys;
-    const flaw = configured.has(payload) ? findAs0BesideProviders(payload, ca.handle) : null;
-    if (flaw !== null) return { payload, state: 'missing', ...flaw };
-    if (firstKey === undefined) return classifyMissing(payload);
-    if (!configured.has(payload)) {
-      return classifyDifference(
-        payload,
-        firstKey,
-        explainStalePublication(firstKey, 'extra', 'it is still published'),
-      );
-    }
-    return { payload, state: keys.some((key) => !resultOf(key).unchecked) ? 'valid' : 'unchecked' };
-  });
-}
-
-/**
- * A payload outside the CA's resources is a leftover in its configuration. But if the CA has no
- * certificate at all, that is an outage.
- */
-const whyUncovered = (payload: string, { keys }: Ca): Cause => ({
-  reason: keys.length > 0 ? 'leftover' : 'no-certificate',
-  why: `no certificate of the CA has this ${kindOf(payload) === 'roas' ? 'prefix' : 'AS number'}`,
-});
 
 /** @param keyFailures reported even if they affect no payload */
 function summarise(
@@ -213,7 +102,8 @@ function hasParentChangedResources(
     if (!publishedCert || !krillCert || publishedCert instanceof Error || isLost) return [];
     return [{ publishedCert, krillCert }];
   });
-  if (certificatePairs.length !== keys.length) return false;
+  const isEveryKeyPublished = certificatePairs.length === keys.length;
+  if (!isEveryKeyPublished) return false;
   return certificatePairs.some(({ publishedCert, krillCert }) => {
     const hasSameResources =
       containsAll(publishedCert.resources, krillCert.resources) &&
@@ -230,7 +120,9 @@ function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): s
   const firstExpiryMs = Math.min(
     ...keys.flatMap((key) => {
       const point = context.submitted.get(key)?.point;
-      return [key.manifestEndsMs, ...(!point || point instanceof Error ? [] : [point.endsMs])];
+      const isPublished = point !== undefined && !(point instanceof Error);
+      // Both Krill's latest manifest and the published one count.
+      return isPublished ? [key.manifestEndsMs, point.endsMs] : [key.manifestEndsMs];
     }),
   );
   if (firstExpiryMs >= context.lateBeforeMs) return null;

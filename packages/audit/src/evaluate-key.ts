@@ -63,7 +63,8 @@ export function keyEvaluator(
     );
     const issuerError = attempt(() => issuer && assertLocalIssuerValid(issuer, key.certificateUri));
     const chainError = attempt(() => assertChainValid(orThrow(chain)));
-    const payloads = attempt(() => evaluatePayloads(submission, chainError === undefined));
+    const isChainValid = chainError === undefined;
+    const payloads = attempt(() => evaluatePayloads(submission, isChainValid));
     const outcomes = [certificateError, issuerError, chainError, payloads];
     const rejected = outcomes.find((outcome) => outcome instanceof Rejected);
     if (rejected) return { ...rejectedResult(rejected), issuer };
@@ -108,7 +109,9 @@ function assertCertificateValid(
   const { uri, notAfterMs, manifestUri } =
     publishedCert instanceof Error ? krillCert : publishedCert;
   if (publishedCert instanceof Rejected && suspension) throw new Rejected('suspended', suspension);
-  if (attempt(() => orThrow(chain).verdict()?.startsWith('certificate revoked')) === true) {
+  const verdict = attempt(() => orThrow(chain).verdict());
+  const isRevoked = typeof verdict === 'string' && verdict.startsWith('certificate revoked');
+  if (isRevoked) {
     throw new Rejected('revoked', `the parent has revoked the certificate ${uri}`);
   }
   if (publishedCert instanceof Rejected) throw publishedCert;
@@ -120,13 +123,15 @@ function assertCertificateValid(
 }
 
 /**
- * @param hasChain if false, rpki-client's verdicts are ignored, because it rejects everything then
+ * @param isChainValid if false, rpki-client's verdicts are ignored, because it rejects everything then
  */
-function evaluatePayloads({ point }: SubmittedKey, hasChain: boolean) {
+function evaluatePayloads({ point }: SubmittedKey, isChainValid: boolean) {
   const { manifest, files } = orThrow(point);
   const whyRejected = ({ verdict, flaw }: typeof manifest, what: string): string | null => {
-    const why = hasChain ? verdict?.() : null;
-    return why ? `rpki-client rejects ${what}: ${why}` : flaw && `${what} ${flaw}`;
+    const why = isChainValid ? verdict?.() : null;
+    if (why) return `rpki-client rejects ${what}: ${why}`;
+    // A flaw is the audit's own finding, such as "has expired". It needs no chain.
+    return flaw === null ? null : `${what} ${flaw}`;
   };
   const manifestRejection = whyRejected(manifest, 'its manifest');
   if (manifestRejection !== null) throw new Rejected('manifest', manifestRejection);
@@ -134,8 +139,10 @@ function evaluatePayloads({ point }: SubmittedKey, hasChain: boolean) {
   for (const file of files.values()) {
     const why = whyRejected(file, 'the published object');
     // A payload is valid if any one of the objects that contain it is valid.
-    for (const payload of file.payloads)
-      if (payloads.get(payload) !== null) payloads.set(payload, why);
+    for (const payload of file.payloads) {
+      const isAlreadyValid = payloads.get(payload) === null;
+      if (!isAlreadyValid) payloads.set(payload, why);
+    }
   }
   return payloads;
 }

@@ -31,6 +31,7 @@ export function pendingChangeTest({
   keyChangedAtMs,
   isRecent,
 }: ChangeContext) {
+  /** The key or the payload has just changed, and Krill's latest manifest is not published yet. */
   const awaitsManifest = (key: CertifiedKey, changedAtMs = 0): boolean =>
     submitted.get(key)?.isLatestManifestPublished === false &&
     isRecent(Math.max(keyChangedAtMs(key), changedAtMs), key.manifestUri);
@@ -50,7 +51,7 @@ export function pendingChangeTest({
     );
   };
 
-  /** @param changedAtMs when the payload itself was last changed */
+  /** @param changedAtMs when the payload (a ROA prefix, ASPA or router key) was last changed */
   const isPending = (key: CertifiedKey, reason: AuditReason, changedAtMs = 0): boolean => {
     const { issuer } = resultOf(key);
     switch (reason) {
@@ -59,25 +60,30 @@ export function pendingChangeTest({
         return hasRecentKeyChange(key);
       // The key is invalid only because a CA above it is.
       case 'parent': {
-        const ancestor = findRejectedAncestor(key, resultOf);
-        const cause = resultOf(ancestor).rejected?.reason ?? 'parent';
-        return cause !== 'parent' && isPending(ancestor, cause);
+        const cause = findRootCause(key, resultOf);
+        return cause !== null && isPending(cause.key, cause.reason);
       }
+      // The key's certificate, or one above it, is invalid.
       case 'chain':
         return (
           awaitsCertificate(key) ||
           awaitsCertificate(issuer) ||
           (issuer !== undefined && awaitsManifest(issuer))
         );
+      // The key's manifest is missing, is invalid, or does not match its files.
       case 'manifest':
         return awaitsManifest(key, changedAtMs);
+      // rpki-client rejects the object that has the payload, e.g. for resources that the CA lacks.
       case 'object':
         return awaitsManifest(key, changedAtMs) || awaitsCertificate(key);
+      // A configured payload is not published, or a deleted one still is ("extra"). Either is called
+      // "interrupted" if Krill's latest manifest is already published.
       case 'unpublished':
       case 'extra':
       case 'interrupted':
         // Krill may have made the change after its manifest was read.
         return awaitsManifest(key) || isRecent(changedAtMs, key.manifestUri);
+      // Waiting resolves no other reason, such as a revoked certificate.
       default:
         return false;
     }
@@ -85,18 +91,17 @@ export function pendingChangeTest({
   return isPending;
 }
 
-/**
- * The nearest ancestor that is rejected for a reason of its own. The set guards against issuer
- * loops.
- */
-function findRejectedAncestor(
-  key: CertifiedKey,
-  resultOf: ChangeContext['resultOf'],
-): CertifiedKey {
-  const lineage = new Set([key]);
-  for (const ancestor of lineage) {
-    const { issuer, rejected } = resultOf(ancestor);
-    if (issuer && rejected?.reason === 'parent') lineage.add(issuer);
+/** Walks up the issuers to the first key that is rejected for a reason of its own. Null if none is. */
+function findRootCause(start: CertifiedKey, resultOf: ChangeContext['resultOf']) {
+  // Certificates may name each other as issuers.
+  const visitedKeys = new Set<CertifiedKey>();
+  let key: CertifiedKey | undefined = start;
+  while (key !== undefined && !visitedKeys.has(key)) {
+    visitedKeys.add(key);
+    const { issuer, rejected }: KeyResult = resultOf(key);
+    if (rejected === null) return null;
+    if (rejected.reason !== 'parent') return { key, reason: rejected.reason };
+    key = issuer;
   }
-  return [...lineage].at(-1) ?? key;
+  return null;
 }

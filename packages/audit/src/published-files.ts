@@ -76,10 +76,12 @@ export function openPublished(
   const directories = new Map<string, FetchedDirectory>();
   let directoryCount = 0;
 
-  const answerFor = (uri: string) => {
+  /** Adds a fetched file to `answers`, and returns its answer. Undefined if it was never fetched. */
+  const loadAnswer = (uri: string) => {
     const directory = directoryOf(uri);
-    const { path = '', failure = null } = directories.get(directory) ?? {};
-    if (path !== '' && !answers.has(uri)) {
+    const localCopy = directories.get(directory);
+    if (localCopy !== undefined && !answers.has(uri)) {
+      const { path, failure } = localCopy;
       answers.set(uri, failure ?? readRegularFile(join(path, uri.slice(directory.length))));
     }
     return answers.get(uri);
@@ -99,13 +101,13 @@ export function openPublished(
     );
     directoryCount += newDirectories.size;
     for (const [directory, result] of newDirectories) directories.set(directory, result);
-    for (const uri of uncachedUris) answerFor(uri);
+    for (const uri of uncachedUris) loadAnswer(uri);
   };
 
   const read = (uri: string): Buffer | null => {
     if (!isPlainUri(uri)) throw new Unverifiable(`${printable(uri)} is no usual URI`);
     if (own !== null && isOwnUri(uri, own)) return readOwn(uri, own);
-    const answer = answerFor(uri);
+    const answer = loadAnswer(uri);
     if (answer === undefined) throw new Unverifiable(`${uri} was not fetched`);
     if (typeof answer !== 'string') return answer;
     throw new Unverifiable(`${uri.split('/')[2]} does not answer: ${answer}`);
@@ -121,6 +123,7 @@ function readOwn(uri: string, own: OwnRepository): Buffer | null {
 
 interface FetchedDirectory {
   readonly path: string;
+  /** All its files were requested, and not only some. */
   readonly isComplete: boolean;
   readonly failure: string | null;
 }
@@ -146,7 +149,8 @@ async function fetchDirectories(
   );
   for (const [index, [directory, uris]] of [...urisByDirectory].entries()) {
     const [, , code, message = 'no answer in time'] = results.get(firstNumber + index) ?? [];
-    const isAnswered = code === '0' || (code === '23' && message.includes('No such file'));
+    const isFileAbsent = code === '23' && message.includes('No such file');
+    const isAnswered = code === '0' || isFileAbsent;
     const failure = isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));
     const path = join(shell.directory, String(firstNumber + index));
     directories.set(directory, { path, failure, isComplete: hasManifest(uris) });

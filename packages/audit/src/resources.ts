@@ -76,7 +76,9 @@ export const prefixRange = (first: bigint, length: number, bits: number): Range 
  */
 export function containsRange(resources: Resources, bits: number, [first, last]: Range): boolean {
   const ranges = resources.get(bits);
-  if (!ranges) return ranges === null;
+  if (ranges === undefined) return false;
+  const isInherited = ranges === null;
+  if (isInherited) return true;
   let [low, high] = [0, ranges.length - 1];
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);

@@ -33,6 +33,7 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
   readonly offered: string;
   /** Krill's data directory. */
   readonly data: string;
+  /** A loss is harmful from `least` payloads on, if they exceed `percent` of all or are a whole CA's. */
   readonly limits: { readonly percent: number; readonly least: number };
   /** Fetches certificates from the parents' repositories. Null means that none is fetched. */
   readonly shell: Shell | null;
@@ -54,7 +55,8 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   // Krill has no certificate of other publishers, or of a CA that has lost all its resources. The
   // parent's repository may show that their payloads are already invalid.
   const unknownIssuers = objectsWithLosses.flatMap(({ certificate }) => {
-    const { issuerId = '', issuerUri = input.uri } = certificate ?? {};
+    if (certificate?.issuerUri === undefined) return [];
+    const { issuerId, issuerUri } = certificate;
     const isKnown = certificates.has(issuerId) || issuerUri.startsWith(input.uri);
     return isKnown ? [] : [[issuerId, issuerUri] as const];
   });
@@ -64,10 +66,11 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   for (const [id, uri] of issuersToFetch) {
     try {
       const der = published.read(uri);
-      const certificate = der && readCertificate(der);
-      // Null records that the parent no longer publishes a certificate for this key.
-      if (certificate !== undefined)
-        certificates.set(id, certificate?.id === id ? certificate : null);
+      const certificate = der === null ? null : readCertificate(der);
+      const isUnparsable = certificate === undefined;
+      if (isUnparsable) continue;
+      const isWithdrawn = certificate === null || certificate.id !== id;
+      certificates.set(id, isWithdrawn ? null : certificate);
     } catch (error) {
       if (!(error instanceof Unverifiable)) throw error;
     }
@@ -99,17 +102,8 @@ function comparePayloads(
 ) {
   const validServed = served.objects.filter(validityTest(served, context));
   const validOffered = offered.objects.filter(validityTest(offered, context));
-  const offeredPayloads = payloadsOf(offered.objects);
-  const isCoveredByNewRoa = prefixCoverTest(
-    payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects)),
-  );
-  const objectsWithLosses = lostObjects(validServed, offered)
-    .map((object) =>
-      object.what === roaPayloads
-        ? { ...object, payloads: object.payloads.filter((key) => !isCoveredByNewRoa(key)) }
-        : object,
-    )
-    .filter(({ payloads }) => payloads.length > 0);
+  const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
+  const objectsWithLosses = withoutCoveredVrps(lostObjects(validServed, offered), newVrps);
   const losses = [...new Set(served.objects.map(({ what }) => what))].map(
     (what): HeldLoss => ({
       what,
@@ -117,11 +111,10 @@ function comparePayloads(
       of: payloadsOf(served.objects, what).size,
     }),
   );
-  const vanished = vanishedPoints(served, offered, offeredPayloads);
+  const vanished = vanishedPoints(served, offered);
   const points = [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
-    // As in krillsync, the manifest and the CRL count as objects.
-    .filter(([, lost]) => Math.max(payloadsOf(lost).size, lost.length + 2) >= limits.least)
-    .flatMap(([point]) => (vanished.has(point) ? [point] : []));
+    .filter(([point, objects]) => vanished.has(point) && sizeOfPoint(objects) >= limits.least)
+    .map(([point]) => point);
   const [example] = payloadsOf(objectsWithLosses, roaPayloads);
   const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
   const review: HoldReview = {
@@ -134,8 +127,25 @@ function comparePayloads(
   return { review, objectsWithLosses };
 }
 
+/** Drops the lost VRPs whose prefix a new VRP covers, and the objects that then lose nothing. */
+function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: ReadonlySet<string>) {
+  const isCoveredByNewRoa = prefixCoverTest(newVrps);
+  return objects
+    .map((object) =>
+      object.what === roaPayloads
+        ? { ...object, payloads: object.payloads.filter((key) => !isCoveredByNewRoa(key)) }
+        : object,
+    )
+    .filter(({ payloads }) => payloads.length > 0);
+}
+
+/** A CA's payloads or its objects, whichever are more. As in krillsync, its manifest and CRL count. */
+const sizeOfPoint = (objects: readonly PublishedObject[]): number =>
+  Math.max(payloadsOf(objects).size, objects.length + 2);
+
 /** The publication points of which neither a name nor a payload is left. */
-function vanishedPoints(served: Snapshot, offered: Snapshot, offeredPayloads: ReadonlySet<string>) {
+function vanishedPoints(served: Snapshot, offered: Snapshot) {
+  const offeredPayloads = payloadsOf(offered.objects);
   const manifests = [...served.names].filter((uri) => uri.endsWith('.mft'));
   const survivingObjects = served.objects.filter(({ payloads }) =>
     payloads.some((key) => offeredPayloads.has(key)),

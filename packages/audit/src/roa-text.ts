@@ -8,12 +8,10 @@ import { containsRange, type Resources } from './resources.ts';
 
 /** @param stored as Krill stores it */
 export function configuredRoa(stored: string): string {
-  const [address = '', length, maxLength = length, asn] = stored.split(/\/|-| => /);
-  // Krill before 0.9 omitted a maximum length that equals the prefix length. The AS is then the
-  // third field.
-  return asn === undefined
-    ? formatRoa(address, length, length, maxLength)
-    : formatRoa(address, length, maxLength, asn);
+  const [prefix = '', asn] = stored.split(' => ');
+  // Krill before 0.9 omitted a maximum length that equals the prefix length.
+  const [address = '', length, maxLength = length] = prefix.split(/[/-]/);
+  return formatRoa(address, length, maxLength, asn);
 }
 
 /**

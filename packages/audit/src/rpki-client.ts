@@ -71,6 +71,7 @@ export function openValidator(shell: Shell) {
       write(`${anchorIndex}.tal`, `${uri}\n\n${key.toString('base64')}\n`);
       write(`ta/${anchorIndex}/${basename(uri)}`, der);
       return (name, object) => {
+        // Submitted files are numbered, under the made-up host "_".
         const path = `_/${fileCount++}${extname(name)}`;
         write(path, object);
         // Given a URI instead of a path, rpki-client reads each file only when it validates it.
@@ -91,6 +92,7 @@ export function openValidator(shell: Shell) {
           `rpki-client fails: ${sanitiseText(/^last: (.*)/m.exec(output)?.[1] ?? output)}`,
         );
       }
+      // The script ends with the shell's `times`, which prints CPU times such as "0m1.25s".
       const times = [...output.slice(-100).matchAll(/(\d+)m([\d.]+)s/g)];
       return times.reduce(
         (ms, [, minutes, seconds]) => ms + 1000 * (60 * Number(minutes) + Number(seconds)),
@@ -105,25 +107,29 @@ const sanitiseText = (text: string): string => printable(text).slice(0, 200);
 function readVerdicts(output: string): ReadonlyMap<string, string | null> {
   // If rpki-client cannot parse a file, the cause appears only on standard error.
   const warnings = [...output.matchAll(/^rpki-client: (_\/[\w.]+): (.*)$/gm)];
-  const causes = new Map(warnings.reverse().map(([, path, why]) => [path, why]));
+  const firstWarningByPath = new Map(warnings.reverse().map(([, path, why]) => [path, why]));
   // rpki-client 8.2 writes "Failed, why", and 9 has a field for that.
   const recordPattern = /"file": "(.*)",\s+"validation": "(.*?)",?(?:\s+"error": "(.*)")?/g;
   return new Map(
-    [...output.matchAll(recordPattern)].map(
-      ([, path = '', result = '', error = /, (.*)/.exec(result)?.[1]]) => [
-        path,
-        result === 'OK' ? null : sanitiseText(error ?? causes.get(path) ?? 'it is not valid'),
-      ],
-    ),
+    [...output.matchAll(recordPattern)].map(([, path = '', result = '', errorField]) => {
+      if (result === 'OK') return [path, null];
+      const errorInResult = /, (.*)/.exec(result)?.[1];
+      const why = errorField ?? errorInResult ?? firstWarningByPath.get(path) ?? 'it is not valid';
+      return [path, sanitiseText(why)];
+    }),
   );
 }
 
-/**
- * Null content makes a directory. rpki-client runs as another user, and our umask may be strict.
- */
-function writeWorldReadable(path: string, content: Buffer | string | null): void {
-  if (!existsSync(dirname(path))) writeWorldReadable(dirname(path), null);
-  if (content === null) mkdirSync(path);
-  else writeFileSync(path, content);
-  chmodSync(path, content === null ? 0o755 : 0o644);
+/** rpki-client runs as another user, and our umask may be strict. */
+function writeWorldReadable(path: string, content: Buffer | string): void {
+  makeWorldReadableDirectory(dirname(path));
+  writeFileSync(path, content);
+  chmodSync(path, 0o644);
+}
+
+function makeWorldReadableDirectory(path: string): void {
+  if (existsSync(path)) return;
+  makeWorldReadableDirectory(dirname(path));
+  mkdirSync(path);
+  chmodSync(path, 0o755);
 }

@@ -2,8 +2,9 @@
  * Runs one audit, which checks that relying parties get what Krill's CAs have configured. It stores
  * the result, or the failure, on the shared volume for `status`.
  *
- * Invariant: a new problem is reported only after a second pass. Krill
- * and other repositories may replace files during a pass, which can look like a problem.
+ * Krill and other repositories may replace files during a pass, which can look like a problem. So a
+ * first pass that finds a new problem, or throws, is repeated once. The second pass is final: its
+ * problems are reported even if the first pass threw, or did not see them.
  */
 
 import { createHash } from 'node:crypto';
@@ -81,13 +82,16 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       validatorMs += result.validatorMs;
       return result;
     };
-    const firstResult = await audit().catch(() => null);
-    const isFirstPassEnough =
-      firstResult !== null && !hasNewProblems(firstResult.cas, previousRecord);
-    if (!isFirstPassEnough) await clock.sleep(2000);
-    // A new problem may come from the cache, so the second pass fetches everything again.
-    if (!isFirstPassEnough && firstResult !== null) fetchedAtMs = clock.now();
-    const { cas, keys } = isFirstPassEnough ? firstResult : await audit();
+    const auditAtMostTwice = async () => {
+      const firstResult = await audit().catch(() => null);
+      const hasCompleted = firstResult !== null;
+      if (hasCompleted && !hasNewProblems(firstResult.cas, previousRecord)) return firstResult;
+      await clock.sleep(2000);
+      // A new problem may come from the cache, so the second pass fetches everything again.
+      if (hasCompleted) fetchedAtMs = clock.now();
+      return audit();
+    };
+    const { cas, keys } = await auditAtMostTwice();
     const keysHash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
     const hasNoCa = settings.krill.mode === 'repository' && cas.length === 0;

@@ -78,27 +78,28 @@ export function validityTest({ objects, manifestEndsMs }: Snapshot, context: Val
   );
   const validityCache = new Map<CertificateFields, boolean>();
 
+  const hasPassed = (timeMs: number | undefined): boolean =>
+    timeMs !== undefined && timeMs <= context.nowMs;
+
   const checkValidity = ({
     notAfterMs,
     resources,
     issuerId,
     issuerUri,
   }: CertificateFields): boolean => {
-    if (Math.min(notAfterMs, manifestEndsMs.get(issuerId) ?? Infinity) <= context.nowMs)
-      return false;
+    if (hasPassed(notAfterMs) || hasPassed(manifestEndsMs.get(issuerId))) return false;
+    // The issuer may have two certificates: its latest one, and one in this snapshot. Both count.
     const latestIssuerCert = context.certificates.get(issuerId);
-    if (
-      latestIssuerCert === null ||
-      (latestIssuerCert && !containsAll(latestIssuerCert.resources, resources))
-    )
-      return false;
+    const isWithdrawnByParent = latestIssuerCert === null;
+    if (isWithdrawnByParent) return false;
+    if (latestIssuerCert && !containsAll(latestIssuerCert.resources, resources)) return false;
     const publishedIssuerCert = publishedCertById.get(issuerId);
     if (publishedIssuerCert)
       return containsAll(publishedIssuerCert.resources, resources) && isValid(publishedIssuerCert);
     // The issuer's certificate is not in the snapshot. If it belongs in this repository, it was
     // withdrawn.
     const isIssuerWithdrawn = issuerUri?.startsWith(context.uri);
-    return !isIssuerWithdrawn && (latestIssuerCert?.notAfterMs ?? Infinity) > context.nowMs;
+    return !isIssuerWithdrawn && !hasPassed(latestIssuerCert?.notAfterMs);
   };
 
   const isValid = (fields: CertificateFields): boolean => {

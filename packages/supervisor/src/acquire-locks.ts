@@ -2,10 +2,11 @@ import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultCode } from '@krillmanager/core';
 import { abortAfter, unlessAborted } from './abortable.ts';
+import type { NotHeld } from './lock-holder.ts';
 import { acquireEveryMs, longWaitMs, unreachableMs } from './policy.ts';
 import { report } from './records.ts';
 import type { Supervision } from './supervision.ts';
-import { type NotHeld, TwoLocks } from './two-locks.ts';
+import { TwoLocks } from './two-locks.ts';
 
 type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
 

@@ -47,7 +47,8 @@ export function hangDetector(everyMs: number, hasHsm: boolean) {
       return nothingToReport;
     }
     const { state, switches } = activity;
-    const isWorking = state === 'running' || switches !== (lastSwitches ?? switches);
+    const hasSwitched = lastSwitches !== undefined && switches !== lastSwitches;
+    const isWorking = state === 'running' || hasSwitched;
     // A new Krill would wait for the same storage or HSM.
     const isWaitingForIo = state === 'storage' || (state === 'asleep' && hasHsm);
     lastSwitches = switches;

@@ -145,7 +145,11 @@ export async function checkStartPermission(places: Places): Promise<Permission> 
   return decideStart({ state, hasContent, hasPermit, recordedMode: record?.mode, configuredMode });
 }
 
-/** An initialised Krill needs what its mode has made. Any other must not overwrite either kind of data. */
+/**
+ * Krill's data consists of CAs and a repository. In the mode "repository", it needs no CA.
+ * - Once it is initialised: is the data of its mode still there? CAs may be deleted on purpose.
+ * - Before that: is there any data that an initialisation would overwrite?
+ */
 async function hasData(
   data: string,
   { state, configuredMode }: Pick<Evidence, 'state' | 'configuredMode'>,

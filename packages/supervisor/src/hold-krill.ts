@@ -29,8 +29,8 @@ export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): P
   };
   if (!locks.held)
     await waitAWhile(retry, { clock: systemClock, timeoutMs, everyMs: acquireEveryMs });
-  // A command has no heartbeats, so the majority is unknown, and the shortest renewal timeout
-  // applies.
+  // A supervisor tolerates a late renewal while its node sees a majority of the nodes. A command does
+  // not know that, so it treats the locks as lost as soon as a renewal is late.
   if (locks.held) return keepLocks(locks, () => 'unknown');
   const isTaken = locks.why === 'taken';
   throw new UserError(

@@ -48,7 +48,9 @@ export function keepLocks(locks: TwoLocks, majoritySeen: MajoritySeen) {
     const { renewedAt, refusedAt } = locks;
     const renewedAgoMs = performance.now() - renewedAt;
     const refusedAfterMs = refusedAt - renewedAt;
-    const majority = renewedAgoMs > renewalOverdueMs ? majoritySeen() : 'unknown';
+    const isOverdue = renewedAgoMs > renewalOverdueMs;
+    // The majority is read from a file, so it is asked for only when it matters.
+    const majority = isOverdue ? majoritySeen() : 'unknown';
     const why = whyOverdue({ renewedAgoMs, refusedAfterMs, majority });
     if (why !== null)
       reportLoss(`no lock could be renewed for ${(renewedAgoMs / 1000).toFixed(1)} s: ${why}`);
@@ -122,8 +124,8 @@ export function whyOverdue({
   majority,
 }: LockEvidence): string | null {
   if (renewedAgoMs <= renewalOverdueMs) return null;
-  // A late refusal is never tolerated: the bricks have dropped this node's locks while it was cut
-  // off.
+  // An early refusal is harmless: a contender may hold one lock for a moment. A refusal of an overdue
+  // renewal means that the bricks have dropped this node's locks while it was cut off.
   if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
   // No second Krill can start on a single server, so the limit only ends a permanent hang.
   if (majority === 'alone')

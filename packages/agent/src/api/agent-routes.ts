@@ -2,7 +2,7 @@ import type { DrainSafety, IpFamily, NodeStatus } from '@krillmanager/core';
 import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { collectFacts, type Machine } from '../machine/machine.ts';
 import { learnNames, rejoinPool } from '../machine/recruitment.ts';
-import type { WakeUp } from '../reconcile/loop.ts';
+import type { WakeUp } from '../reconcile/wake-up.ts';
 import type { Routes } from './serve.ts';
 import { mayRecruit, takeTrust } from './take-trust.ts';
 

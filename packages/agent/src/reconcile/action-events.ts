@@ -24,9 +24,10 @@ export function eventOf(action: Action, view: View): readonly [ActionName, strin
   const text = describeAction(action);
   if (action.do === 'restart')
     return [action.because.includes('unhealthy') ? 'service-restart' : 'service-start', text];
-  // The first mount of a new node, which serves nothing yet, is routine.
-  if (action.do === 'mount')
-    return view.memory.serving && ['volume-mount', `${text}: ${reasonForMount(view)}`];
+  if (action.do === 'mount') {
+    const isNewNode = view.memory.serving === null;
+    return isNewNode ? null : ['volume-mount', `${text}: ${reasonForMount(view)}`];
+  }
   if (action.do === 'startContainer') {
     if (action.container === view.memory.serving?.spec.follower)
       return ['follow-peers', 'copying from the other nodes, because the volume cannot be read'];

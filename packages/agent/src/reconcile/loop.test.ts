@@ -10,10 +10,10 @@ import {
   recordFaultOf,
   runLoop,
   type Tick,
-  WakeUp,
 } from './loop.ts';
 import type { NodePorts } from './node-ports.ts';
 import type { View } from './view.ts';
+import { WakeUp } from './wake-up.ts';
 
 const failed = [{ what: 'starting nginx', error: 'port 80 is taken' }];
 const view = (tried: View['attempts']): View => ({ attempts: tried }) as View;

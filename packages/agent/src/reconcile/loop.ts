@@ -16,6 +16,7 @@ import { nextAction } from './next-action.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeNode } from './observe-node.ts';
 import type { View } from './view.ts';
+import type { WakeUp } from './wake-up.ts';
 
 export interface Tick {
   readonly view: View;
@@ -149,39 +150,4 @@ export function loopWatchdog(nowMs: () => number) {
     },
     isHung: (): boolean => nowMs() - lastProgressAtMs > hungAfterMs,
   };
-}
-
-/** The minimum pause between two ticks, however many requests arrive. */
-const minPauseMs = 250;
-/**
- * Slow ticks raise that minimum up to this value, so that the agent does not load a busy server.
- */
-const minPauseWhenBusyMs = 1500;
-
-/** Ends the pause of the agent's loop when a request arrives, so that the caller waits less. */
-export class WakeUp {
-  #isRequested = false;
-  #wake: (() => void) | null = null;
-
-  /** Call it when a request arrives. */
-  request(): void {
-    this.#isRequested = true;
-    this.#wake?.();
-  }
-
-  /**
-   * Sleeps for this many milliseconds, or less if a request arrives.
-   * @param tickMs how long the last tick took
-   */
-  async pause(ms: number, clock: Clock, tickMs = 0): Promise<void> {
-    const minMs = Math.min(ms, Math.max(minPauseMs, Math.min(4 * tickMs, minPauseWhenBusyMs)));
-    await clock.sleep(minMs);
-    if (ms > minMs && !this.#isRequested) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      this.#wake = resolve;
-      await Promise.race([clock.sleep(ms - minMs), promise]);
-      this.#wake = null;
-    }
-    this.#isRequested = false;
-  }
 }

@@ -12,16 +12,21 @@
  */
 
 import {
-  type ClusterRecord,
   type Ip,
   isMember,
   isUnverified,
-  type Membership,
   minuteMs,
   type PeerQueries,
   type StoragePool,
 } from '@krillmanager/core';
 import type { Memory } from '@krillmanager/host';
+import {
+  type Answer,
+  epochOf,
+  findRemoval,
+  isListed,
+  type OwnMembership,
+} from './membership-answers.ts';
 
 export type Standing =
   /** No peer contradicts the membership that this node has stored. */
@@ -38,49 +43,6 @@ const pollEveryMs = 10_000;
  * A doubt outlasts a reboot of the peer that raised it. Otherwise a second Krill could start here.
  */
 const doubtLastsMs = 10 * minuteMs;
-
-type Answer = Membership & { readonly from: Ip };
-
-interface OwnMembership {
-  readonly cluster: ClusterRecord;
-  readonly self: Ip;
-  /** How long this node has not read a current volume. */
-  readonly volumeUnreadableMs: number;
-}
-
-const epochOf = ({ cluster }: Membership): number => cluster?.epoch ?? 0;
-
-/** After a recovery, nodes of an older epoch are out of date themselves. */
-function filterNewestEpoch(cluster: ClusterRecord, answers: readonly Answer[]): readonly Answer[] {
-  const clusterAnswers = answers.filter((answer) => answer.cluster?.id === cluster.id);
-  const newestEpoch = Math.max(cluster.epoch, ...clusterAnswers.map(epochOf));
-  return clusterAnswers.filter((answer) => epochOf(answer) === newestEpoch);
-}
-
-/**
- * The answer of a current member that shows this node's removal, if no other one still lists it. A list
- * that is older than this node's last read of the volume proves nothing, because this node may have
- * been added after that list was read.
- */
-function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | undefined {
-  const currentAnswers = filterNewestEpoch(own.cluster, answers);
-  if (currentAnswers.some(({ nodes }) => nodes.includes(own.self))) return undefined;
-  return currentAnswers.find((answer) => {
-    const isFromMember = answer.nodes.includes(answer.from);
-    const hasNewerEpoch = epochOf(answer) > own.cluster.epoch;
-    const hasNewerList =
-      (answer.nodesReadAgoMs ?? Number.POSITIVE_INFINITY) < own.volumeUnreadableMs;
-    return isFromMember && (hasNewerEpoch || hasNewerList);
-  });
-}
-
-/** Whether at least one peer can read the volume, and all such peers list this node. */
-function isListed({ cluster, self }: OwnMembership, answers: readonly Answer[]): boolean {
-  const upToDateAnswers = filterNewestEpoch(cluster, answers).filter(
-    ({ nodesReadAgoMs }) => nodesReadAgoMs !== undefined,
-  );
-  return upToDateAnswers.length > 0 && upToDateAnswers.every(({ nodes }) => nodes.includes(self));
-}
 
 interface WatchPorts extends Pick<PeerQueries, 'membership'> {
   readonly pool: Pick<StoragePool, 'peers'>;
@@ -111,7 +73,7 @@ export type MembershipWatch = ReturnType<typeof membershipWatch>;
  */
 export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
   let unreadableSinceMs: number | null = null;
-  let lastPoll = { atMs: Number.NEGATIVE_INFINITY, hasLeft: false };
+  let lastPoll = { atMs: Number.NEGATIVE_INFINITY, isSuspended: false };
   let doubtedAtMs = monotonicMs();
   let standing = unchanged;
 
@@ -152,12 +114,10 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       return { is: 'doubted', by: claim.from };
     }
     // An earlier doubt stays until its source gives an authenticated answer, or until it expires.
-    const doubter = peers.find(
-      (ip) => ip === krillBlockedBy && !answers.some(({ from }) => from === ip),
-    );
-    return doubter && monotonicMs() - doubtedAtMs < doubtLastsMs
-      ? { is: 'doubted', by: doubter }
-      : unchanged;
+    const doubter = peers.find((ip) => ip === krillBlockedBy);
+    const isDoubtSettled = answers.some(({ from }) => from === doubter);
+    const isDoubtRecent = monotonicMs() - doubtedAtMs < doubtLastsMs;
+    return doubter && isDoubtRecent && !isDoubtSettled ? { is: 'doubted', by: doubter } : unchanged;
   };
 
   /** Call it at every observation of the node. Between polls, it returns the last result. */
@@ -168,18 +128,20 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
       nodes: memory.settings?.nodes,
     };
     const self = nodes.find((ip) => addresses.includes(ip));
-    const hasLeft = memory.former !== undefined;
-    const isCurrent = seesVolume && !isOutdated() && krillBlockedBy === null && !hasLeft;
-    if (isCurrent || cluster === null || self === undefined) {
+    const isSuspended = memory.former !== undefined;
+    const isCertainMember = seesVolume && !isOutdated() && krillBlockedBy === null && !isSuspended;
+    const hasNoMembership = cluster === null || self === undefined;
+    if (isCertainMember || hasNoMembership) {
       unreadableSinceMs = null;
       standing = unchanged;
       return standing;
     }
     const nowMs = monotonicMs();
     unreadableSinceMs ??= nowMs;
-    if (nowMs - lastPoll.atMs < pollEveryMs && hasLeft === lastPoll.hasLeft) return standing;
-    lastPoll = { atMs: nowMs, hasLeft };
-    const own = { cluster, self, volumeUnreadableMs: nowMs - unreadableSinceMs };
+    const isPollDue = nowMs - lastPoll.atMs >= pollEveryMs || isSuspended !== lastPoll.isSuspended;
+    if (!isPollDue) return standing;
+    lastPoll = { atMs: nowMs, isSuspended };
+    const own = { cluster, self, volumeLostAgoMs: nowMs - unreadableSinceMs };
     standing = await determineStanding(
       own,
       nodes.filter((ip) => ip !== self),

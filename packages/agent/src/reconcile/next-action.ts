@@ -14,10 +14,10 @@
  * dockerd.
  */
 
-import { describeFault, fault, hourMs } from '@krillmanager/core';
+import { describeFault, fault } from '@krillmanager/core';
 import type { Action } from './action.ts';
 import { hasFailed } from './attempts.ts';
-import { lagAfterMs } from './lag.ts';
+import { nextCatchUp } from './next-catch-up.ts';
 import { nextMembership } from './next-membership.ts';
 import { nextServing } from './next-serving.ts';
 import type { View } from './view.ts';
@@ -39,9 +39,9 @@ function nextMemberAction(view: View): Action {
   const isUrgent = membershipAction.do === 'adopt' || membershipAction.do === 'changeToTls';
   if (isUrgent && !hasFailed(membershipAction, view.attempts)) return membershipAction;
   const servingAction = nextServing(view);
-  if (servingAction !== null || membershipAction.do !== 'rest')
-    return servingAction ?? membershipAction;
-  return nextCatchUp(view) ?? membershipAction;
+  if (servingAction !== null) return servingAction;
+  if (membershipAction.do !== 'rest') return membershipAction;
+  return nextCatchUp(view) ?? { do: 'rest' };
 }
 
 /**
@@ -80,33 +80,3 @@ export const nodeRemovedFault = fault(
   'the cluster went on without this server while it was away, so it does not serve any more',
   'run "krillmanager leave" here, then it can be added again',
 );
-
-/** A krillsync that reads a large or slow repository catches up by itself. */
-const maxLagWhileSyncingMs = 120_000;
-/** The time that a restarted krillsync gets to catch up, before the volume is remounted. */
-const catchUpMs = 60_000;
-/** The minimum time between two uses of the same remedy. */
-const cooldownMs = 600_000;
-/** The same, if the lag has outlasted the last use. */
-const cooldownAfterFailureMs = hourMs;
-
-/**
- * Repairs a node that lags although all its services run. Its GlusterFS client may return stale
- * files or errors. The first remedy is a restart of krillsync, and the second is a remount.
- */
-function nextCatchUp({ lag, attempts, memory, paused }: View): Action | null {
-  if (lag === null || memory.settings?.stopped === true || paused?.includes('catch-up'))
-    return null;
-  const { forMs, isSyncing, runsKrill } = lag;
-  if (forMs < (isSyncing ? maxLagWhileSyncingMs : lagAfterMs)) return null;
-  const krillsyncUptimeMs = attempts.startedAgoMs.krillsync ?? Number.POSITIVE_INFINITY;
-  if (krillsyncUptimeMs < catchUpMs) return null;
-  const mayTry = (remedy: 'krillsync' | 'mount'): boolean => {
-    const triedAgoMs = attempts.catchUpAgoMs[remedy] ?? Number.POSITIVE_INFINITY;
-    const wasTriedDuringLag = triedAgoMs < forMs;
-    return triedAgoMs >= (wasTriedDuringLag ? cooldownAfterFailureMs : cooldownMs);
-  };
-  if (mayTry('krillsync')) return { do: 'catchUp', what: 'krillsync' };
-  // A remount would kill a Krill that runs on this node.
-  return !runsKrill && mayTry('mount') ? { do: 'catchUp', what: 'mount' } : null;
-}

@@ -12,19 +12,11 @@
  * terms.
  */
 
-import {
-  familyOf,
-  type Ip,
-  type IpFamily,
-  ipOfHost,
-  isFresh,
-  isPeer,
-  ownAddress,
-  type SwarmMembership,
-} from '@krillmanager/core';
+import { familyOf, type Ip, type IpFamily, ipOfHost, isPeer, ownAddress } from '@krillmanager/core';
 import { selfOf } from '@krillmanager/tasks';
 import type { Action } from './action.ts';
-import type { View, VolumeView } from './view.ts';
+import { nextSwarmJoin } from './next-swarm-join.ts';
+import type { View } from './view.ts';
 
 export function nextMembership(view: View): Action {
   const { mount, volume, memory, pool } = view;
@@ -77,7 +69,8 @@ function nextTrust({ storageTls, volume, addresses }: View): Action | null {
   if (trust.serial > (storageTls.serial ?? 0)) return { do: 'trust', trust };
   const { renewal } = trust;
   const self = ownAddress(settings?.nodes ?? [], addresses);
-  if (renewal === undefined || renewal === offeredRenewal || self === null) return null;
+  const isOfferDue = renewal !== undefined && renewal !== offeredRenewal;
+  if (!isOfferDue || self === null) return null;
   return { do: 'offerKey', as: self, renewal };
 }
 
@@ -99,7 +92,8 @@ function refuseForeignPool({ joinTerms, pool, memory }: View): Action | null {
  * Until then, its settings and its token are not used.
  */
 function checkJoinTerms({ joinTerms, volume, swarm, memory }: View): Action | null {
-  if (joinTerms === null || (swarm !== null && swarm.state !== 'inactive')) return null;
+  const isInSwarm = swarm !== null && swarm.state !== 'inactive';
+  if (joinTerms === null || isInSwarm) return null;
   // The cluster proved it when this node became a member. A node that rejoins knows its cluster.
   if (memory.serving !== null) return null;
   const { master, seal } = joinTerms;
@@ -134,7 +128,9 @@ function nextInCluster(view: View): Action {
       : { do: 'refuse', because: 'no address of this server is in the list of nodes' };
   }
   const { epoch } = volume.cluster;
-  if (memory.cluster !== null && memory.cluster.epoch < epoch) {
+  // Each `recover` raises the epoch.
+  const wasClusterRecovered = memory.cluster !== null && memory.cluster.epoch < epoch;
+  if (wasClusterRecovered) {
     // The recovered cluster has a new Swarm. The old one lost its managers.
     if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
     if (swarm.state !== 'inactive') return { do: 'leaveSwarm', epoch };
@@ -184,42 +180,13 @@ function changedHostsEntries({
   const peers = (pool?.peers ?? []).flatMap(({ hosts }) => hosts.map(ipOfHost));
   const peerIps = peers.filter((ip) => ip !== null);
   const poolAddresses = peerIps.length > 0 ? [...peerIps, ...addresses] : [];
-  const nodes = [...(memory.settings?.nodes ?? []), ...(volume?.admitted ?? [])];
-  // A new cluster lists this server first in its pool, and later in its settings.
-  const requiredEntries =
-    ownAddress(nodes, addresses) === null ? [...nodes, ...poolAddresses] : nodes;
+  const joiningNodes = volume?.admitted ?? [];
+  const nodes = [...(memory.settings?.nodes ?? []), ...joiningNodes];
+  const isSelfListed = ownAddress(nodes, addresses) !== null;
+  const requiredEntries = isSelfListed ? nodes : [...nodes, ...poolAddresses];
   const entries = [...new Set([...hostsFileIps, ...requiredEntries])].sort();
-  return entries.length === hostsFileIps.length ? [] : entries;
+  const isFileComplete = entries.length === hostsFileIps.length;
+  return isFileComplete ? [] : entries;
 }
 
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
-
-/** dockerd tries to return to its Swarm at least every 30 s. */
-const returnTimeoutMs = 40_000;
-
-interface SwarmJoinView {
-  readonly volume: VolumeView;
-  readonly swarm: SwarmMembership;
-  readonly nowMs: number;
-}
-
-/** The next action of a node of the cluster that is not in its Swarm. */
-const nextSwarmJoin = (view: SwarmJoinView, self: Ip): Action =>
-  prepareRejoin(view, self) ?? joinWithToken(view.volume, self);
-
-/** The next action of a former member; null if it may join like any other node. */
-function prepareRejoin({ volume, swarm, nowMs }: SwarmJoinView, self: Ip): Action | null {
-  const { member, joinRequestedAtMs } = volume;
-  if (member === null) return null;
-  // No `init` is running for this node, so it must ask a manager. A join token for other nodes is
-  // not enough, because only the request removes its old entry from the Swarm.
-  if (joinRequestedAtMs === null) return { do: 'askToJoin', as: self };
-  // Give dockerd time to reconnect. To rejoin, a node must leave first, and a manager that leaves
-  // weakens the quorum.
-  const mayReconnect =
-    swarm.state === 'error' && isFresh(nowMs - joinRequestedAtMs, returnTimeoutMs);
-  return mayReconnect ? { do: 'wait', for: 'Docker to get back into the Swarm' } : null;
-}
-
-const joinWithToken = ({ join }: VolumeView, self: Ip): Action =>
-  join === null ? { do: 'wait', for: 'a join token' } : { do: 'join', as: self, material: join };

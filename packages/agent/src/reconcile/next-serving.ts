@@ -43,11 +43,16 @@ function* servingActions(view: View): Generator<Action> {
   if (files.changes.length > 0) yield { do: 'writeFiles', changes: files.changes };
   // Containers read these files when they start.
   if (files.changes.length > 0 || files.missing.length > 0) return;
-  yield* containerActions(view, wantedContainers(view));
+  const wantedSpecs = wantedContainers(view);
+  yield* startsAndRestarts(view, wantedSpecs);
+  const nginx = wantedSpecs.find(({ name }) => name === 'nginx');
+  const hasLoadedFiles = memory.loaded === files.hash;
+  if (nginx && !hasLoadedFiles && isRunning(nginx, view)) yield { do: 'reload', hash: files.hash };
+  yield* removals(view, wantedSpecs);
 }
 
-function* containerActions(view: View, wantedSpecs: readonly ContainerSpec[]): Generator<Action> {
-  const { memory, files, mount, missingImages } = view;
+function* startsAndRestarts(view: View, wantedSpecs: readonly ContainerSpec[]): Generator<Action> {
+  const { memory, mount, missingImages } = view;
   const containers = view.containers ?? [];
   for (const container of wantedSpecs) {
     // Docker refuses krillsync's bind mount while the volume does not answer, e.g. after its client
@@ -66,16 +71,13 @@ function* containerActions(view: View, wantedSpecs: readonly ContainerSpec[]): G
       if (because !== null) yield { do: 'restart', name: container.name, because };
     }
   }
+}
+
+function* removals(view: View, wantedSpecs: readonly ContainerSpec[]): Generator<Action> {
+  const containers = view.containers ?? [];
   const neededSuccessors = wantedSpecs
-    .filter((container) => !containers.some((actual) => runsWithSpec(actual, container)))
+    .filter((spec) => !isRunning(spec, view))
     .map(({ name }) => successor(name));
-  const nginx = wantedSpecs.find(({ name }) => name === 'nginx');
-  if (
-    memory.loaded !== files.hash &&
-    containers.some((each) => nginx && runsWithSpec(each, nginx))
-  ) {
-    yield { do: 'reload', hash: files.hash };
-  }
   const exitedRetirees = containers.filter(({ name, running }) => isRetired(name) && !running);
   const unwantedServices = containers.filter(
     ({ name }) =>
@@ -89,6 +91,9 @@ function* containerActions(view: View, wantedSpecs: readonly ContainerSpec[]): G
   for (const { name } of [...exitedRetirees, ...unwantedServices, ...orphanedSuccessors])
     yield { do: 'removeContainer', name };
 }
+
+const isRunning = (spec: ContainerSpec, { containers }: View): boolean =>
+  (containers ?? []).some((actual) => runsWithSpec(actual, spec));
 
 const matchesSpec = (actual: ContainerState, spec: ContainerSpec): boolean =>
   actual.name === spec.name && actual.specHash === specHash(spec);
@@ -123,13 +128,8 @@ function reasonToRestart(actual: ContainerState, view: View): string | null {
   // A start in the future means that the clock was set back. Such a container gets no grace period.
   const isStarting = startedAtMs <= nowMs && nowMs - startedAtMs <= startupGraceMs;
   const isInCooldown = restartedAgoMs < unhealthyCooldownMs;
-  if (
-    health !== 'unhealthy' ||
-    isStarting ||
-    isInCooldown ||
-    view.paused?.includes('service-restart')
-  )
-    return null;
+  const isPaused = view.paused?.includes('service-restart');
+  if (health !== 'unhealthy' || isStarting || isInCooldown || isPaused) return null;
   return illness === null ? 'it is unhealthy' : `it is unhealthy: ${illness}`;
 }
 

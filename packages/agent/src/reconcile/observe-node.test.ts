@@ -15,7 +15,8 @@ import { cluster, h2, krillsync } from '@krillmanager/tasks/testing/settled-view
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
 import type { NodePorts } from './node-ports.ts';
-import { observeLag, observeNode } from './observe-node.ts';
+import { observeLag } from './observe-lag.ts';
+import { observeNode } from './observe-node.ts';
 import { settled } from './testing/settled-node.ts';
 
 const follows = [{ from: 'tls/server.pem', to: 'tls/server.pem', mode: 0o644 }];

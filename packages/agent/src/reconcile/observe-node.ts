@@ -7,40 +7,29 @@
  * answer, its part of the view is null, so that the loop can still repair the rest.
  */
 
-import { join } from 'node:path';
 import {
-  addressesSchema,
-  clusterSchema,
   damagedRecord,
   type HostFiles,
   hasTlsOptions,
   type Ip,
-  joinSchema,
-  keyOfferSchema,
-  memberSchema,
   messageOf,
-  onVolume,
   ownAddress,
   paths,
-  readRecord,
-  readSettings,
   type ServingSpec,
-  servingSchema,
-  trustSchema,
   type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
 import { imagesToLoad } from '@krillmanager/docker';
 import type { LocalStore, Memory } from '@krillmanager/host';
-import { readHeldUpdate, readReport } from '@krillmanager/host';
-import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
 import { isRepositoryUnreadable } from './follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
+import { observeLag } from './observe-lag.ts';
+import { readVolumeRecords } from './read-volume-records.ts';
 import { compareServingFiles } from './serving-files.ts';
-import type { JoinTermsView, LagView, PoolView, TlsView, View, VolumeView } from './view.ts';
+import type { JoinTermsView, PoolView, TlsView, View, VolumeView } from './view.ts';
 
 /** The view without the agent's own attempts. */
 type NodeView = Omit<View, 'attempts'>;
@@ -59,15 +48,13 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     ? await readVolumeRecords(ports, memory, isOutsideSwarm).then(volumeSuccess, volumeFailure)
     : volumeSuccess(null);
   const volumeFiles = volume === null ? null : ports.volume;
-  const baseSpec =
-    memory.serving && withBackupUpstreams(memory.serving.spec, ports.withKrillPortTaken());
-  const hostSpec = baseSpec === null || ports.hasIpv6() ? baseSpec : withoutIpv6(baseSpec);
-  const spec =
-    hostSpec !== null && isDrained({ memory, addresses }) ? drainedSpec(hostSpec) : hostSpec;
+  const spec = specForThisNode(ports, memory, addresses);
   const self = selfOf({ memory, addresses });
   const isSwarmInactive = swarm?.state === 'inactive';
-  const isVolumeHealthy = volume !== null && mount.holds === undefined;
-  const isSettledMember = isVolumeHealthy && self !== null && memory.left === null;
+  const blocksKilledProcess = mount.holds !== undefined;
+  const isVolumeHealthy = volume !== null && !blocksKilledProcess;
+  const isLeaving = memory.left !== null;
+  const isSettledMember = isVolumeHealthy && self !== null && !isLeaving;
   const pendingJoinTerms =
     memory.cluster === null || isSwarmInactive
       ? withErrorContext(
@@ -76,6 +63,8 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
         )
       : null;
   const krillBlockedBy = await ports.local.read(paths.krillBlocked);
+  const canCopyFromPeers = spec?.follower !== undefined;
+  const needsRepositoryCheck = canCopyFromPeers && volume === null;
   // Each of these may take long while the node is busy, so none waits for another.
   const [
     { files, volumeProblem },
@@ -101,10 +90,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     orNull(ports.containers.list()),
     orNull(imagesToLoad(ports.images, ports)),
     observeLag(ports),
-    // This matters only if krillsync can copy from the other nodes instead of the volume.
-    baseSpec?.follower !== undefined &&
-      volume === null &&
-      (!isMountUsable || isRepositoryUnreadable(ports.volume)),
+    needsRepositoryCheck && (!isMountUsable || isRepositoryUnreadable(ports.volume)),
   ]);
   return {
     nowMs: ports.clock.now(),
@@ -133,6 +119,19 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   };
 }
 
+/** The specification of NGINX, rsyncd and krillsync. Null if the node has not got one yet. */
+function specForThisNode(
+  ports: NodePorts,
+  memory: Memory,
+  addresses: readonly Ip[],
+): ServingSpec | null {
+  if (memory.serving === null) return null;
+  let spec = withBackupUpstreams(memory.serving.spec, ports.withKrillPortTaken());
+  if (!ports.hasIpv6()) spec = withoutIpv6(spec);
+  if (isDrained({ memory, addresses })) spec = drainedSpec(spec);
+  return spec;
+}
+
 const volumeSuccess = (volume: VolumeView | null) => ({
   volume,
   volumeProblem: null,
@@ -143,43 +142,6 @@ const volumeFailure = (error: unknown) => ({
   volumeProblem: messageOf(error),
   recordFault: damagedRecord(error),
 });
-
-async function readVolumeRecords(
-  { volume, addresses, clock }: NodePorts,
-  memory: Memory,
-  isOutsideSwarm: boolean,
-): Promise<VolumeView> {
-  const readAtMs = clock.now();
-  const [settings, join, trust] = await Promise.all([
-    readSettings(volume),
-    readRecord(volume, onVolume.joinMaterial, joinSchema),
-    readRecord(volume, onVolume.storageTrust, trustSchema),
-  ]);
-  const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
-  const self = ownAddress(nodes, addresses());
-  const [cluster, member, joinRequestedAtMs, wanted, admitted, evicted, offer] = await Promise.all([
-    readRecord(volume, onVolume.cluster, clusterSchema),
-    self && readRecord(volume, onVolume.member(self), memberSchema),
-    isOutsideSwarm && self !== null ? readJoinRequestTime(volume, self) : null,
-    self && readRecord(volume, onVolume.wanted(self), servingSchema),
-    readRecord(volume, onVolume.admitted, addressesSchema),
-    isEvicted(volume, self === null ? addresses() : [self]),
-    trust?.renewal && self ? readRecord(volume, onVolume.keyOffer(self), keyOfferSchema) : null,
-  ]);
-  return {
-    readAtMs,
-    cluster,
-    settings,
-    join,
-    member,
-    joinRequestedAtMs,
-    wanted,
-    evicted,
-    trust,
-    offeredRenewal: offer?.renewal ?? null,
-    admitted: admitted ?? [],
-  };
-}
 
 /**
  * The join terms limit who may add this server: a master's address, a join secret, or both. They
@@ -218,21 +180,6 @@ async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promis
   };
 }
 
-async function readJoinRequestTime(volume: VolumeFiles, ip: Ip): Promise<number | null> {
-  const request = await readRecord(volume, requestPath({ ip, wants: 'join' }), joinRequestSchema);
-  return request && (request.atMs ?? 0);
-}
-
-/** Whether the volume has a marker that tells this node to leave, under any of these addresses. */
-async function isEvicted(volume: VolumeFiles, addresses: readonly Ip[]): Promise<boolean> {
-  // A missing file is looked up on every brick. One listing replaces a question for each address.
-  const nodeDirectories = await volume.list(onVolume.nodes);
-  for (const ip of addresses.filter((address) => nodeDirectories.includes(address))) {
-    if ((await volume.read(onVolume.evicted(ip))) !== null) return true;
-  }
-  return false;
-}
-
 /**
  * If a file cannot be read on the volume, the local copies are used. The error is still reported,
  * because a TLS certificate that is never updated will expire.
@@ -266,31 +213,3 @@ const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> =>
   work.catch((cause: unknown) => {
     throw new Error(`${what}: ${messageOf(cause)}`, { cause });
   });
-
-/** krillsync checks its source every second, but not while it processes an update. */
-const syncingAfterMs = 10_000;
-
-/**
- * Null if this node does not lag, or if neither a restart nor a remount can help, as with a held
- * update.
- */
-export async function observeLag(
-  { lag, containers }: Pick<NodePorts, 'lag' | 'containers'>,
-  state: string = join(paths.publish, 'state'),
-): Promise<LagView | null> {
-  const currentLag = lag();
-  if (currentLag === null || (await readHeldUpdate(state)) !== null) return null;
-  const health = await readReport(join(state, 'health.json'));
-  const { fault, error, at, sourceSeenAt } = health;
-  // For example a full disk. krillsync is then unhealthy, which is handled elsewhere.
-  if (fault === 'local') return null;
-  const sourceUncheckedMs = Date.parse(String(at)) - Date.parse(String(sourceSeenAt));
-  const swarmContainers = await containers.singletons().catch(() => null);
-  return {
-    ...currentLag,
-    isSyncing: error === null && sourceUncheckedMs > syncingAfterMs,
-    // If Docker does not answer, assume that Krill runs here.
-    runsKrill:
-      swarmContainers?.some((container) => container.name === 'krill' && container.running) ?? true,
-  };
-}

@@ -11,9 +11,10 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { printable, type RepositoryVersion } from '@krillmanager/core';
+import type { RepositoryVersion } from '@krillmanager/core';
 import { isPlainUri } from '../published-files.ts';
 import { makeDirectory, type Shell } from '../shell.ts';
+import { sanitiseText } from './ask-server.ts';
 import { anchorPath, openRelay, type WebServer } from './open-relay.ts';
 import { absentManifest, makeAnchor } from './throw-away-certificates.ts';
 
@@ -88,11 +89,14 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
       `rpki-client fails: ${sanitiseText(localError ?? (extractErrors(log) || output))}`,
     );
   }
+  // The log has this order: errors of deltas, the fallback to the snapshot, its errors, the result.
   const fallbackIndex = log.findIndex((line) => line.includes('delta sync failed'));
+  const hasFallenBack = fallbackIndex >= 0;
+  // An HTTP error that the relay saw says more than rpki-client's log.
   const explain = (lines: readonly string[], failure?: string): string =>
     sanitiseText(failure ? `NGINX: ${failure}` : `rpki-client refuses it: ${extractErrors(lines)}`);
   if (log[resultIndex]?.includes(' failed')) {
-    const failure = fallbackIndex < 0 ? relay.failures[0] : relay.failures.at(-1);
+    const failure = hasFallenBack ? relay.failures.at(-1) : relay.failures[0];
     return { problem: explain(log.slice(fallbackIndex + 1, resultIndex), failure), objects: [] };
   }
   const triedDeltas = log.some((line) => /: downloading \d+ deltas/.test(line));
@@ -100,8 +104,7 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
     problem:
       isVersionUnchanged && servedVersion !== null ? describeLag(output, servedVersion) : null,
     ...(triedDeltas && {
-      deltaProblem:
-        fallbackIndex < 0 ? null : explain(log.slice(0, fallbackIndex), relay.failures[0]),
+      deltaProblem: hasFallenBack ? explain(log.slice(0, fallbackIndex), relay.failures[0]) : null,
     }),
     objects: linesWithPrefix('object', output).filter(
       (uri) => uri.startsWith(rsync) && isPlainUri(uri),
@@ -114,8 +117,6 @@ const localErrorPattern =
 
 const progressPattern =
   /: (pulling from|loaded from network|downloading |load from network failed)|^all files parsed/;
-
-const sanitiseText = (text: string): string => printable(text).slice(0, 300);
 
 const linesWithPrefix = (prefix: string, output: string): readonly string[] =>
   output

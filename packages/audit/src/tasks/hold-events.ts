@@ -13,10 +13,19 @@ export function holdEventRecorder({
   clock,
 }: Pick<AuditTaskPorts, 'actions' | 'served' | 'clock'>) {
   const startedAtMs = clock.now();
-  let previous: { readonly held: HeldUpdate; readonly session: string | undefined } | null = null;
+  let previous: { readonly held: HeldUpdate; readonly servedSession: string | undefined } | null =
+    null;
+
+  /** An older hold was recorded by the previous agent process. */
+  const beganAfterAgentStart = ({ since }: HeldUpdate): boolean =>
+    since !== undefined && Date.parse(since) >= startedAtMs;
+  /** A hold that ends earlier was accepted or undone, which is not recorded here. */
+  const hasExpired = ({ endsAt }: HeldUpdate): boolean =>
+    endsAt !== undefined && clock.now() >= Date.parse(endsAt);
+
   return async (held: HeldUpdate | null): Promise<void> => {
     if (held === null) {
-      if (previous !== null && clock.now() >= Date.parse(previous.held.endsAt ?? ''))
+      if (previous !== null && hasExpired(previous.held))
         actions.record(
           'hold-end',
           `the held serial ${previous.held.serial} is published, because served manifests would expire`,
@@ -24,15 +33,19 @@ export function holdEventRecorder({
       previous = null;
       return;
     }
-    const session = (await served.rrdp())?.session;
-    // A hold that began before this agent started was recorded by the previous agent process.
-    if (previous === null && Date.parse(held.since ?? '') >= startedAtMs)
+    const servedSession = (await served.rrdp())?.session;
+    const isNewHold = previous === null && beganAfterAgentStart(held);
+    if (isNewHold)
       actions.record('hold', `serial ${held.serial} is held: ${describeHeldUpdate(held)}`);
-    if (previous !== null && session !== previous.session && session !== held.session)
+
+    const hasSessionChanged = previous !== null && servedSession !== previous.servedSession;
+    // The held update has Krill's RRDP session. A change to any other one is krillsync's own work.
+    const isNewInterim = hasSessionChanged && servedSession !== held.session;
+    if (isNewInterim)
       actions.record(
         'hold-interim',
-        `serving the interim session ${session}, because some CAs cannot wait for the hold`,
+        `serving the interim session ${servedSession}, because some CAs cannot wait for the hold`,
       );
-    previous = { held, session };
+    previous = { held, servedSession };
   };
 }

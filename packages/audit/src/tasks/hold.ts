@@ -14,7 +14,6 @@
 import { join } from 'node:path';
 import { backupBefore } from '@krillmanager/backup/retention/kept-backup';
 import {
-  type Answers,
   acceptUpdate,
   type ClusterSettings,
   field,
@@ -26,7 +25,6 @@ import {
   membersOnly,
   messageOf,
   minuteMs,
-  type NodeStatus,
   onVolume,
   type RepositoryVersion,
   readableToAll,
@@ -39,6 +37,7 @@ import { selfOf } from '@krillmanager/tasks';
 import { reviewHoldJob } from '../jobs.ts';
 import { readLeaseEndMs } from '../restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
+import { electDecider, isServedByMajority, servesAtLeast } from './hold-peers.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
 type HoldPorts = Pick<
@@ -71,11 +70,6 @@ const askParentsEveryMs = 2 * minuteMs;
 /** Accept this much before the deadline, so that the update is served by the announced time. */
 const leadMs = 30_000;
 
-const servesAtLeast = (
-  node: Pick<NodeStatus, 'session' | 'serial'> | null,
-  version: RepositoryVersion,
-) => node?.session === version.session && (node.serial ?? 0) >= version.serial;
-
 export function watchHold(ports: HoldPorts): Task {
   const { files, clock, served, shared, actions } = ports;
   let notes: readonly string[] = [];
@@ -86,18 +80,20 @@ export function watchHold(ports: HoldPorts): Task {
   let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
   let lastAcceptance = { serial: 0, atMs: -Infinity };
 
-  /** Infinity if no payload waits, or if the delay is unlimited (0). */
-  const deadlineAtMs = (): number =>
-    Math.max(leaseEndMs, (record?.waitingSinceMs ?? Infinity) + (maxDelayMs || Infinity));
+  /** When case 3 accepts the update. Infinity means never. */
+  const deadlineAtMs = (): number => {
+    const waitingSinceMs = record?.waitingSinceMs ?? null;
+    const isDelayUnlimited = maxDelayMs === 0;
+    if (waitingSinceMs === null || isDelayUnlimited) return Infinity;
+    return Math.max(leaseEndMs, waitingSinceMs + maxDelayMs);
+  };
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
     // repeating this acceptance too often would overwrite theirs.
-    if (
-      lastAcceptance.serial === held.serial &&
-      isFresh(clock.now() - lastAcceptance.atMs, minuteMs)
-    )
-      return;
+    const wasJustAccepted =
+      lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
+    if (wasJustAccepted) return;
     await acceptUpdate(files, held);
     lastAcceptance = { serial: held.serial, atMs: clock.now() };
     actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
@@ -110,7 +106,8 @@ export function watchHold(ports: HoldPorts): Task {
       record?.session === session &&
       record.serial === serial &&
       isFresh(atMs - record.atMs, reviewEveryMs);
-    if (isReviewCurrent || isFresh(atMs - lastReview.atMs, lastReview.cooldownMs)) return;
+    const isInCooldown = isFresh(atMs - lastReview.atMs, lastReview.cooldownMs);
+    if (isReviewCurrent || isInCooldown) return;
     const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
     const review = await ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
       // A slow review delays the next one, so that frequent serials do not keep a core busy.
@@ -168,6 +165,7 @@ export function watchHold(ports: HoldPorts): Task {
       maxDelayMs = holdDelayMinutes(settings) * minuteMs;
       const backup = await backupBefore(held, settings, ports).catch(() => null);
       const updateStatus = (): void => {
+        // krillsync ends the hold itself at `held.endsAt`, before served manifests expire.
         const isDeadlineFirst = deadlineAtMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
         shared.hold = {
           ...(record && { review: record.review }),
@@ -192,40 +190,14 @@ export function watchHold(ports: HoldPorts): Task {
  * Whether the record is of this hold, and not left over from an earlier one. A hold can span a new
  * session. Serials of two sessions cannot be compared, so the record's time decides then.
  */
-const belongsToHold = (
+function belongsToHold(
   storedRecord: HoldRecord,
   held: HeldUpdate,
   served: RepositoryVersion | null,
-): boolean =>
-  !servesAtLeast(served, storedRecord) &&
-  (storedRecord.session === held.session || storedRecord.atMs >= Date.parse(held.since ?? ''));
-
-/** The clocks differ by a little, and so do the moments at which the nodes see a serial. */
-const toleranceMs = 5000;
-
-/**
- * A node that was down sees many small removals as one large one, and holds what the others have
- * published. A node that joined during the hold publishes without comparing, so it has no vote.
- */
-function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Answers): boolean {
-  const joinedDuringHold = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
-    servingSinceMs > Date.parse(held.since ?? '') - toleranceMs;
-  const voters = [...statusByNode].filter(([ip, node]) => ip !== self && !joinedDuringHold(node));
-  return 2 * voters.filter(([, node]) => servesAtLeast(node, held)).length > voters.length;
-}
-
-/**
- * Candidates hold the update, can read the volume (they report `copies`), and run this node's
- * release. The one that serves the highest serial wins, and the order of `nodes` breaks a tie. The
- * scheduler's own election (`runsOn`) does not know serials.
- */
-function electDecider(nodes: readonly Ip[], self: Ip, statusByNode: Answers): Ip | undefined {
-  const canDecide = (ip: Ip): boolean => {
-    const { held, copies, release } = statusByNode.get(ip) ?? {};
-    return (
-      held !== undefined && copies !== undefined && release === statusByNode.get(self)?.release
-    );
-  };
-  const serialOf = (ip: Ip): number => statusByNode.get(ip)?.serial ?? 0;
-  return nodes.filter(canDecide).toSorted((a, b) => serialOf(b) - serialOf(a))[0];
+): boolean {
+  const isAlreadyPublished = servesAtLeast(served, storedRecord);
+  if (isAlreadyPublished) return false;
+  const wasWrittenDuringHold =
+    held.since !== undefined && storedRecord.atMs >= Date.parse(held.since);
+  return storedRecord.session === held.session || wasWrittenDuringHold;
 }

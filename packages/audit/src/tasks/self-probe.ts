@@ -26,11 +26,9 @@ export function checkServing({
   served,
   shared,
 }: Pick<AuditTaskPorts, 'jobs' | 'served' | 'shared'>): Task {
-  /**
-   * Up to two consecutive failures of deltas. Only the second is reported, as a reboot can cause
-   * one.
-   */
-  let deltaProblems: readonly string[] = [];
+  /** Consecutive failures of deltas. A single one is not reported, because a reboot can cause it. */
+  let deltaFailures = 0;
+  let lastDeltaProblem: string | null = null;
   return {
     name: 'self-probe',
     roles: allRoles,
@@ -48,11 +46,16 @@ export function checkServing({
       (await served.rrdp(notificationName(memory.settings))) !== null,
     run: async () => {
       const { problem, deltaProblem } = await jobs.run(probeSelfJob, undefined);
-      if (deltaProblem !== undefined)
-        deltaProblems = deltaProblem === null ? [] : [...deltaProblems.slice(-1), deltaProblem];
+      const hasTriedDeltas = deltaProblem !== undefined;
+      if (hasTriedDeltas) {
+        deltaFailures = deltaProblem === null ? 0 : deltaFailures + 1;
+        lastDeltaProblem = deltaProblem;
+      }
       if (problem !== null) throw new NotServed(problem);
-      const [, why] = deltaProblems;
-      return why ? { notes: [`deltas fail, so validators fetch the whole snapshot: ${why}`] } : {};
+      if (deltaFailures < 2) return {};
+      return {
+        notes: [`deltas fail, so validators fetch the whole snapshot: ${lastDeltaProblem}`],
+      };
     },
     explain: (failure) => {
       const { error, forMs, times } = failure;

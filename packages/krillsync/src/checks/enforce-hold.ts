@@ -52,12 +52,14 @@ export async function enforceHold(
   if (mayPublish(setup, rule, [served, offered], removal)) return undefined;
   const previousRecord = readHeld(stateDir);
   const baseRecord = buildHoldRecord(offered, removal, previousRecord, setup.now());
-  const { isOver: hasEnded, ...decision } =
-    (rule.passesRenewals ? await holdExceptRenewals(setup, rule, change, baseRecord) : undefined) ??
-    (await holdAllCas(setup, rule, change, previousRecord));
+  const decisionPerCa = rule.passesRenewals
+    ? await holdExceptRenewals(setup, rule, change, baseRecord)
+    : undefined;
+  const { isOver, ...decision } =
+    decisionPerCa ?? (await holdAllCas(setup, rule, change, previousRecord));
   const record = { ...baseRecord, ...decision };
   const description = describeHeld(record, rule);
-  if (hasEnded) {
+  if (isOver) {
     const because = record.expiresAt
       ? `expires at ${record.expiresAt}`
       : 'is refused by validators';
@@ -94,7 +96,11 @@ async function holdAllCas(
   return { ...holdTimes, isOver: isHoldExpired(holdTimes, setup) };
 }
 
-/** @returns undefined if the served snapshot cannot be read. */
+/**
+ * Writes an interim version if some CAs (`releasedPoints`) cannot wait. Its RRDP session is a hash of
+ * its content. Its `base` is the last version of the source that clients got.
+ * @returns undefined if the served snapshot cannot be read.
+ */
 async function holdExceptRenewals(
   setup: Setup,
   rule: RemovalRule,
@@ -108,7 +114,8 @@ async function holdExceptRenewals(
   if (points === undefined) return undefined;
   const now = setup.now() / 1000;
   // An interim version that did not reach the clients is made again at once.
-  const lastInterimAt = interim?.session === session ? secondsOf(interim.at) : undefined;
+  const isLastInterimServed = interim?.session === session;
+  const lastInterimAt = isLastInterimServed ? secondsOf(interim.at) : undefined;
   const plan = planRenewals(points, margin, { now, since: secondsOf(since) ?? now, lastInterimAt });
   const holdTimes = holdTimesFor(plan.expiry, margin);
   if (plan.isOver || plan.releasedPoints.size === 0) return { ...holdTimes, isOver: plan.isOver };
@@ -123,13 +130,13 @@ async function holdExceptRenewals(
     await findRemoval(setup, { ...change, before: interimFiles }, rule),
     rule,
   );
-  if (isRestHeld && interimVersion.session !== session) {
-    const base = interim?.base ?? { session, serial };
-    return { ...holdTimes, interim: { session: interimVersion.session, at: isoTime(now), base } };
+  if (!isRestHeld) {
+    // The other possible cause is that the update removes objects that validators refuse.
+    const endsByExpiry = plan.expiry !== undefined && plan.expiry - margin <= now;
+    return endsByExpiry ? { ...holdTimes, isOver: true } : { isOver: true };
   }
-  // The same session means the same content, so clients already get this interim version.
-  if (isRestHeld) return holdTimes;
-  // Without an expiry, the hold ends because the update removes objects that validators refuse.
-  const endsByExpiry = (plan.expiry ?? Infinity) - margin <= now;
-  return { ...(endsByExpiry && holdTimes), isOver: true };
+  const isAlreadyServed = interimVersion.session === session;
+  if (isAlreadyServed) return holdTimes;
+  const base = interim?.base ?? { session, serial };
+  return { ...holdTimes, interim: { session: interimVersion.session, at: isoTime(now), base } };
 }

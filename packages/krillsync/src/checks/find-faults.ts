@@ -88,7 +88,8 @@ export async function findTreeFaults(
   const tree = { root: resolve(dir, name), includesHost };
   try {
     const version = versionOf(name);
-    if (version?.session !== served.session || version.serial >= served.serial) {
+    const isTreeOlder = version?.session === served.session && version.serial < served.serial;
+    if (!isTreeOlder) {
       return await compareWithSnapshot(setup, tree, served, served.snapshot.path);
     }
     const path = await findSourceSnapshot(setup, name);
@@ -169,8 +170,9 @@ async function compareEntries(
     }
   }
   // Objects that were skipped when the tree was built are no fault: a repair would skip them again.
-  if (faults.length <= skippedCount && fileCount === objectCount - skippedCount)
-    return specialFileFaults;
+  const lacksOnlySkipped =
+    faults.length <= skippedCount && fileCount === objectCount - skippedCount;
+  if (lacksOnlySkipped) return specialFileFaults;
   if (fileCount !== objectCount) {
     faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
   }

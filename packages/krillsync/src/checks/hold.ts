@@ -223,7 +223,8 @@ export function whyHeld(setup: Setup, versions: Versions): string | undefined {
   const { maxRemoval: rule, stateDir } = setup;
   const [, { session, serial }] = versions;
   const record = readHoldRecord(heldPath(stateDir));
-  if (!rule || record?.session !== session || record.serial !== serial) return undefined;
+  const isOfferedVersionHeld = record?.session === session && record.serial === serial;
+  if (!rule || !isOfferedVersionHeld) return undefined;
   const isReleased = mayPublish(setup, rule, versions, record) || isHoldExpired(record, setup);
   return isReleased ? undefined : describeHeld(record, rule);
 }
@@ -235,9 +236,11 @@ function acceptanceCovers(
   [served, offered]: Versions,
   removal: Removal,
 ): boolean {
-  if (acceptance.session !== offered.session || acceptance.serial > offered.serial) return false;
+  const hasReachedAccepted = ({ session, serial }: Version): boolean =>
+    session === acceptance.session && serial >= acceptance.serial;
   // An acceptance counts once: after clients get the version, the next one may be held again.
-  if (served.session === acceptance.session && served.serial >= acceptance.serial) return false;
+  const isUsedUp = hasReachedAccepted(served);
+  if (isUsedUp || !hasReachedAccepted(offered)) return false;
   // Compare like with like: an acceptance without losses has counted only URIs.
   const { lost } = measureRemoval(acceptance.losses ? removal : { ...removal, losses: undefined });
   const removesMuchMore = lost >= measureRemoval(acceptance).lost + least;

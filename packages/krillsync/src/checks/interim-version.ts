@@ -48,10 +48,15 @@ export async function writeInterim(
   await using spoolFile = await open(join(directory, 'unsorted'), 'w+');
   const elements: { uri: string; offset: number; size: number }[] = [];
   let spoolSize = 0;
-  for (const [index, path] of snapshots.entries()) {
-    const isOffered = index === 1;
+  const [served, offered] = snapshots;
+  const isReleased = (uri: string): boolean => releasedPoints.has(directoryOf(uri));
+  const sources = [
+    { path: served, supplies: (uri: string) => !isReleased(uri) },
+    { path: offered, supplies: isReleased },
+  ];
+  for (const { path, supplies } of sources) {
     await eachObject(path, path, stop, (uri, body) => {
-      if (releasedPoints.has(directoryOf(uri)) !== isOffered) return;
+      if (!supplies(uri)) return;
       const text = `<publish uri="${escapeXml(uri)}">${body.toString('latin1')}</publish>\n`;
       writeFileSync(spoolFile.fd, text, 'latin1');
       elements.push({ uri, offset: spoolSize, size: text.length });

@@ -44,7 +44,8 @@ export async function passGates(
     if (warning !== undefined) setup.log.warn(warning);
   } catch (error) {
     // Remove a tree that this run has built, because no later run would clean it up.
-    if (rsync && newTree && newTree.from !== 'found') await removeTree(rsync.dir, newTree.name);
+    const wasBuiltNow = newTree !== undefined && newTree.from !== 'found';
+    if (rsync && wasBuiltNow) await removeTree(rsync.dir, newTree.name);
     throw error;
   }
 }

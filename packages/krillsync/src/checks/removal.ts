@@ -39,10 +39,10 @@ export async function findRemoval(
   rule: RemovalRule,
 ): Promise<Removal> {
   const { before } = change;
-  const { namesFreeBytes } = { ...sourceLimits, ...setup.limits };
+  const { namesFreeBytes: smallSnapshotBytes } = { ...sourceLimits, ...setup.limits };
   // Below this size, comparing the snapshots is cheap, so the deltas are not used.
   const isSmallSnapshot =
-    statSync(before.pathOf(before.notification.snapshot)).size < namesFreeBytes;
+    statSync(before.pathOf(before.notification.snapshot)).size < smallSnapshotBytes;
   const smallRemoval = isSmallSnapshot
     ? undefined
     : await findSmallRemovalByDeltas(setup, change, rule);
@@ -110,24 +110,26 @@ async function compareSnapshots(
   countsPayloads: boolean,
 ): Promise<Removal> {
   const { before, after } = change;
-  const offeredSizes = new KeyTable();
+  const offeredSizeByUri = new KeyTable();
   const { snapshot } = after.notification;
   await eachObject(after.pathOf(snapshot), snapshot.uri, setup.stop, (uri, body) => {
-    offeredSizes.set(uri, body.length);
+    offeredSizeByUri.set(uri, body.length);
   });
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
+  const offeredObjects = offeredSizeByUri.size;
   let totalObjects = 0;
   let removedObjects = 0;
   let lostPayloads = 0;
   const countServedObject = (uri: string, body: Buffer) => {
-    const offeredSize = offeredSizes.get(uri);
+    const offeredSize = offeredSizeByUri.get(uri);
     const point = points.get(pointOf(uri)) ?? emptyPoint();
     totalObjects += 1;
     point.objects += 1;
     point.hasManifest ||= isManifest(uri);
     if (offeredSize === undefined) {
       // Parsing is slow, and a loss that is already large needs no exact estimate.
-      const payloads = lostPayloads <= offeredSizes.size ? countPayloads(uri, body) : 1;
+      const isLossAlreadyLarge = lostPayloads > offeredObjects;
+      const payloads = isLossAlreadyLarge ? 1 : countPayloads(uri, body);
       removedObjects += 1;
       point.lostPayloads += payloads;
       lostPayloads += payloads;
@@ -153,7 +155,7 @@ async function compareSnapshots(
   const objectsByPoint = new Map(vanishedPoints.map(([uri, { objects }]) => [uri, objects]));
   return {
     ...counts,
-    ...(await comparePayloads(setup, change, offeredSizes, objectsByPoint, least)),
+    ...(await comparePayloads(setup, change, offeredSizeByUri, objectsByPoint, least)),
   };
 }
 
@@ -188,7 +190,7 @@ export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
 async function comparePayloads(
   setup: Setup,
   { before, after }: Change,
-  offeredSizes: KeyTable,
+  offeredSizeByUri: KeyTable,
   vanishedPoints: ReadonlyMap<string, number>,
   least: number,
 ): Promise<Pick<Removal, 'points' | 'losses'>> {
@@ -203,7 +205,7 @@ async function comparePayloads(
   const points = new Map([...vanishedPoints.keys()].map((uri) => [uri, { lost: 0, kept: 0 }]));
   const lossCounter = payloadSink((uri, payloads) => {
     const what = payloads?.what ?? 'other objects';
-    const isReplaced = what !== 'ROA payloads' && offeredSizes.has(uri);
+    const isReplaced = what !== 'ROA payloads' && offeredSizeByUri.has(uri);
     const loss = losses.get(what) ?? { lost: 0, of: 0 };
     const point = points.get(pointOf(uri));
     for (const key of payloads?.keys ?? [uri]) {
@@ -217,10 +219,11 @@ async function comparePayloads(
     losses.set(what, loss);
   });
   await tryReadServed(setup, () => before.scanSnapshot(lossCounter));
-  const lostPoints = [...points].filter(
-    ([uri, { lost, kept }]) =>
-      lost > 0 && kept === 0 && Math.max(lost, vanishedPoints.get(uri) ?? 0) >= least,
-  );
+  const lostPoints = [...points].filter(([uri, { lost, kept }]) => {
+    const losesAllPayloads = lost > 0 && kept === 0;
+    const objectCount = vanishedPoints.get(uri) ?? 0;
+    return losesAllPayloads && (lost >= least || objectCount >= least);
+  });
   return {
     points: lostPoints.map(([uri]) => uri).toSorted(),
     losses: [...losses].map(([what, loss]): Loss => ({ what, ...loss })),

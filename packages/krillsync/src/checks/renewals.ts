@@ -93,6 +93,8 @@ interface Times {
   readonly lastInterimAt: number | undefined;
 }
 
+const never = Infinity;
+
 /** Each interim version makes all relying parties fetch a snapshot. */
 const minPauseSeconds = 60;
 
@@ -101,35 +103,49 @@ const minPauseSeconds = 60;
  * others at 20:00. A's renewal is released at once, and the hold does not end before 04:00.
  */
 export function planRenewals(points: readonly PointChange[], margin: number, times: Times) {
-  const { now, since, lastInterimAt = -Infinity } = times;
-  const allExpiries = points.flatMap(({ expiries }) => expiries);
-  const hasManifests = allExpiries.length > 0;
-  const firstExpiry = earliest(allExpiries.filter((expiry) => expiry > since));
-  const lastExpiry = allExpiries.reduce((a, b) => Math.max(a, b), -Infinity);
-  // The hold ends one margin before this time.
-  const limitingExpiry = Math.min(Math.max(firstExpiry, since + 2 * margin), lastExpiry);
-
+  const { now, since } = times;
+  const holdEndsAt = findHoldEnd(points, margin, since);
   const dueAt = ({ expiries, isRenewed }: PointChange): number =>
-    isRenewed ? earliest(expiries) - margin : Infinity;
+    isRenewed ? earliest(expiries) - margin : never;
   const duePoints = points.filter((point) => point.isRepaired || dueAt(point) <= now);
   // The point that shrinks most is taken as the cause of the hold. Its release publishes the
   // removal.
   const [cause] = points.toSorted((a, b) => b.lostBytes - a.lostBytes);
-  const causeDueAt = cause && cause.lostBytes > 0 ? dueAt(cause) : Infinity;
+  const causeDueAt = cause && cause.lostBytes > 0 ? dueAt(cause) : never;
   const isUrgent = causeDueAt <= now || duePoints.some(({ isRepaired }) => isRepaired);
-
-  // Other renewals are batched. If the last interim version was at 10:00, and the first due
-  // manifest expires at 12:00, the next one is made halfway, at 11:00.
-  const batchAt = (lastInterimAt + earliest(duePoints.flatMap(({ expiries }) => expiries))) / 2;
-  const isGapOver = Math.abs(now - lastInterimAt) >= minPauseSeconds;
-  const isInterimDue = isGapOver && (isUrgent || now >= batchAt);
+  const pointsToRelease = isInterimDue(duePoints, isUrgent, times) ? duePoints : [];
   return {
-    isOver: hasManifests && now >= limitingExpiry - margin,
+    isOver: now >= holdEndsAt,
     /** The removal will be published one margin before this time. */
-    expiry: hasManifests ? Math.min(limitingExpiry, causeDueAt + margin) : undefined,
-    releasedPoints: new Set(isInterimDue ? duePoints.map(({ point }) => point) : []),
+    expiry: holdEndsAt === never ? undefined : Math.min(holdEndsAt, causeDueAt) + margin,
+    releasedPoints: new Set(pointsToRelease.map(({ point }) => point)),
   };
 }
 
+/** When the first manifest is due, but after one margin at least, and when the last is due at most. */
+function findHoldEnd(points: readonly PointChange[], margin: number, since: number): number {
+  const expiries = points.flatMap((point) => point.expiries);
+  if (expiries.length === 0) return never;
+  const firstDueAt = earliest(expiries.filter((expiry) => expiry > since)) - margin;
+  const lastDueAt = expiries.reduce((a, b) => Math.max(a, b)) - margin;
+  const wantedEnd = Math.max(firstDueAt, since + margin);
+  return Math.min(wantedEnd, lastDueAt);
+}
+
+/**
+ * Renewals that are not urgent are batched. If the last interim version was at 10:00, and the first
+ * due manifest expires at 12:00, the next one is made halfway, at 11:00.
+ */
+function isInterimDue(
+  duePoints: readonly PointChange[],
+  isUrgent: boolean,
+  { now, lastInterimAt }: Times,
+): boolean {
+  if (lastInterimAt === undefined) return true;
+  if (Math.abs(now - lastInterimAt) < minPauseSeconds) return false;
+  const firstExpiry = earliest(duePoints.flatMap(({ expiries }) => expiries));
+  return isUrgent || now >= (lastInterimAt + firstExpiry) / 2;
+}
+
 const earliest = (times: readonly number[]): number =>
-  times.reduce((a, b) => Math.min(a, b), Infinity);
+  times.reduce((a, b) => Math.min(a, b), never);

@@ -7,17 +7,17 @@
  * `--tal-reject-invalid`.
  */
 
-import { type ExecFileException, execFile } from 'node:child_process';
-import { chmodSync, readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Options } from '../command/options.ts';
 import { makeDirectories } from '../durable.ts';
-import { errorCode, KrillsyncError, messageOf, refuse } from '../krillsync-error.ts';
+import { refuse } from '../krillsync-error.ts';
 import { findRepeated, lastEntries } from '../rrdp/repeated-uris.ts';
 import type { RsyncUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { treePath, treeWriter } from '../tree/tree-writer.ts';
-import { type Candidate, childEnv, type Gate } from '../update/gate.ts';
+import type { Candidate, Gate } from '../update/gate.ts';
+import { type ObjectFault, runRpkiClient, type ValidatorRun } from './run-rpki-client.ts';
 import { findAnchorErrors, placeAnchors, readTal } from './trust-anchors.ts';
 
 /** A `fault` can refuse the version. A `note` is only logged. */
@@ -81,15 +81,15 @@ const notValidated = (reasons: readonly string[]): ValidationResult => ({
 
 function evaluateRun(
   cacheWriter: CacheWriter,
-  { faults, manifests }: ValidatorRun,
+  { faults, validManifests }: ValidatorRun,
 ): ValidationResult {
   const { invalid, outdated } = cacheWriter.classifyFaults(faults);
-  // If most of the repository has expired, the whole copy is old. Then it is not a matter of single
-  // publishers.
-  const isMostlyExpired = outdated.length > manifests;
+  // Each working CA has one valid manifest, and an expired CA shows as about one outdated object. If
+  // the expired ones are the majority, the whole copy is old, and not just single publishers.
+  const isMostlyExpired = outdated.length > validManifests;
   const errors = isMostlyExpired ? [...invalid, ...outdated] : invalid;
   if (errors.length > 0) return { fault: `is not valid: ${summarise(errors)}` };
-  if (manifests === 0)
+  if (validManifests === 0)
     return { note: 'was not judged: no given trust anchor leads to its objects' };
   return outdated.length > 0
     ? { note: `has objects that are not valid any more: ${summarise(outdated)}` }
@@ -120,11 +120,15 @@ function createCacheWriter(root: string) {
       /** Objects that their publishers no longer renew. They harm no client. */
       const outdated: string[] = [];
       for (const [path, [first, ...more]] of faultsByPath) {
-        const isDirectoryEmpty = !directories.has(posix.dirname(path));
-        const isOfOtherRepository = isDirectoryEmpty && !modules.has(moduleOf(path));
-        if (!first || isOfOtherRepository) continue;
+        const hasPublishedDirectory = directories.has(posix.dirname(path));
+        const isOfThisRepository = hasPublishedDirectory || modules.has(moduleOf(path));
+        if (!first || !isOfThisRepository) continue;
+        // A certificate still points to this directory, but its CA publishes nothing there.
+        const isAbandoned = !hasPublishedDirectory;
         const hasExpired = [first, ...more].some(({ what }) => /\bexpired\b/i.test(what));
-        (isDirectoryEmpty || hasExpired ? outdated : invalid).push(`${path}: ${first.what}`);
+        const message = `${path}: ${first.what}`;
+        if (isAbandoned || hasExpired) outdated.push(message);
+        else invalid.push(message);
       }
       return { invalid, outdated };
     },
@@ -132,96 +136,3 @@ function createCacheWriter(root: string) {
 }
 
 const moduleOf = (path: string): string => path.split('/', 2).join('/');
-
-const validator = 'rpki-client';
-const runMaxMinutes = 15;
-
-interface ObjectFault {
-  /** Below the cache: `host/module/a.roa`. */
-  readonly path: string;
-  readonly what: string;
-}
-
-export interface ValidatorRun {
-  readonly faults: readonly ObjectFault[];
-  /** The numbers of valid certificates and of valid manifests. */
-  readonly certificates: number;
-  readonly manifests: number;
-}
-
-/**
- * Validates the objects in `dir/cache` with some TALs, without network access. The options allow
- * only rsync, and replace it by a program that copies nothing. So rpki-client uses the cache. Its
- * option -n is no alternative: version 8.2 (Debian 12) then crashes at the first manifest that is
- * missing or invalid.
- *
- * @returns the reason if it validated nothing.
- * @throws KrillsyncError (local) if it cannot be started; an AbortError once `stop` is aborted.
- */
-async function runRpkiClient(dir: string, tals: readonly string[], stop: AbortSignal) {
-  const [cache, output] = [join(dir, 'cache'), join(dir, 'output')];
-  // If rpki-client starts as root, it changes to another user. That user must read and write there.
-  for (const path of [dir, cache, output]) chmodSync(path, 0o777);
-  const offline = ['-R', '-e', '/bin/false'];
-  const args = [...offline, '-j', '-d', cache, ...tals.flatMap((tal) => ['-t', tal]), output];
-  const { error, stderrLines } = await execRpkiClient(args, stop);
-  stop.throwIfAborted();
-  if (error) return `rpki-client ${describeExit(error, stderrLines)}`;
-  const counts = readValidCounts(join(output, 'json'));
-  return counts
-    ? { faults: stderrLines.flatMap(parseFaultLine), ...counts }
-    : 'rpki-client left no result';
-}
-
-function execRpkiClient(
-  args: readonly string[],
-  signal: AbortSignal,
-): Promise<{ error: ExecFileException | null; stderrLines: readonly string[] }> {
-  const timeout = runMaxMinutes * 60_000;
-  const options = { env: childEnv(), timeout, signal, maxBuffer: 64 * 1024 * 1024 };
-  return new Promise((resolve, reject) => {
-    execFile(validator, args, options, (error, _, stderr) => {
-      if (error && ['ENOENT', 'EACCES'].includes(errorCode(error) ?? '')) {
-        const message = `cannot run rpki-client: ${messageOf(error)}`;
-        return reject(new KrillsyncError('local', message, { cause: error }));
-      }
-      resolve({ error, stderrLines: stderr.split('\n').filter((line) => line !== '') });
-    });
-  });
-}
-
-/** rpki-client has several processes. If one is killed, another one reports it. */
-function describeExit(
-  { killed, signal, code }: ExecFileException,
-  stderrLines: readonly string[],
-): string {
-  if (killed) return `took more than ${runMaxMinutes} minutes`;
-  const lastMessage =
-    stderrLines.findLast((line) => /terminated signal/.test(line)) ?? stderrLines.at(-1);
-  const why = lastMessage?.replace(/^(rpki-client: )+/, '') ?? `exit code ${code}`;
-  const isKilled = signal === 'SIGKILL' || /signal 9\b/.test(why);
-  if (isKilled) return 'was killed, as happens when memory is short';
-  return signal ? `was killed by ${signal}` : `failed: ${why}`;
-}
-
-/** A line such as "rpki-client: host/module/a.roa: what is wrong". */
-function parseFaultLine(line: string): readonly ObjectFault[] {
-  const [, path, what] = /^rpki-client: ([^\s:]+(?::\d+)?\/[^\s:]+): (.+)$/.exec(line) ?? [];
-  return path === undefined || what === undefined ? [] : [{ path, what }];
-}
-
-function readValidCounts(
-  path: string,
-): Pick<ValidatorRun, 'certificates' | 'manifests'> | undefined {
-  try {
-    const { metadata } = JSON.parse(readFileSync(path, 'utf8'));
-    const count = (name: string): number => Number(metadata[name] ?? 0);
-    const failedManifests = count('failedmanifests') + count('stalemanifests');
-    return {
-      certificates: count('certificates') - count('invalidcertificates'),
-      manifests: count('manifests') - failedManifests,
-    };
-  } catch {
-    return undefined;
-  }
-}

@@ -13,7 +13,7 @@ import { makeDirectories } from '../durable.ts';
 import { KrillsyncError, messageOf, refuse } from '../krillsync-error.ts';
 import { objectMaxBytes } from '../limits.ts';
 import { httpsFetcher, wholeBody } from '../source/https-fetch.ts';
-import type { ValidatorRun } from './rpki-client.ts';
+import type { ValidatorRun } from './run-rpki-client.ts';
 
 interface PlacedAnchor {
   /** The path of the operator's TAL, for messages. */
@@ -58,14 +58,14 @@ export async function placeAnchors(
 /** The reasons why rpki-client did not use every anchor, if any. */
 export function findAnchorErrors(
   anchors: readonly PlacedAnchor[],
-  { faults, certificates }: ValidatorRun,
+  { faults, validCertificates }: ValidatorRun,
 ): readonly string[] {
   const errors = anchors.flatMap(({ tal, path }) =>
     faults
       .filter((fault) => fault.path === path)
       .map(({ what }) => `rpki-client refuses the trust anchor of ${tal}: ${what}`),
   );
-  const hasSkippedAnchor = errors.length === 0 && certificates < anchors.length;
+  const hasSkippedAnchor = errors.length === 0 && validCertificates < anchors.length;
   return hasSkippedAnchor ? ['rpki-client did not judge every trust anchor'] : errors;
 }
 
