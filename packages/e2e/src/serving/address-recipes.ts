@@ -1,6 +1,6 @@
 // Follows docs/service-address.md in a lab. Only its example addresses are replaced.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync } from 'node:fs';
 import type { Lab, LabHost } from '@krillmanager/testkit/lab';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { blocksOf } from '../harness/manual.ts';
@@ -26,6 +26,7 @@ function adaptTo(host: LabHost, text: string): string {
 /** Hosts reach no mirror of Debian, so apt finds the packages in its cache. */
 export async function fillAptCaches(lab: Lab, hosts: readonly LabHost[]): Promise<void> {
   const cache = temporaryDirectory();
+  chmodSync(cache, 0o755);
   mkdirSync(`${cache}/partial`);
   execFileSync('apt-get', [
     ...['install', '-qq', '--download-only', '--no-install-recommends'],
@@ -33,7 +34,10 @@ export async function fillAptCaches(lab: Lab, hosts: readonly LabHost[]): Promis
     ...['bird2', 'keepalived', 'curl'],
   ]);
   const stdin = execFileSync('tar', ['-cC', cache, '.'], { maxBuffer: 2 ** 28 });
-  for (const host of hosts) await lab.sh(host, 'tar -xC /var/cache/apt/archives', { stdin });
+  // Some machines empty the usual cache after each installation.
+  const script = `mkdir -p /var/cache/debs; tar -xC /var/cache/debs
+    echo 'Dir::Cache::archives "/var/cache/debs";' >/etc/apt/apt.conf.d/lab`;
+  for (const host of hosts) await lab.sh(host, script, { stdin });
 }
 
 export async function followRecipes(lab: Lab, host: LabHost, headings: readonly string[]) {
@@ -51,7 +55,7 @@ export async function startRouter(lab: Lab, servers: readonly LabHost[]): Promis
     systemctl stop docker.socket docker containerd glusterd
     iptables -P FORWARD ACCEPT
     for family in 4 6; do
-      ip -$family route del default
+      ip -$family route flush exact default
       # ECMP by addresses and ports, so that one client reaches all servers.
       sysctl net.ipv$family.conf.all.forwarding=1 net.ipv$family.fib_multipath_hash_policy=3
       sysctl net.ipv$family.fib_multipath_hash_fields=0x37
