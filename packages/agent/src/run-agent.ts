@@ -182,6 +182,7 @@ export async function runAgent(
     view: () => known.tick?.view ?? null,
     isForeign: () => shared.peers.isForeign,
     isDrainedByPeers: () => link.health()?.isDrained() === true,
+    isDiskStalled: freshness.isDiskStalled,
     // On a stalled disk, the last status may be old.
     faults: () => [
       ...freshness.faults(),

@@ -1,5 +1,8 @@
-import { expect, test } from '@jest/globals';
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import type { Serving } from '../status/status-sources.ts';
@@ -72,4 +75,52 @@ test('many requests cause one look at the node', async () => {
     Array.from({ length: 100 }, routeWith({ serving: { look, last: () => null } })),
   );
   expect(looks).toBe(1);
+});
+
+describe('the health check of a service address', () => {
+  const script = `${import.meta.dirname}/../../../../templates/service-address/krillmanager-address`;
+  // NGINX answers, and rsyncd does on port 8873.
+  const rounds = `. "$1"; settings=$2; shift 2
+    fetch() { case $* in */ready) echo "$body" ;; *:8873) echo @RSYNCD: ;; esac; }
+    ss() { :; }
+    for body; do decide; printf '%s ' "$next"; done`;
+
+  /** Its state after each answer of the agent. Null is silence. */
+  async function states(answers: readonly (Partial<ReadyPorts> | null)[], settings = {}) {
+    const file = `${temporaryDirectory()}/settings.json`;
+    writeFileSync(file, JSON.stringify({ ports: { https: 443, rsync: 8873 }, ...settings }));
+    const bodies = await Promise.all(
+      answers.map(async (change) =>
+        change ? JSON.stringify((await routeWith(change)())?.body) : '',
+      ),
+    );
+    return String(
+      execFileSync('bash', ['--norc', '-c', rounds, 'bash', script, file, ...bodies]),
+    ).trim();
+  }
+
+  test.each([
+    ['is drained', { view: withSettings({ drained: settled.addresses }) }],
+    ['steps aside', { faults: () => [fault('node-aside', 'it refuses', 'wait')] }],
+  ])('gives way at once if the node %s', async (_case, change) => {
+    expect(await states([{}, change, null, {}])).toBe('ready standby standby ready');
+  });
+
+  test.each([
+    ['the agent starts', { view: () => null }],
+    ['the disk stalls', { isDiskStalled: () => true }],
+  ])('gives way at the fifth answer if %s', async (_case, change) => {
+    expect(await states([{}, ...Array(5).fill(change)])).toBe(`${'ready '.repeat(5)}standby`);
+  });
+
+  test('asks rsyncd at its configured port while the agent is silent', async () => {
+    const answers = [{}, null, null];
+    const ports = { rsync: 873 };
+    expect(await states([null])).toBe('standby');
+    expect(await states(answers)).toBe('ready ready ready');
+    expect(await states(answers, { ports })).toBe('ready ready down');
+    expect(await states(answers, { ports, krill: { mode: 'third-party' } })).toBe(
+      'ready ready ready',
+    );
+  });
 });

@@ -25,6 +25,7 @@ export interface ReadyPorts {
   readonly isForeign: () => boolean;
   /** A node that is shut out learns that from its peers. */
   readonly isDrainedByPeers?: () => boolean;
+  readonly isDiskStalled?: () => boolean;
   /** It may wait for Docker and the volume, so it only adds to the list of problems. */
   readonly status: () => Promise<Pick<NodeStatus, 'problems'> | null>;
   /** Those of the last status. */
@@ -58,7 +59,10 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const problems = status?.problems ?? [...reasons(served), ...faults().map(describeFault)];
     const drained = isDrained(now) || ports.isDrainedByPeers?.() ? [drainedNote] : [];
     const told = now.memory.settings?.stopped ? [stopped] : [...drained, ...problems];
-    return answer(ready && drained.length === 0, told);
+    return answer(ready && drained.length === 0, told, {
+      ...(faults().some(({ code }) => code === 'node-aside') && { aside: true }),
+      ...(ports.isDiskStalled?.() && { diskStalled: true }),
+    });
   };
   return { '/ready': judge };
 }
@@ -72,9 +76,10 @@ const reasons = (served: Serving | null): readonly string[] =>
         served.ageing?.expired?.what,
       ].filter((reason) => reason != null);
 
-const answer = (ready: boolean, problems: readonly string[]): Answer => ({
+/** @param flags for templates/service-address, which gives way by them */
+const answer = (ready: boolean, problems: readonly string[], flags = {}): Answer => ({
   status: ready ? 200 : 503,
-  body: { ready, problems: problems.map(shortIds) },
+  body: { ready, ...flags, problems: problems.map(shortIds) },
 });
 
 /** Any machine can read these texts, and the cluster's full id gives access to more. */

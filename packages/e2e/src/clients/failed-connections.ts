@@ -4,7 +4,8 @@ import { fetchNotification, listModules } from './client.ts';
 
 const intervalMs = 100;
 /** Before TCP repeats its SYN, which would hide up to a second. */
-const connectTimeoutMs = 900;
+const lateMs = 900;
+const connectTimeoutMs = 3000;
 
 export interface FailedConnection {
   readonly ip: string;
@@ -15,9 +16,13 @@ export interface FailedConnection {
 const handshake = (host: string): Promise<void> =>
   new Promise((resolve, reject) => {
     const socket = connect({ host, port: 443, timeout: connectTimeoutMs });
-    socket.on('connect', () => socket.destroy()).on('close', () => resolve());
+    let lateness: Error | undefined;
     // If this process was slow, the answer is waiting to be read.
-    socket.on('timeout', () => setImmediate(() => socket.destroy(new Error('no SYN-ACK'))));
+    setTimeout(setImmediate, lateMs, () => {
+      lateness = new Error('connected late');
+    });
+    socket.on('connect', () => socket.destroy(lateness)).on('close', () => resolve());
+    socket.on('timeout', () => socket.destroy(new Error('no SYN-ACK')));
     socket.on('error', reject);
   });
 

@@ -71,6 +71,8 @@ async function measure(event: string, work: () => Promise<unknown>) {
   process.stdout.write(
     `${event}: ${figures.join(', ')}; ${failures.length} of ${attempts} failed\n`,
   );
+  for (const error of new Set(failures.map(({ error }) => error)))
+    process.stdout.write(`  ${error}\n`);
   return failures;
 }
 
@@ -92,7 +94,8 @@ async function publishAt(host: string): Promise<void> {
   const headers = { host: 'krill.lab', authorization: `Bearer ${token}` };
   const krill = { host, servername: 'krill.lab', ca: readFileSync(cluster.authority), headers };
   const publish = async () => {
-    const publisher = await OutsidePublisher.add(krill, `customer-${Date.now()}`);
+    const signal = AbortSignal.timeout(30_000);
+    const publisher = await OutsidePublisher.add({ ...krill, signal }, `customer-${Date.now()}`);
     await publisher.publish({ '0/a.roa': 2000 });
     return publisher.list();
   };
@@ -127,6 +130,8 @@ afterAll(async () => {
 test('validators and publishers use each address, behind the rules of open-cluster-ports', async () => {
   await awaitServing(nodes);
   await onNodes('nft list table inet krillmanager');
+  for (const sessions of await onNodes('birdc show bfd sessions'))
+    expect(sessions.match(/ Up /g)).toHaveLength(2);
   await expectRealClients();
 });
 
@@ -198,9 +203,11 @@ test('drain and reboot cost no new connection, but reset an open one', async () 
     await lab.sh(holder, 'krillmanager undrain', slow);
     expect(await awaitServing(nodes)).not.toBe(holder);
   });
-  // A request may be under way when its address moves, or moves back.
+  // A request may be under way when its address moves, or moves back. TCP repeats a lost SYN.
   expect(
-    failures.filter(({ error }) => !/ECONNRESET|socket (hang up|disconnected)/.test(error)),
+    failures.filter(
+      ({ error }) => !/ECONNRESET|socket (hang up|disconnected)|connected late/.test(error),
+    ),
   ).toEqual([]);
   expect(failures.length).toBeLessThanOrEqual(addresses.length);
   await expectRealClients();
@@ -275,14 +282,13 @@ test('a mirror joins the anycast address, and serves it alone', async () => {
   await lab.kill(mirror);
 });
 
-test('a frozen disk costs 30 s at most, when its node steps aside', async () => {
+test('a frozen disk costs 30 s at most, and its node gives way', async () => {
   const holder = await awaitServing(nodes);
   await awaitSpare(holder);
   const failures = await measure('frozen disk', async () => {
     await lab.sh(holder, 'fsfreeze --freeze /srv');
-    await publishAt(floating[0]);
-    await awaitServing(without(holder), 5 * minuteMs);
-    await expectValidation();
+    await awaitServing(without(holder), 30_000);
+    await expectRealClients();
   }).finally(() => lab.sh(holder, 'fsfreeze --unfreeze /srv'));
   expect(outageMs(failures)).toBeLessThanOrEqual(30_000);
 });
