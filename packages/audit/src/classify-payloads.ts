@@ -54,6 +54,7 @@ export function classifyPayloads(
   const { resultOf, submitted, isPending } = context;
   // During a key rollover, the payloads move from one key to the other.
   const keysByValidPayload = groupKeysByValidPayload(ca, context);
+  // Krill's notation of a ROA may differ from the payload's text, so it is normalised.
   const changeTimes = new Map(
     [...ca.changedAtMs].map(([name, atMs]) => [
       kindOf(name) === 'roas' ? configuredRoa(name) : name,
@@ -81,7 +82,8 @@ export function classifyPayloads(
     const { rejected, payloads } = resultOf(key);
     if (rejected)
       return classifyDifference(payload, key, { reason: rejected.reason, why: rejected.message });
-    if (payloads === null) return { payload, state: 'unchecked' };
+    const areObjectsUnreadable = payloads === null;
+    if (areObjectsUnreadable) return { payload, state: 'unchecked' };
     const rejection = payloads.get(payload);
     if (rejection) return classifyDifference(payload, key, { reason: 'object', why: rejection });
     return classifyDifference(
@@ -94,6 +96,7 @@ export function classifyPayloads(
   return [...configured.union(keysByValidPayload)].map((payload) => {
     const keys = keysByValidPayload.get(payload) ?? [];
     const [firstKey] = keys;
+    // An ASPA with AS0 beside other providers is forbidden, even if a validator accepts it.
     const flaw = configured.has(payload) ? findAs0BesideProviders(payload, ca.handle) : null;
     if (flaw !== null) return { payload, state: 'missing', ...flaw };
     if (firstKey === undefined) return classifyMissing(payload);

@@ -15,8 +15,8 @@ import {
 type Range = readonly [bigint, bigint];
 
 /**
- * The key is 32 for IPv4, 128 for IPv6, or `asNumbers`. Null means "inherit", and contains
- * everything.
+ * The key, called `bits` below, is the address length: 32 for IPv4 and 128 for IPv6. AS numbers
+ * have the placeholder `asNumbers`. Null means "inherit", and contains everything.
  */
 export type Resources = ReadonlyMap<number, readonly Range[] | null>;
 
@@ -30,13 +30,16 @@ export function readResources(
 ): Resources {
   const resources = new Map<number, readonly Range[] | null>();
   if (asExtension) {
-    const asList = childAt(asExtension, childAt(asExtension, rootElement(asExtension), 0), 0);
+    const asnumField = childAt(asExtension, rootElement(asExtension), 0);
+    const asList = childAt(asExtension, asnumField, 0);
     resources.set(asNumbers, readRanges(asExtension, asList, asNumbers));
   }
   if (!ipExtension) return resources;
   for (const family of listOf(ipExtension, rootElement(ipExtension))) {
-    const afi = ipExtension[(childAt(ipExtension, family, 0)?.start ?? 0) + 1];
-    const bits = afi === 1 ? 32 : 128;
+    // The AFI has two bytes: 00 01 for IPv4, and 00 02 for IPv6.
+    const afiOffset = childAt(ipExtension, family, 0)?.start ?? 0;
+    const isIpv4 = ipExtension[afiOffset + 1] === 1;
+    const bits = isIpv4 ? 32 : 128;
     resources.set(bits, readRanges(ipExtension, childAt(ipExtension, family, 1), bits));
   }
   return resources;

@@ -48,7 +48,8 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
   const cpuAtStart = process.cpuUsage();
   const settings = await recallSettings(machine.local);
   const triedAtMs = clock.now();
-  const state = await auditFingerprint((await machine.release()).release, machine.served);
+  // Once the release or the served version changes, this audit is outdated.
+  const fingerprint = await auditFingerprint((await machine.release()).release, machine.served);
   const previousRecord =
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
   let validatorMs = 0;
@@ -60,7 +61,7 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       ...previousRecord,
       ...change,
       triedAtMs,
-      state,
+      state: fingerprint,
       fetchedAtMs,
       cpuMs: Math.round((user + system) / 1000 + validatorMs),
     };
@@ -73,6 +74,7 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     const restore = await readRecord(files, onVolume.restore, restoreSchema).catch(() => null);
     const options = {
       restoredAtMs: restore?.stagedAtMs ?? 0,
+      // An up-to-date local GlusterFS brick is much faster to read than the mounted volume.
       fromOwnBrick: await hasGoodBrick(settings, machine),
       progress: (done: number, total: number) => reportProgress(`${done} of ${total} CAs are read`),
     };

@@ -8,7 +8,8 @@
  * 5. Catch up, if this node serves an older serial than its peers.
  *
  * In the view, `memory` is the agent's state on the local disk, `standing` is what the peers say
- * about this node's membership, and `pool` is GlusterFS's storage pool.
+ * about this node's membership, and `pool` is GlusterFS's storage pool. An action that `hasFailed`
+ * is skipped until all others have had their turn.
  *
  * Invariant: serving never waits for the volume or the Swarm. It needs only the local disk and
  * dockerd.
@@ -28,14 +29,16 @@ export function nextAction(view: View): Action {
 
 /** Krill can start as soon as the volume is mounted, so the block must come before the mount. */
 function nextKrillBlock({ standing, krillBlockedBy, attempts }: View): Action | null {
-  const action = { do: 'blockKrill', by: standing.is === 'doubted' ? standing.by : null } as const;
+  const doubtingPeer = standing.is === 'doubted' ? standing.by : null;
+  // With `by: null`, this action lifts the block.
+  const action = { do: 'blockKrill', by: doubtingPeer } as const;
   return action.by === krillBlockedBy || hasFailed(action, attempts) ? null : action;
 }
 
 function nextMemberAction(view: View): Action {
   const membershipAction = nextMembership(view);
-  // Two actions go before serving. A new serving specification may replace one that cannot start.
-  // And all nodes must switch GlusterFS to TLS at the same time.
+  // Two actions go before serving. `adopt` takes a new serving specification, which may replace one
+  // that cannot start. And all nodes must switch GlusterFS to TLS at the same time.
   const isUrgent = membershipAction.do === 'adopt' || membershipAction.do === 'changeToTls';
   if (isUrgent && !hasFailed(membershipAction, view.attempts)) return membershipAction;
   const servingAction = nextServing(view);
@@ -68,6 +71,7 @@ function nextRemovalAction({ memory, volume, pool, standing }: View): Action | n
   if (volume?.evicted && volume.cluster?.id === cluster.id)
     return { do: 'leave', cluster: cluster.id };
   if (standing.is !== 'removed') return null;
+  // The suspended node keeps asking these nodes whether the cluster lists it again.
   const former = { cluster: { ...cluster, epoch: standing.epoch }, nodes: settings?.nodes ?? [] };
   return { do: 'suspend', former };
 }

@@ -25,7 +25,8 @@ export async function reloadNginx(hash: string, ports: ReloadPorts): Promise<voi
   const { containers, nginxStatus, clock } = ports;
   await containers.signal('nginx', 'SIGHUP');
   const isLoaded = async (): Promise<boolean> => (await nginxStatus()).includes(hash);
-  const waitOptions = { clock, timeoutMs: loadTimeoutMs, everyMs: 100, failing: () => undefined };
+  const ignorePollError = () => undefined;
+  const waitOptions = { clock, timeoutMs: loadTimeoutMs, everyMs: 100, failing: ignorePollError };
   await until(isLoaded, { ...waitOptions, what: 'NGINX to load its files' }).catch(
     (cause: unknown) => {
       throw new UserError(reloadFailure, { cause });

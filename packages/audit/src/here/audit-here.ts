@@ -47,6 +47,7 @@ export const auditHere =
   (containers: Pick<Containers, 'runOnce'>) =>
   (settings: ClusterSettings, { fromOwnBrick, cachedSinceMs, copy, ...options }: AuditOptions) =>
     withWorkDirectory(paths.state, async (workDirectory) => {
+      // Krill could plant a symbolic link for root to follow, so this reads a `nosymfollow` mount.
       const data =
         copy ??
         join(await viewWithoutLinks(fromOwnBrick ? paths.brick : paths.volume), onVolume.krillData);
@@ -69,6 +70,11 @@ export const auditHere =
       });
     });
 
+/**
+ * Finds the rsync tree that this node serves, after waiting for it to catch up with RRDP.
+ * `outdated` says why it has not, or is null. `serialMs` is the least time between two serials.
+ * @returns null if Krill publishes only at a third party
+ */
 async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInput['own']> {
   const { krill, domains, uris } = settings;
   if (krill.mode === 'third-party') return null;

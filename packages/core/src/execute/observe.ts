@@ -6,6 +6,7 @@
  * - Status: an agent's report about the health of its node and its services.
  * - Contents: the cluster's records on the shared GlusterFS volume.
  * - Recorded node: a node that those records list.
+ * - Named node: a node that has an entry in this server's /etc/hosts.
  * - Leaving node: a node that is recorded or in the storage pool, but no longer configured.
  *
  * Invariant: what cannot be read is marked as unknown, so that no plan takes it for missing. A
@@ -61,8 +62,8 @@ async function observeLocally({ ports, nodes, lost, ownFacts: readOwnFacts }: Ob
     await Promise.all([
       swarm.membership(isRecovery ? leaderlessTimeoutMs : undefined).catch(() => null),
       Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
-      // The volume counts as not mounted if a read fails during a recovery, or for lack of quorum. An
-      // incomplete brick may leave single files without a quorum.
+      // The volume counts as not mounted if a read fails during a recovery, or for lack of quorum.
+      // An incomplete brick may leave single files without a quorum.
       readVolumeIfMounted(ports, nodes).catch((error: unknown) => {
         if (isRecovery || lacksQuorum(error)) return { mounted: false, contents: null };
         throw error;
@@ -114,11 +115,13 @@ export async function observe(observation: Observation): Promise<Observed> {
     canQuerySwarm ? swarm.services().catch(explainSwarmFailure(initialMembership)) : [],
   ]);
 
+  // If another server has taken over a leaving node's address, it must not be evicted in its place.
   const reusedAddresses = leaving.filter((ip) =>
     isAddressReused(ip, replies, { nodes, recordedNodes }),
   );
   // Read after the facts, or a node that joins in between seems to belong to another Swarm.
   const swarmNodes = canQuerySwarm ? await swarm.nodes() : [];
+  // An impostor claims, unauthenticated, the address of a member that the Swarm still sees.
   const validReplies = replies.filter(
     (reply) =>
       !reusedAddresses.includes(reply.ip) &&

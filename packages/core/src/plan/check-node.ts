@@ -1,7 +1,8 @@
 /**
  * Preflight checks of a single server. They judge its `facts`, which its agent reports, and return
  * errors with a remedy. An empty list means that the check has passed. A brick is the directory in
- * which a server keeps its replica of the GlusterFS volume.
+ * which a server keeps its replica of the GlusterFS volume. A mirror is a server that only serves a
+ * copy of a repository, and runs no Krill.
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
@@ -28,6 +29,7 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   const checks: readonly CheckNode[] = [
     checkForeignMembership,
     checkRecruitment,
+    // The server that founds a cluster must not share its Swarm or storage pool with outsiders.
     checkFounder,
     checkServer,
     checkGlusterVersion,
@@ -80,10 +82,13 @@ function brickUseOf(ip: Ip, observed: Observed, desired: Desired): CheckedServer
   return isStopped ? 'idle' : undefined;
 }
 
+/** Runs the checks that stop `init`: Docker, glusterd, routes, disks, ports, memory and clock. */
 function refusalsOf(server: CheckedServer): UserError[] {
   const { name, facts, settings } = server;
-  const hasSpecificDockerFault =
-    dockerFaults(name, { docker: null, ...facts }, roleOf(settings)).length > 0;
+  // `docker` is null if dockerd does not answer. Its configuration file may show why. Then
+  // `checkForInit` reports that fault, and the advice to start Docker would mislead.
+  const dockerSetup = { ...facts, docker: facts.docker ?? null };
+  const hasSpecificDockerFault = dockerFaults(name, dockerSetup, roleOf(settings)).length > 0;
   const isDockerJustDown = facts.docker === null && !hasSpecificDockerFault;
   const hint = 'run "systemctl start docker" there';
   return [
@@ -96,7 +101,11 @@ function refusalsOf(server: CheckedServer): UserError[] {
 export const checkServer: CheckNode = (ip, facts, observed, desired) =>
   refusalsOf(toCheckedServer(ip, facts, observed, desired));
 
-/** Only dockerd and glusterd. For `recover`, which is urgent, and replaces even a locked Swarm. */
+/**
+ * Checks only dockerd and glusterd, because `recover` is urgent and replaces even a locked Swarm.
+ * A check passes if its input is absent or empty. So leaving out the Swarm, disks, ports and peers
+ * skips the checks of the Swarm's lock, free space, port conflicts and routes.
+ */
 export const checkDaemons: CheckNode = (ip, { swarm: _swarm, ...facts }, _observed, { settings }) =>
   refusalsOf({ name: ip, facts: { ...facts, disks: [], takenPorts: [] }, settings, peers: [] });
 
@@ -126,7 +135,10 @@ const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
 
 const majorOf = (version: string): number => Number.parseInt(version, 10);
 
-/** `init` would wait in vain for a server that accepts another master or join secret. */
+/**
+ * A new server may restrict, in `recruit`, which server (the master) may add it, and with which
+ * join secret. If either differs, `init` would wait for it in vain.
+ */
 const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { joinSecret }) => {
   const errors: UserError[] = [];
   const master = recruit?.master ?? self;

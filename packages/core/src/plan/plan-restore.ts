@@ -35,6 +35,7 @@ export interface WantedRestore {
   readonly hasSettings: boolean;
 }
 
+/** `asks` lists the local daemons that must answer, because the plan depends on their state. */
 export const restoreOnly = (request: WantedRestore): CommandScope => ({
   plan: (observed, desired) => planRestore(observed, desired, request),
   check: (observed, desired) => [
@@ -74,6 +75,7 @@ function planRestore(
   if (isPending('data.stage')) {
     // A throw-away Krill tries the new settings before anything changes.
     if (hasSettings) steps.push(...planKrillTrials(observed, desired).onMembers);
+    // `roas.save` exports the present ROAs to a file, before the restored ones replace them.
     steps.push({ kind: 'roas.save', restored: from.data }, { kind: 'data.stage', id, from });
   }
   if (isPending('data.replace')) {
@@ -83,7 +85,8 @@ function planRestore(
   }
 
   const stateBeforeStart = isPending('data.replace') ? stateAfterDataSwap(observed) : observed;
-  steps.push(...planServices(stateBeforeStart, desired, { krill: true }).steps);
+  const startSteps = planServices(stateBeforeStart, desired, { krill: true }).steps;
+  steps.push(...startSteps);
 
   // From here on, Krill runs with the restored data and settings.
   if (isPending('configuration.save') && hasSettings) steps.push(rewriteLocalConfiguration(id));

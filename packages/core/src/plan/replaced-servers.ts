@@ -16,12 +16,15 @@ export function replacedNodes({ self, contents, facts }: Observed, { nodes }: De
     const nodeFacts = facts.get(ip);
     const isFreshInstall = nodeFacts?.cluster === null && nodeFacts.swarm.state === 'inactive';
     const isRecorded = contents?.members.has(ip) || contents?.evicted.includes(ip);
-    return ip !== self && isFreshInstall && nodeFacts?.leaving !== true && isRecorded === true;
+    // An evicted node looks like a fresh install while it waits for the pool to detach it.
+    const isStillLeaving = nodeFacts?.leaving === true;
+    return ip !== self && isFreshInstall && !isStillLeaving && isRecorded === true;
   });
 }
 
 /**
  * Hides the lost nodes' records from the planner, so that it adds the new servers like any others.
+ * `contents.wanted` identifies the serving specification that is assigned to each node.
  */
 export function withoutLostNodes(observed: Observed, desired: Desired): Observed {
   const lostNodes = replacedNodes(observed, desired);

@@ -55,9 +55,10 @@ export async function writeInterim(
     { path: offered, supplies: isReleased },
   ];
   for (const { path, supplies } of sources) {
-    await eachObject(path, path, stop, (uri, body) => {
+    const nameInErrors = path;
+    await eachObject(path, nameInErrors, stop, (uri, base64) => {
       if (!supplies(uri)) return;
-      const text = `<publish uri="${escapeXml(uri)}">${body.toString('latin1')}</publish>\n`;
+      const text = `<publish uri="${escapeXml(uri)}">${base64.toString('latin1')}</publish>\n`;
       writeFileSync(spoolFile.fd, text, 'latin1');
       elements.push({ uri, offset: spoolSize, size: text.length });
       spoolSize += text.length;
@@ -93,7 +94,8 @@ export async function writeInterim(
   mkdirSync(dirname(join(directory, path)), { recursive: true });
   renameSync(join(directory, 'snapshot'), join(directory, path));
 
-  const uri = escapeXml(directoryOf(notification.text) + path);
+  const rrdpBaseUri = directoryOf(notification.text);
+  const uri = escapeXml(rrdpBaseUri + path);
   const reference = `<snapshot uri="${uri}" hash="${snapshotHash.digest('hex')}"/>`;
   const bytes = Buffer.from(`<notification ${rootAttributes}>\n  ${reference}\n</notification>\n`);
   writeFileSync(join(directory, notification.fileName), bytes);

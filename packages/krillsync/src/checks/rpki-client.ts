@@ -60,6 +60,7 @@ async function validate(
   for (const part of ['cache', 'output']) makeDirectories(join(dir, part));
   try {
     const cacheWriter = createCacheWriter(join(dir, 'cache'));
+    // If the snapshot repeats a URI, its last entry wins, as in RRDP clients that accept this.
     const repeatedUris = await findRepeated(files.pathOf(snapshot), snapshot.uri, setup.stop);
     await files.scanSnapshot(lastEntries(cacheWriter, repeatedUris));
     const missingAnchors: string[] = [];
@@ -67,6 +68,7 @@ async function validate(
     if (missingAnchors.length > 0) return notValidated(missingAnchors);
     const tals = anchors.map(({ file }) => file);
     const run = await runRpkiClient(dir, tals, setup.stop);
+    // A string is the reason why rpki-client has validated nothing.
     if (typeof run === 'string') return notValidated([run]);
     const anchorErrors = findAnchorErrors(anchors, run);
     return anchorErrors.length > 0 ? notValidated(anchorErrors) : evaluateRun(cacheWriter, run);
@@ -104,14 +106,16 @@ type CacheWriter = ReturnType<typeof createCacheWriter>;
 
 /** Writes a repository's objects, and ignores reports about those of other repositories. */
 function createCacheWriter(root: string) {
-  const writer = treeWriter(root, true);
+  // rpki-client's cache has the layout HOST/MODULE/PATH.
+  const includesHost = true;
+  const writer = treeWriter(root, includesHost);
   const directories = new Set<string>();
   const modules = new Set<string>();
   return {
     ...writer,
     publish(uri: RsyncUri, content: Buffer): void {
       writer.publish(uri, content);
-      directories.add(posix.dirname(treePath(uri, true)));
+      directories.add(posix.dirname(treePath(uri, includesHost)));
       modules.add(`${uri.authority}/${uri.module}`);
     },
     classifyFaults(faults: readonly ObjectFault[]) {

@@ -189,6 +189,7 @@ async function distributeTrust(
   );
 }
 
+/** Returns the new server's facts from its reply, which cannot be authenticated yet, or null. */
 async function sendTrust(
   ip: Ip,
   trust: StorageTrust,
