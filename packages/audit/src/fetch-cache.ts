@@ -15,6 +15,7 @@ export interface FetchCache {
 /**
  * Calls `use` with the cached answers by URI, and saves those that it adds. All answers expire
  * together, because certificates and CRLs from different times may not form a valid chain.
+ * An answer is the file's content, null if there is no such file, or the server's error.
  */
 export async function withCache<T>(
   cache: FetchCache | undefined,

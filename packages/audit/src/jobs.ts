@@ -19,11 +19,16 @@ export const auditJob: Job<undefined, { readonly failure: string | null }, Audit
   isBackground: true,
   run: async (_, context) => {
     const { runAudit } = await import('./run-audit.ts');
-    return { failure: await runAudit(context, true).then(() => null, messageOf) };
+    // Only a scheduled audit may use cached files of other repositories.
+    const isScheduled = true;
+    return { failure: await runAudit(context, isScheduled).then(() => null, messageOf) };
   },
 };
 
-/** Finds what routers would lose by an update that this node holds back for removing too much. */
+/**
+ * Finds what routers would lose by an update that this node holds back for removing too much. With
+ * `asksParents`, it may also fetch from the repositories of the parent CAs.
+ */
 export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, AuditContext> = {
   name: 'review-hold',
   timeoutMs: 5 * minuteMs,

@@ -28,15 +28,15 @@ export interface Certificate {
   readonly manifestUri: string | undefined;
 }
 
-/** 2.5.29.14, .31 and .35, and 1.3.6.1.5.5.7.1.1, .7, .8 and .11 */
+/** The OIDs of certificate extensions, as DER in hex. */
 const oids = {
-  id: '551d0e',
-  crl: '551d1f',
-  issuerId: '551d23',
-  issuer: '2b06010505070101',
-  addresses: '2b06010505070107',
-  numbers: '2b06010505070108',
-  access: '2b0601050507010b',
+  id: '551d0e', // subjectKeyIdentifier
+  crl: '551d1f', // cRLDistributionPoints
+  issuerId: '551d23', // authorityKeyIdentifier
+  issuer: '2b06010505070101', // authorityInfoAccess
+  addresses: '2b06010505070107', // ipAddrBlocks
+  numbers: '2b06010505070108', // autonomousSysIds
+  access: '2b0601050507010b', // subjectInfoAccess
 };
 
 const hexOf = (der: Buffer, element: Element | undefined): string =>
@@ -63,6 +63,7 @@ export function readCertificate(der: Buffer): Certificate | undefined {
     issuerUri: findRsyncUri(oids.issuer, '.cer'),
     notBeforeMs: notBefore * 1000,
     notAfterMs: notAfter * 1000,
+    // `key.start` would skip the key's DER header, which begins where the subject ends.
     key: der.subarray(subject?.end, key.end),
     resources: readResources(extensions.get(oids.addresses), extensions.get(oids.numbers)),
     crlUri: findRsyncUri(oids.crl, '.crl'),
@@ -94,7 +95,10 @@ export function embeddedCertificate(der: Buffer): Buffer {
 
 const maxEntries = 2_000_000;
 
-/** The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). */
+/**
+ * The SHA-256 in hex of each file that a manifest lists (RFC 9286, 4.2). Undefined if the manifest
+ * is malformed, or lists an illegal file name.
+ */
 export function readFileList(object: Buffer): ReadonlyMap<string, string> | undefined {
   const der = signedContent(object)?.content;
   const manifest = der && rootElement(der);
@@ -105,6 +109,7 @@ export function readFileList(object: Buffer): ReadonlyMap<string, string> | unde
     const [name, hash] = children(der, entry, 2);
     return [
       der.toString('latin1', name?.start ?? 0, name?.end ?? 0),
+      // The first byte of a BIT STRING only counts its unused bits.
       hexOf(der, hash).slice(2),
     ] as const;
   });

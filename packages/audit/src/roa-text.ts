@@ -15,8 +15,8 @@ export function configuredRoa(stored: string): string {
 }
 
 /**
- * @param key a VRP as krillsync's parser gives it: AS, address bits, hex prefix, length and maximum
- *   length
+ * @param key a VRP as krillsync's parser gives it: AS, address size (32 or 128 bits), prefix in
+ *   hex, length and maximum length
  */
 export function publishedRoa(key: string): string {
   const [asn, bits, hex = '', length, maxLength] = key.split(/[ /-]/);
@@ -27,6 +27,7 @@ export function publishedRoa(key: string): string {
 }
 
 /**
+ * @param keys VRPs in the form that `publishedRoa` takes
  * @returns a test for whether a VRP's prefix equals, or lies within, the prefix of one of `keys`
  */
 export function prefixCoverTest(keys: ReadonlySet<string>): (key: string) => boolean {

@@ -19,7 +19,7 @@ import type { Validator, Verdict } from './rpki-client.ts';
 
 interface SubmittedObject {
   readonly payloads: readonly string[];
-  /** Null if the chain is not known. */
+  /** Null if it was not submitted: it needs no validation, or its CA has no published chain. */
   readonly verdict: Verdict | null;
   /** A problem of its signing certificate that shows even without a chain. */
   readonly flaw: string | null;
@@ -85,6 +85,7 @@ export async function submitKeys(
       const submit = publishedCert instanceof Error || chain instanceof Error ? null : chain.submit;
       const submitObject = (uri: string, der: Buffer): SubmittedObject => {
         const payloads = payloadsIn(uri, der);
+        // `place` stores a file where rpki-client looks for its URI, and asks for no verdict.
         if (uri.endsWith('.crl')) validator.place(uri, der);
         if (payloads.length === 0 && uri !== key.manifestUri) return objectWithoutPayloads;
         const signer = readCertificate(uri.endsWith('.cer') ? der : embeddedCertificate(der));

@@ -60,7 +60,9 @@ function startHolder(file: string): ChildProcessWithoutNullStreams {
     detached: true,
     stdio: ['pipe', 'pipe', 'pipe'],
   });
+  // The write fails if flock(1) has already exited. `awaitExit` reports the reason.
   child.stdin.on('error', () => undefined);
+  // cat(1) echoes this line once the lock is held.
   child.stdin.write('held\n');
   return child;
 }

@@ -25,7 +25,7 @@ export function withBackupUpstreams(spec: ServingSpec, nodes: readonly Ip[]): Se
       /server \[?([\da-f.:]+?)\]?:\d+ max_fails=0/g,
       (server, ip) => (nodes.includes(ip) ? `${server} backup` : server),
     );
-    // NGINX rejects an upstream that has only backup servers.
+    // NGINX rejects an upstream that has only backup servers. Their lines end in "backup;".
     const hasPrimaryServer = newUpstream.includes('max_fails=0;');
     return hasPrimaryServer ? newUpstream : upstream;
   };

@@ -34,7 +34,10 @@ const canReadVolume = (peer: Answer): peer is Answer & { nodesReadAgoMs: number 
 const hasNewerList = (peer: Answer, own: OwnMembership): boolean =>
   canReadVolume(peer) && peer.nodesReadAgoMs < own.volumeLostAgoMs;
 
-/** Finds a member with newer knowledge than this node, provided that no peer still lists this node. */
+/**
+ * Finds the answer that proves that this node was removed. It must come from a member with newer
+ * knowledge than this node, and no peer may still list this node.
+ */
 export function findRemoval(own: OwnMembership, answers: readonly Answer[]): Answer | undefined {
   const currentAnswers = filterNewestEpoch(own.cluster, answers);
   if (currentAnswers.some(({ nodes }) => nodes.includes(own.self))) return undefined;

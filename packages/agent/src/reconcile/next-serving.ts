@@ -134,5 +134,8 @@ function reasonToRestart(actual: ContainerState, view: View): string | null {
 }
 
 /** Any other container of the product is a running command, such as krillc. */
-export const isServingContainer = (name: string): boolean =>
-  servingNames(true).some((each) => each === name);
+export const isServingContainer = (name: string): boolean => {
+  // Only a cluster with its own repository has all the services.
+  const hasRepository = true;
+  return servingNames(hasRepository).some((each) => each === name);
+};

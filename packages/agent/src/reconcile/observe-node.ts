@@ -51,23 +51,21 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   const spec = specForThisNode(ports, memory, addresses);
   const self = selfOf({ memory, addresses });
   const isSwarmInactive = swarm?.state === 'inactive';
+  // A mount can answer the agent while a killed process hangs in it. `holds` names that process.
   const blocksKilledProcess = mount.holds !== undefined;
   const isVolumeHealthy = volume !== null && !blocksKilledProcess;
   const isLeaving = memory.left !== null;
   const isSettledMember = isVolumeHealthy && self !== null && !isLeaving;
-  const pendingJoinTerms =
-    memory.cluster === null || isSwarmInactive
-      ? withErrorContext(
-          'reading which masters may add this server',
-          observeJoinTerms(ports, volume),
-        )
-      : null;
+  const hasYetToJoin = memory.cluster === null || isSwarmInactive;
+  const pendingJoinTerms = hasYetToJoin
+    ? withErrorContext('reading which masters may add this server', observeJoinTerms(ports, volume))
+    : null;
   const krillBlockedBy = await ports.local.read(paths.krillBlocked);
   const canCopyFromPeers = spec?.follower !== undefined;
   const needsRepositoryCheck = canCopyFromPeers && volume === null;
   // Each of these may take long while the node is busy, so none waits for another.
   const [
-    { files, volumeProblem },
+    { files, volumeProblem: servingFilesProblem },
     hostsFileIps,
     joinTerms,
     standing,
@@ -114,7 +112,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     files,
     lag,
     lacksRepository,
-    volumeProblem: volumeRead.volumeProblem ?? volumeProblem,
+    volumeProblem: volumeRead.volumeProblem ?? servingFilesProblem,
     recordFault: volumeRead.recordFault,
   };
 }
@@ -147,6 +145,7 @@ const volumeFailure = (error: unknown) => ({
  * The join terms limit who may add this server: a master's address, a join secret, or both. They
  * apply until it has joined the Swarm. `seal` says whether the master has proved that it knows the
  * secret.
+ * @returns null if any master (a server that runs `init`) may add this server
  */
 async function observeJoinTerms(
   ports: NodePorts,
@@ -165,6 +164,7 @@ async function observeJoinTerms(
  * Finds out whether this node must switch GlusterFS to TLS. That is due once it has the list of
  * trusted certificates (`serial`), and the volume has the TLS options. A node that missed the
  * change of options can no longer reach its peers' glusterd, so it also asks their agents.
+ * @returns null if the operator has given GlusterFS certificates of their own
  */
 async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promise<TlsView | null> {
   const facts = await ports.storageTls.facts();

@@ -1,7 +1,8 @@
 /**
  * The view is one observation of a node by its agent. The reconcile loop chooses its next action
  * from the view alone. The volume is the shared GlusterFS file system, and the serving stack is the
- * node's NGINX, rsyncd and krillsync.
+ * node's NGINX, rsyncd and krillsync. The master is the server on which the operator runs `init` to
+ * add or remove nodes.
  */
 
 import type {
@@ -62,8 +63,12 @@ export interface VolumeView extends VolumeRecords {
 
 /** Who may add a server that is not a member yet. */
 export interface JoinTermsView {
+  /** Null if the master may have any address. */
   readonly master: Ip | null;
-  /** Whether the master has proved that it knows the join secret. Null if no secret is required. */
+  /**
+   * The master's proof that it knows the join secret: "missing", "wrong" or "right". Null if no
+   * secret is required.
+   */
   readonly seal: Seal | null;
 }
 
@@ -112,7 +117,7 @@ export interface AttemptHistory {
   readonly repositoryLostMs?: number;
 }
 
-/** The agent's view of its node. Null means that a part did not answer. */
+/** The agent's view of its node. `NodeView` is the part that background tasks also see. */
 export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
@@ -120,7 +125,7 @@ export interface View extends NodeView {
   readonly hostsFileIps: readonly Ip[];
   /** What the other nodes say of this node's membership. */
   readonly standing: Standing;
-  /** The peer whose claim that this node was removed keeps Krill from starting here. */
+  /** The peer whose claim that this node was removed keeps Krill from starting here, if any. */
   readonly krillBlockedBy: string | null;
   /** The address family of the local glusterd. */
   readonly family: IpFamily;
@@ -132,6 +137,7 @@ export interface View extends NodeView {
   readonly joinTerms: JoinTermsView | null;
   /** Null if the local glusterd does not answer, or was not asked because it does not matter. */
   readonly pool: PoolView | null;
+  /** Null if the volume is not mounted, does not answer, or has a record that cannot be read. */
   readonly volume: VolumeView | null;
   /** Why a file on the volume could not be read although the volume answers. */
   readonly volumeProblem: string | null;
@@ -143,6 +149,7 @@ export interface View extends NodeView {
    */
   readonly lacksRepository?: boolean;
   readonly missingImages: readonly string[];
+  /** Null or absent if no reload is requested. */
   readonly imageReload?: ImageReload | null;
   readonly files: ServingFiles;
   /** Null if this node is not behind the others, or if no action here can help. */

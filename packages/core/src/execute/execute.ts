@@ -45,7 +45,7 @@ export async function execute({ steps }: Plan, execution: Execution): Promise<vo
     return { step, title: describe(step), number: index + 1, of: steps.length };
   });
   for (const group of groupConcurrentSteps(entries)) {
-    await throwIfInterrupted(group, execution);
+    await ensureMayStart(group, execution);
     const results = await Promise.allSettled(group.map((entry) => executeStep(entry, execution)));
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
@@ -53,7 +53,7 @@ export async function execute({ steps }: Plan, execution: Execution): Promise<vo
 
 const retryHint = 'run the same command again: it goes on from here';
 
-async function throwIfInterrupted(
+async function ensureMayStart(
   [nextStep]: readonly NumberedStep[],
   { interrupted, ready }: Execution,
 ) {
@@ -92,7 +92,7 @@ async function executeStep(entry: NumberedStep, execution: Execution): Promise<v
     endIfInterrupted();
     await ports.clock.sleep(ms);
   };
-  const reportProgress = onChange((what) => emit({ event: 'progress', what, ...entry }));
+  const emitIfChanged = onChange((what) => emit({ event: 'progress', what, ...entry }));
   emit({ event: 'started', ...entry });
   try {
     await handlerOf(entry.step).apply(entry.step, {
@@ -101,7 +101,7 @@ async function executeStep(entry: NumberedStep, execution: Execution): Promise<v
       warn: (what) => execution.warn?.(entry.step, what),
       progress: (what) => {
         endIfInterrupted();
-        reportProgress(what);
+        emitIfChanged(what);
       },
     });
   } catch (cause) {

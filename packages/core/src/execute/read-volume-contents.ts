@@ -43,7 +43,8 @@ export async function readVolumeContents(
     ),
     wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
     evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
-    // Includes the partial file of an interrupted write, because it may hold a token.
+    // This directory offers the Swarm's join token to new nodes. Even the partial file of an
+    // interrupted write counts, because it may hold the token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
     trust: await readRecord(files, onVolume.storageTrust, trustSchema),
     // A damaged record must not stop a restore, which writes another one.
@@ -60,7 +61,8 @@ export async function readVolumeContents(
       // first, both could seem absent, and the plan would permit a second initialisation.
       permit: (await files.read(onVolume.krillPermit)) !== null,
       state: await readKrillState(ports),
-      // Data restored from another cluster contains that cluster's certificate.
+      // The sentinel names the cluster that owns Krill's data. Krill's TLS certificate must be from
+      // this cluster's CA, which it is not after a restore from another cluster.
       prepared:
         (await files.read(onVolume.krillSentinel)) !== null &&
         (await files.read(onVolume.krillSettings)) !== null &&
@@ -68,7 +70,9 @@ export async function readVolumeContents(
       token: token?.trim() ? new Secret(token.trim()) : null,
     },
     krillSecrets: secrets === null ? null : new Secret(secrets),
+    // Krill's former settings are kept until it has started with the new ones.
     hasFormerKrill: (await files.read(onVolume.krillFormer)) !== null,
+    // Each file has the hash of the Krill settings that passed a trial on that node.
     tried: await answersOf(nodes, (ip) => files.read(onVolume.tried(ip))),
   };
 }

@@ -5,6 +5,7 @@
  * - Brick: one server's replica of the GlusterFS volume. A heal brings it up to date.
  * - Drained: the operator has taken the node out of service, and may switch it off at any moment.
  * - Shut out: the cluster has isolated the node, because its disk or its link is degraded.
+ * - Stopped: the operator has stopped the services, so no other node has to take them over.
  * - Problem: a reason to wait or to repair something first.
  * - Loss: an outage that cannot be avoided, because the cluster is too small.
  *
@@ -83,13 +84,12 @@ export function findDrainBlocker(node: Ip, view: DrainView): string | null {
       : null;
   const otherNodes = nodes.filter((ip) => ip !== node);
   const needsFailover = otherNodes.length > 0 && !nodeStatus.stopped;
+  const hasHealthyKrill = (ip: Ip): boolean => hasPart(status.get(ip), 'krill');
   if (needsFailover) {
     // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it
     // forever.
-    if (hasPart(nodeStatus, 'krill') && !isShutOut(node, status))
-      return `Krill still runs on ${node}`;
-    if (!otherNodes.some((ip) => hasPart(status.get(ip), 'krill')))
-      return 'Krill is starting elsewhere';
+    if (hasHealthyKrill(node) && !isShutOut(node, status)) return `Krill still runs on ${node}`;
+    if (!otherNodes.some(hasHealthyKrill)) return 'Krill is starting elsewhere';
   }
   return checkDrainSafety(node, view).problems[0]?.message ?? null;
 }

@@ -22,6 +22,10 @@ export const withFinish = (scope: CommandScope): CommandScope => ({
   },
 });
 
+/**
+ * `finish` is the observed state that these steps depend on. `configuration` is the text of the
+ * file that the command applies, if it applies one.
+ */
 function planFinish(
   earlierSteps: readonly Step[],
   { finish }: Observed,

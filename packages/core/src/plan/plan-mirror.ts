@@ -48,5 +48,6 @@ export const mirrorOnly: CommandScope = {
     return ownFacts ? checkServer(self, { ...ownFacts, swarm, disks: [] }, observed, desired) : [];
   },
   warnings: serverWarnings,
+  // Of the local daemons, only dockerd has to answer.
   asks: ['docker'],
 };

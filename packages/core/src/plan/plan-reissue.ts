@@ -23,9 +23,11 @@ export const reissueOnly = (id: string, cas: readonly string[]): CommandScope =>
       steps: [...(cas.length > 0 ? rejoinSteps : []), { kind: 'objects.reissue', id }],
     };
   },
+  // A reissue needs a running Krill, so it has the same preflight check as a start of Krill.
   check: (observed, desired) =>
     desired.settings.stopped
       ? finding('Krill is stopped', { hint: 'run "krillmanager start" first' })
       : checkServiceChange(observed, desired, { krill: true }),
+  // Of the local daemons, only dockerd has to answer.
   asks: ['docker'],
 });

@@ -62,9 +62,9 @@ async function checkHash({ rrdpDir, stop: signal, progress }: Setup, path: strin
   } catch (error) {
     signal.throwIfAborted();
     if (!isGzip) return messageOf(error);
-    return errorCode(error) === 'ENOENT'
-      ? undefined
-      : `${fullPath} is damaged: ${messageOf(error)}`;
+    // The gzip copy is optional, so it is no fault if it has just been deleted.
+    const isCopyGone = errorCode(error) === 'ENOENT';
+    return isCopyGone ? undefined : `${fullPath} is damaged: ${messageOf(error)}`;
   }
   if (actualHash.digest('hex') === hash) return undefined;
   return isGzip
@@ -84,7 +84,8 @@ export async function findTreeFaults(
 ): Promise<readonly string[]> {
   const name = currentTree(dir);
   if (name === undefined) return [`${join(dir, 'current')} is not there`];
-  // krill-sync or an operator may have created an absolute link.
+  // `name` is the target of the link "current". It may be absolute if an operator or our
+  // predecessor, NLnet Labs' krill-sync, has created the link.
   const tree = { root: resolve(dir, name), includesHost };
   try {
     const version = versionOf(name);

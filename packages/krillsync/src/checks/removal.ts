@@ -33,6 +33,10 @@ export interface Change {
   readonly state: State;
 }
 
+/**
+ * @returns how many URIs are `removed`, out `of` all served ones. Only stage 3 fills in the lost
+ *   `points`, and the `losses` for each kind of payload.
+ */
 export async function findRemoval(
   setup: Setup,
   change: Change,
@@ -46,7 +50,8 @@ export async function findRemoval(
   const smallRemoval = isSmallSnapshot
     ? undefined
     : await findSmallRemovalByDeltas(setup, change, rule);
-  return smallRemoval ?? compareSnapshots(setup, change, rule, isSmallSnapshot);
+  const countsPayloads = isSmallSnapshot;
+  return smallRemoval ?? compareSnapshots(setup, change, rule, countsPayloads);
 }
 
 /** Stage 1. Returns undefined unless the deltas prove that the removal is small. */
@@ -161,6 +166,7 @@ async function compareSnapshots(
 
 const emptyPoint = () => ({ objects: 0, keptObjects: 0, lostPayloads: 0, hasManifest: false });
 
+/** An object whose payloads cannot be read counts as one. */
 const countPayloads = (uri: string, body: Buffer): number =>
   readPayloads(uri, Buffer.from(body.toString('latin1'), 'base64'))?.keys.length ?? 1;
 

@@ -17,12 +17,14 @@ import { findRrdpFaults, findTreeFaults } from './find-faults.ts';
 
 export interface VerifyResult {
   readonly result: 'sound' | 'not sound';
+  /** The session and the serial are null if the notification is missing or damaged. */
   readonly session: string | null;
   readonly serial: number | null;
   /** Messages for the operator, at most the first hundred. */
   readonly faults: readonly string[];
   /** Faulty files, by their paths below the RRDP directory. */
   readonly files: readonly string[];
+  /** Also true if the tree was not checked, e.g. for lack of an intact snapshot. */
   readonly isTreeSound: boolean;
 }
 

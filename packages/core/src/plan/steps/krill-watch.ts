@@ -68,11 +68,11 @@ export function watchKrill(
     pendingRequest = null;
   };
   return {
-    /** The progress of a starting Krill, in words. The text changes with each progress. */
+    /** The progress of a starting Krill, in words. The text changes whenever Krill advances. */
     startupProgress: () => startupProgress,
     /**
      * Whether Krill answers on one of the nodes, by their answers so far.
-     * @throws UserError with the reason if Krill is refused repeatedly
+     * @throws KrillDoesNotStart if the supervisor keeps refusing, or Krill keeps crashing
      */
     poll: async (): Promise<boolean> => {
       if (pendingRequest === null && clock.now() - requestedAtMs >= pollIntervalMs) {
