@@ -52,9 +52,9 @@ export async function fetchChains(
   validator: Validator,
 ): Promise<(certificate: CaCertificate) => Outcome<Chain>> {
   // Krill knows the current URIs of its own certificates. A child's AIA may still have an old one.
-  const ownUris = new Map(certificates.map(({ id, uri }) => [id, uri]));
+  const ownUriByKeyId = new Map(certificates.map(({ id, uri }) => [id, uri]));
   const issuerUriOf = (child: Certificate) =>
-    child.issuerUri && (ownUris.get(child.issuerId) ?? child.issuerUri);
+    child.issuerUri && (ownUriByKeyId.get(child.issuerId) ?? child.issuerUri);
 
   let level = certificates;
   for (let depth = 0; level.length > 0 && depth < maxChainDepth; depth += 1) {
@@ -85,6 +85,7 @@ export async function fetchChains(
     if (certificate === null) throw issuerMovedError(uri);
     const chain = submitChain(certificate);
     // Relying parties ignore a certificate that is outside its issuer's publication point.
+    // A trust anchor has no issuer, so it is compared with itself and passes.
     const parentManifestUri = chain.issuer?.certificate.manifestUri ?? uri;
     if (directoryOf(parentManifestUri) !== directoryOf(uri)) throw issuerMovedError(uri);
     return chain;
@@ -96,6 +97,7 @@ export async function fetchChains(
     const issuer = currentIssuerUri ? issuerChainAt(currentIssuerUri) : null;
     if (issuer !== null) {
       if (issuer.certificate.id !== issuerId) throw issuerMovedError(issuer.certificate.uri);
+      // rpki-client looks for the issuer under the AIA, even if that URI is outdated.
       validator.place(issuerUri, issuer.certificate.der);
       const crl = crlUri && published.read(crlUri);
       if (crl) validator.place(crlUri, crl);

@@ -18,14 +18,16 @@ export function aspaText(customer: number, providers: Iterable<number>): string 
   return `AS${customer} => ${sorted.map((asn) => `AS${asn}`).join(', ')}`;
 }
 
+/** The payloads of a published file. A malformed file, or one of another type, has none. */
 export function payloadsIn(name: string, der: Buffer): readonly string[] {
-  const { what, keys = [] } = readPayloads(name, der) ?? {};
-  if (what === 'ROA payloads') return keys.map(publishedRoa);
-  if (what === 'ASPAs') {
-    const [customer = 0, ...providers] = keys.join().split(/[ ,]/).map(Number);
+  const { what: kind, keys: rawPayloads = [] } = readPayloads(name, der) ?? {};
+  if (kind === 'ROA payloads') return rawPayloads.map(publishedRoa);
+  if (kind === 'ASPAs') {
+    // An ASPA has a single raw payload: "CUSTOMER PROVIDER,PROVIDER".
+    const [customer = 0, ...providers] = rawPayloads.join().split(/[ ,]/).map(Number);
     return [aspaText(customer, providers)];
   }
-  const routerCertificate = what === 'router keys' ? readCertificate(der) : undefined;
+  const routerCertificate = kind === 'router keys' ? readCertificate(der) : undefined;
   return (routerCertificate?.resources.get(asNumbers) ?? []).map(([asn]) =>
     `ROUTER-${asn.toString(16).padStart(8, '0')}-${routerCertificate?.id}`.toUpperCase(),
   );
@@ -34,6 +36,8 @@ export function payloadsIn(name: string, der: Buffer): readonly string[] {
 /** Whether a certificate with these resources has the payload's prefix or AS number. */
 export function isCovered(payload: string, resources: Resources): boolean {
   if (kindOf(payload) === 'roas') return isRoaCovered(payload, resources);
-  const asn = BigInt(/^AS(\d+)/.exec(payload)?.[1] ?? `0x${payload.split('-')[1]}`);
+  const aspaCustomer = /^AS(\d+)/.exec(payload)?.[1];
+  const [, routerAsnHex] = payload.split('-');
+  const asn = BigInt(aspaCustomer ?? `0x${routerAsnHex}`);
   return containsRange(resources, asNumbers, [asn, asn]);
 }

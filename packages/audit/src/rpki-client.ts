@@ -24,8 +24,8 @@ export type Submit = (name: string, der: Buffer) => Verdict;
 export type Validator = ReturnType<typeof openValidator>;
 
 /**
- * One run for each trust anchor, because rpki-client takes eight at most. Its output is not always
- * well-formed JSON, so we take single lines.
+ * One run for each trust anchor, because rpki-client takes eight TALs at most. Its output is not
+ * always well-formed JSON, so we take single lines. Paths below "_/" are the submitted files.
  */
 const script = `PATH=$PATH:/usr/sbin
 for tal in *.tal; do
@@ -54,7 +54,7 @@ export function openValidator(shell: Shell) {
 
   makeDirectory(shell);
   return {
-    /** Puts a certificate or a CRL where rpki-client looks for this URI. */
+    /** Puts a certificate or a CRL where rpki-client looks for this URI. Skips an unsafe URI. */
     place(uri: string | undefined, der: Buffer): void {
       if (uri === undefined || placedUris.has(uri) || !isPlainUri(uri)) return;
       placedUris.add(uri);

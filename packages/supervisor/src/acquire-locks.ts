@@ -8,6 +8,7 @@ import { report } from './records.ts';
 import type { Supervision } from './supervision.ts';
 import { TwoLocks } from './two-locks.ts';
 
+/** `places` has the paths of the supervisor's files, and `say` writes to its log. */
 type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
 
 /**
@@ -42,6 +43,7 @@ export async function acquireLocks(
     const because = describeWait(outcome);
     if (because !== lastReason) {
       lastReason = because;
+      // While this file exists, Docker's health check passes although Krill does not run.
       await writeFile(places.waiting, because);
       say(because);
     }

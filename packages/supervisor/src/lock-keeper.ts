@@ -2,6 +2,9 @@
  * Keeps renewing Krill's locks on the shared volume, and signals when they may be lost. The caller
  * must then kill Krill, because another node may acquire the locks and start a second one.
  *
+ * A brick forgets its locks when it restarts. So a renewal releases one of the two locks and takes
+ * it again, while the other one covers the gap.
+ *
  * A renewal can stall for two reasons. Either this node is cut off, and the GlusterFS bricks will
  * soon drop its locks. Or another node has failed, which stalls the volume for some seconds but
  * leaves the locks intact. The agents' heartbeats tell the two apart: a node that is cut off sees
@@ -124,8 +127,8 @@ export function whyOverdue({
   majority,
 }: LockEvidence): string | null {
   if (renewedAgoMs <= renewalOverdueMs) return null;
-  // An early refusal is harmless: a contender may hold one lock for a moment. A refusal of an overdue
-  // renewal means that the bricks have dropped this node's locks while it was cut off.
+  // An early refusal is harmless: a waiting supervisor may hold one lock for a moment. A refusal of
+  // an overdue renewal means that the bricks have dropped this node's locks while it was cut off.
   if (refusedAfterMs > renewalOverdueMs) return 'another Krill has a lock';
   // No second Krill can start on a single server, so the limit only ends a permanent hang.
   if (majority === 'alone')
@@ -135,7 +138,7 @@ export function whyOverdue({
   if (majority.seenAgoMs > majorityOverdueMs) {
     return 'the volume does not answer, and neither does a majority of the nodes';
   }
-  // After a pause, this node sees a majority at once, but may have lost the locks meanwhile.
+  // After a freeze, this node sees a majority at once, but may have lost the locks meanwhile.
   const hadGapSinceRenewal = majority.unbrokenMs < renewedAgoMs;
   return hadGapSinceRenewal
     ? 'the volume does not answer, and the majority of the nodes was lost for a time'

@@ -17,7 +17,9 @@ export function newAttempts(monotonicMs: () => number) {
   const failures = new Map<string, FailedAction>();
   const startedAt = new Map<string, number>();
   const restartedAt = new Map<string, number>();
+  /** A lagging node catches up by one of two remedies: a restart of krillsync, or a remount. */
   const catchUpAt = new Map<string, number>();
+  /** Since when Krill's RRDP files are unreadable on the shared volume; null if they are not. */
   let repositoryLostAtMs: number | null = null;
   const toAgesMs = (times: ReadonlyMap<string, number>): Readonly<Record<string, number>> => {
     const now = monotonicMs();
@@ -34,10 +36,15 @@ export function newAttempts(monotonicMs: () => number) {
     recordObservation: ({ lacksRepository }: Pick<View, 'lacksRepository'>): void => {
       repositoryLostAtMs = lacksRepository ? (repositoryLostAtMs ?? monotonicMs()) : null;
     },
+    /**
+     * @param error null if the action succeeded
+     * @param recordFault set if a damaged record has caused the error
+     */
     recordAction: (action: Action, error: string | null, recordFault?: Fault | null): void => {
       const what = describeAction(action);
-      // A new round begins: either all other actions had their turn, or only this one was left.
-      if (isIdle(action) || failures.has(what)) failures.clear();
+      // The loop idles, or repeats a failed action, only if it has nothing else left to try.
+      const isRoundOver = isIdle(action) || failures.has(what);
+      if (isRoundOver) failures.clear();
       if (error !== null) failures.set(what, { what, error, ...(recordFault && { recordFault }) });
       const now = monotonicMs();
       if (action.do === 'startContainer') startedAt.set(action.container.name, now);

@@ -67,13 +67,16 @@ interface Observation {
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
 
 /**
- * Polls the peers at most every 10 s, and only while the volume is unreadable or may be outdated.
+ * Polls the peers at most every 10 s, and only while the membership is uncertain: the volume is
+ * unreadable or may be outdated, or this node is doubted or suspended.
+ *
  * Removed servers that boot together can mount their old volume again. They still detect their
  * removal, because the first poll comes before the mount.
  */
 export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
-  let unreadableSinceMs: number | null = null;
+  let uncertainSinceMs: number | null = null;
   let lastPoll = { atMs: Number.NEGATIVE_INFINITY, isSuspended: false };
+  // A doubt from before an agent restart counts as raised now.
   let doubtedAtMs = monotonicMs();
   let standing = unchanged;
 
@@ -132,16 +135,16 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
     const isCertainMember = seesVolume && !isOutdated() && krillBlockedBy === null && !isSuspended;
     const hasNoMembership = cluster === null || self === undefined;
     if (isCertainMember || hasNoMembership) {
-      unreadableSinceMs = null;
+      uncertainSinceMs = null;
       standing = unchanged;
       return standing;
     }
     const nowMs = monotonicMs();
-    unreadableSinceMs ??= nowMs;
+    uncertainSinceMs ??= nowMs;
     const isPollDue = nowMs - lastPoll.atMs >= pollEveryMs || isSuspended !== lastPoll.isSuspended;
     if (!isPollDue) return standing;
     lastPoll = { atMs: nowMs, isSuspended };
-    const own = { cluster, self, volumeLostAgoMs: nowMs - unreadableSinceMs };
+    const own = { cluster, self, volumeLostAgoMs: nowMs - uncertainSinceMs };
     standing = await determineStanding(
       own,
       nodes.filter((ip) => ip !== self),

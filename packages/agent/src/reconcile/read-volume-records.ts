@@ -35,8 +35,11 @@ export async function readVolumeRecords(
     readRecord(volume, onVolume.joinMaterial, joinSchema),
     readRecord(volume, onVolume.storageTrust, trustSchema),
   ]);
+  // `join` has the Swarm's join token while nodes are being added.
   const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
   const self = ownAddress(nodes, addresses());
+  // `wanted` specifies this node's containers. `trust` has the TLS certificates of GlusterFS; while
+  // these are renewed, each node makes an `offer` of a new key.
   const [cluster, member, joinRequestedAtMs, wanted, admitted, evicted, offer] = await Promise.all([
     readRecord(volume, onVolume.cluster, clusterSchema),
     self && readRecord(volume, onVolume.member(self), memberSchema),
@@ -63,12 +66,13 @@ export async function readVolumeRecords(
 
 async function readJoinRequestTime(volume: VolumeFiles, ip: Ip): Promise<number | null> {
   const request = await readRecord(volume, requestPath({ ip, wants: 'join' }), joinRequestSchema);
+  // Older releases write no time, so their requests count as very old.
   return request && (request.atMs ?? 0);
 }
 
 /** Whether the volume has a marker that tells this node to leave, under any of these addresses. */
 async function isEvicted(volume: VolumeFiles, addresses: readonly Ip[]): Promise<boolean> {
-  // A missing file is looked up on every brick. One listing replaces a question for each address.
+  // GlusterFS looks for a missing file on every brick, so one listing is cheaper than many misses.
   const nodeDirectories = await volume.list(onVolume.nodes);
   for (const ip of addresses.filter((address) => nodeDirectories.includes(address))) {
     if ((await volume.read(onVolume.evicted(ip))) !== null) return true;

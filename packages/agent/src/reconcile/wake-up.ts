@@ -6,6 +6,8 @@ const minPauseMs = 250;
  * Slow ticks raise that minimum up to this value, so that the agent does not load a busy server.
  */
 const minPauseWhenBusyMs = 1500;
+/** A pause of four times the tick keeps the loop idle for 80 % of the time. */
+const pauseToTickRatio = 4;
 
 /** Ends the pause of the agent's loop when a request arrives, so that the caller waits less. */
 export class WakeUp {
@@ -23,7 +25,7 @@ export class WakeUp {
    * @param tickMs how long the last tick took
    */
   async pause(ms: number, clock: Clock, tickMs = 0): Promise<void> {
-    const busyPauseMs = Math.min(4 * tickMs, minPauseWhenBusyMs);
+    const busyPauseMs = Math.min(pauseToTickRatio * tickMs, minPauseWhenBusyMs);
     const minMs = Math.min(ms, Math.max(minPauseMs, busyPauseMs));
     await clock.sleep(minMs);
     if (ms > minMs && !this.#isRequested) {

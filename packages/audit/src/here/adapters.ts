@@ -21,9 +21,13 @@ import { rrdpProbeContainer, rsyncContainer } from './containers.ts';
 export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
   auditCas: auditHere(containers),
 
-  /** Finds what routers would lose by an update that this node holds back for removing too much. */
+  /**
+   * Finds what routers would lose by an update that this node holds back for removing too much.
+   * @param asksParents whether to fetch certificates from the repositories of the parent CAs
+   */
   reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
     withWorkDirectory(paths.state, async (workDirectory) => {
+      // Krill or krillsync could plant a symlink, so root reads through `nosymfollow` mounts.
       const data = join(await viewWithoutLinks(paths.volume), onVolume.krillData);
       return reviewHold({
         served: await readSnapshotPath(join(await viewWithoutLinks(paths.publish), 'rrdp')),

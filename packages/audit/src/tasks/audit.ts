@@ -47,7 +47,9 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       // While the volume is unavailable, the last result is reported, with its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
+      // `state` is the fingerprint of what was audited: our release and the served version.
       hasInputChanged = record.state !== (await auditFingerprint(release(), served));
+      // The backup task makes an extra backup if the CAs' keys are newer than its last one.
       shared.keysSinceMs = record.keysSinceMs;
       const { faults, note } = judgeAudit(record, clock.now());
       return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };

@@ -58,8 +58,9 @@ export function checkServing({
       };
     },
     explain: (failure) => {
-      const { error, forMs, times } = failure;
-      if (times < 3 || forMs < graceMs) return {};
+      const { error, forMs: failingForMs, times: failureCount } = failure;
+      if (failureCount < 3 || failingForMs < graceMs) return {};
+      // Any other error is reported as a fault of the probe itself.
       if (!(error instanceof NotServed)) return failsAfter(graceMs, 'self-probe')(failure);
       const what = `clients do not get what is published: ${error.message}`;
       return { faults: [fault('not-served', what, remedyFor(error.message))] };
@@ -69,7 +70,8 @@ export function checkServing({
 
 function remedyFor(problem: string): string {
   const configurationHint = 'check your lines in nginx.http, nginx.server and rsync.extra';
-  if (problem.startsWith('rpki-client stays'))
+  const isStuckAtOtherSerial = problem.startsWith('rpki-client stays');
+  if (isStuckAtOtherSerial)
     return `${configurationHint}. If the serial has gone back, run "krillmanager reissue"`;
   return problem.startsWith('rpki-client refuses')
     ? `if it refuses an object, have its publisher withdraw that. Otherwise ${configurationHint}`

@@ -32,7 +32,10 @@ export interface CommandScope {
   readonly asksAgents?: true;
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
-  /** The plan includes the last steps of `init`, and needs `Observed.finish` for them. */
+  /**
+   * The plan includes the last steps of `init`, such as saving the configuration file. Their inputs
+   * (`Observed.finish`) are collected only if this is set.
+   */
   readonly finishes?: true;
 }
 
@@ -76,6 +79,7 @@ export const drainOnly = (node: Ip, mayReadmit = false): CommandScope => ({
 });
 
 export interface AffectedServices {
+  /** Whether the command also covers Krill, besides the services that run on each node. */
   readonly krill: boolean;
 }
 
@@ -162,9 +166,9 @@ function planDrainChange(
   // A node that is off or stays shut out is not waited for. It reads the settings when it is back.
   const status = observed.status.get(node);
   const staysShutOut = isShutOut(node, observed.status) && !mayReadmit;
-  const canFollow = status !== undefined && !staysShutOut;
+  const canApplyNow = status !== undefined && !staysShutOut;
   const isDrained = status?.drained ?? false;
-  if (canFollow && isDrained !== shouldBeDrained) {
+  if (canApplyNow && isDrained !== shouldBeDrained) {
     steps.push({ kind: shouldBeDrained ? 'node.drain' : 'node.undrain', node });
   }
   // A Swarm label decides whether Krill may run on a node.
@@ -178,6 +182,7 @@ function planDrainChange(
 /** Another node's agent, Docker or volume is down. */
 const isUnavailable: IsUnavailable = ({ self, status, facts }, ip) => {
   if (ip === self) return false;
+  // `copies` lists the bricks to which the node's GlusterFS client is connected.
   const reportsVolume = status.get(ip)?.copies !== undefined;
   const isDockerDown = facts.get(ip)?.docker === null;
   return !reportsVolume || isDockerDown;

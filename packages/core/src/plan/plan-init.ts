@@ -38,6 +38,7 @@ import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
 import type { Plan, Step } from './step.ts';
 
 export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
+  // "TLS" and "trust" in this plan concern the connections between the GlusterFS daemons.
   const desired = withTlsOptions(rawObserved, rawDesired);
   // A new server at the address of a lost node joins like any other, so that node is hidden.
   const observed = withoutLostNodes(rawObserved, desired);
@@ -64,6 +65,7 @@ export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
       ...infrastructureSteps,
       ...planServingTrial(observed, desired),
       ...trials.onMembers,
+      // Krill's working settings are saved as a fallback before `planCluster` overwrites them.
       ...planKrillFallback(observed, desired),
       ...planCluster(observed, desired),
       ...planMembersAndKrillFiles(observed, desired),

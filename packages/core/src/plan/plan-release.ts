@@ -87,7 +87,10 @@ function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 
     });
 }
 
-/** The release to return to after a failure. One that is still being tested does not qualify. */
+/**
+ * The release to return to after a failure. One that is still being tested does not qualify. It is
+ * empty if the agent does not answer, but `checkServer` then refuses the command.
+ */
 function stableRelease(status: NodeStatus | undefined): string {
   const change = status?.installation?.change;
   return change && isUnderWay(change) ? change.from : (status?.release ?? '');
@@ -97,6 +100,7 @@ function stableRelease(status: NodeStatus | undefined): string {
 function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): readonly UserError[] {
   const ignoredKeys = schema === undefined ? [] : ignoredSettings(settings, schema);
   if (ignoredKeys.length === 0) return [];
+  // An unknown mode is listed with its value, as "krill.mode: VALUE".
   const mode = `krill.mode: ${settings.krill.mode}`;
   if (ignoredKeys.includes(mode)) {
     const hint = 'the mode is permanent, so choose a release that has it';
@@ -140,7 +144,7 @@ function checkServer(
     const hint = `install the package of the release on each server, one after the other, then run "krillmanager upgrade" without a file: see ${manualUpgradeDocs}`;
     return finding(`${ip} has the Debian package, and apt owns its files`, { hint });
   }
-  const { change, previous } = installation;
+  const { change, previous: keptRelease } = installation;
   // An interrupted upgrade may continue.
   if (change && isUnderWay(change)) return [];
   // A rollback is also allowed on a server that is drained or unhealthy.
@@ -148,7 +152,7 @@ function checkServer(
   if (isRollback) {
     const hint = 'run "krillmanager upgrade FILE" with the archive of that release';
     const message = `${ip} does not have release ${to} any more`;
-    return previous === to ? [] : finding(message, { hint });
+    return keptRelease === to ? [] : finding(message, { hint });
   }
   if (status.drained) {
     const hint = `run "krillmanager undrain ${ip}": each server needs the others while it changes`;

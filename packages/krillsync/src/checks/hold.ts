@@ -19,11 +19,11 @@ import { replaceFile } from '../durable.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 
-/** The limits from which an update is held. */
+/** The limits from which an update is held. The removal of a whole CA is held regardless. */
 export interface RemovalRule {
   /** It is held if relying parties lose more than this share. */
   readonly percent: number;
-  /** It is never held for fewer losses than this. */
+  /** `percent` applies only from this number of losses on. */
   readonly least: number;
   /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
   readonly marginSeconds?: number | undefined;
@@ -84,7 +84,7 @@ interface Interim {
 const heldPath = (stateDir: string): string => join(stateDir, 'held.json');
 const acceptedPath = (stateDir: string): string => join(stateDir, 'accepted.json');
 /** Limits the length of messages, because a repository may have thousands of points. */
-const pointsMaxCount = 100;
+const maxListedPoints = 100;
 
 function readHoldRecord(path: string): HeldVersion | undefined {
   try {
@@ -151,7 +151,7 @@ export function buildHoldRecord(
   nowMs: number,
 ): HeldVersion {
   const since = previous?.since ?? new Date(nowMs).toISOString();
-  const listedPoints = points.slice(0, pointsMaxCount);
+  const listedPoints = points.slice(0, maxListedPoints);
   return {
     session,
     serial,
@@ -170,8 +170,9 @@ export const writeHeld = (stateDir: string, record: HeldVersion) =>
 
 /**
  * A node that copies from a peer holds nothing itself, so `accept` must find no held.json there. It
- * parks the peer's hold record in this file, and resumes the hold when it returns to its own
- * source. Otherwise `interim.base` would be lost, and a used acceptance would count again.
+ * moves its own hold record to this file, and overwrites it with the peer's as it copies. When it
+ * returns to its own source, the file becomes held.json again. Otherwise `interim.base` would be
+ * lost, and a used acceptance would count again.
  */
 const parkedPath = (stateDir: string): string => join(stateDir, 'parked-hold.json');
 
@@ -229,7 +230,10 @@ export function whyHeld(setup: Setup, versions: Versions): string | undefined {
   return isReleased ? undefined : describeHeld(record, rule);
 }
 
-/** An acceptance also covers later serials, unless they remove another CA, or lose `least` more. */
+/**
+ * An acceptance also covers later serials, unless they remove another CA or lose much more. With
+ * `least` at 10, an acceptance of 100 losses covers up to 109.
+ */
 function acceptanceCovers(
   acceptance: HeldVersion,
   { least }: RemovalRule,
@@ -244,7 +248,7 @@ function acceptanceCovers(
   // Compare like with like: an acceptance without losses has counted only URIs.
   const { lost } = measureRemoval(acceptance.losses ? removal : { ...removal, losses: undefined });
   const removesMuchMore = lost >= measureRemoval(acceptance).lost + least;
-  const listedPoints = removal.points.slice(0, pointsMaxCount);
+  const listedPoints = removal.points.slice(0, maxListedPoints);
   return !removesMuchMore && listedPoints.every((point) => acceptance.points.includes(point));
 }
 

@@ -53,7 +53,9 @@ export async function comparePoints(
 
 const emptyPoint = () => ({
   expiries: [] as number[],
+  /** The hash of each manifest. */
   manifests: [] as string[],
+  /** The number of objects that make validators refuse the whole snapshot. */
   refused: 0,
   bytes: 0,
 });
@@ -77,10 +79,11 @@ async function readPoints(snapshot: string, stop: AbortSignal) {
     point.expiries.push(expiry);
     point.manifests.push(hash('sha1', content));
   };
-  // An object that is too large to be read has no known directory.
-  await eachObject(snapshot, snapshot, stop, addObject, () => {
+  // An object that is too large to be read has no known directory, so it counts under an empty URI.
+  const addOversizedObject = (): void => {
     pointOf('').refused += 1;
-  });
+  };
+  await eachObject(snapshot, snapshot, stop, addObject, addOversizedObject);
   // Validators also refuse a file that has the same name as a directory.
   for (const uri of uris.filter(clashTest(points.keys()))) pointOf(uri).refused += 1;
   return points;
@@ -122,7 +125,10 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   };
 }
 
-/** When the first manifest is due, but after one margin at least, and when the last is due at most. */
+/**
+ * The hold ends when the first manifest is due, not counting those that expired before it began. It
+ * is extended to last one margin, but never beyond the time when the last manifest is due.
+ */
 function findHoldEnd(points: readonly PointChange[], margin: number, since: number): number {
   const expiries = points.flatMap((point) => point.expiries);
   if (expiries.length === 0) return never;
@@ -142,6 +148,7 @@ function isInterimDue(
   { now, lastInterimAt }: Times,
 ): boolean {
   if (lastInterimAt === undefined) return true;
+  // The absolute value keeps a clock that was set back from prolonging this pause.
   if (Math.abs(now - lastInterimAt) < minPauseSeconds) return false;
   const firstExpiry = earliest(duePoints.flatMap(({ expiries }) => expiries));
   return isUrgent || now >= (lastInterimAt + firstExpiry) / 2;

@@ -79,6 +79,8 @@ export const dataHandlers: Handlers<DataStep> = {
       const stagedAtMs = clock.now();
       let reportedAtMs = stagedAtMs;
       const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
+      // The copy gets a new RRDP session, and manifest numbers that are raised according to
+      // `times`. Otherwise relying parties would refuse it as older than what they have.
       await krillData.stage(from, times, (copiedCount, totalCount, phase) => {
         if (phase) return progress(`${phase} ${totalCount} files in the bricks`);
         if (clock.now() - reportedAtMs < 2000) return;
@@ -135,6 +137,7 @@ async function replaceData(
   const locks = await ports.holdKrill(timeoutsMs.krillEnded);
   try {
     // Krill kept running during the staging, so it may have issued newer manifests since.
+    // Their staged copies are marked as outdated, so that the restored Krill reissues them.
     await krillData.outdateChanged(record.stagedAtMs);
     const formerDataPath = await moveDataAside(ports);
     locks.requireHeld();
@@ -219,6 +222,7 @@ async function reissue(id: string, { ports, desired, progress }: StepContext): P
     what: 'Krill to reissue its manifests',
     hint,
   });
+  // If Krill publishes in a third party's repository, our nodes have no manifests to serve.
   if (desired.settings.krill.mode === 'third-party') return;
   await awaitServed(await awaitPublished(ports, progress), ports, {
     nodes: desired.nodes,

@@ -125,6 +125,7 @@ export const krillHandlers: Handlers<KrillStep> = {
         what: 'Krill to run and to answer',
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       }).catch((error: unknown) => {
+        // On `KrillDoesNotStart`, the command rolls back to Krill's former settings or data.
         const isTimeout = error instanceof UserError && error.exitCode === exitCodes.notConverged;
         throw isTimeout
           ? new KrillDoesNotStart(error.message, {
@@ -206,7 +207,8 @@ export async function isKrillCertified({ files, certificates }: CertificatePorts
 /** The certificate that Krill presents to NGINX from its next start on. */
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
   const authority = await ensureTlsCa(ports);
-  const { authority: days } = certificateDays;
+  // Krill loads a new certificate only at a restart, so this one gets the long lifetime of the CA.
+  const days = certificateDays.authority;
   const pair = await ports.certificates.server(authority, [krillTlsName], days);
   await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
   await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);

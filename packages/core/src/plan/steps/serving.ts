@@ -15,7 +15,7 @@ import type { Handlers, StepContext } from '../step.ts';
 export type ServingStep = Readonly<
   /** For nodes that serve nothing: all at once, because no service is interrupted. */
   | { kind: 'serving.assign'; nodes: readonly Ip[]; hash: string }
-  /** For nodes that do not answer. They apply it when they are back; no step waits for them. */
+  /** For unavailable nodes. They apply it when they are back; no step waits for them. */
   | { kind: 'serving.leaveWord'; nodes: readonly Ip[]; hash: string }
   /** For a node that serves another specification. The next node follows when this one serves. */
   | ({ kind: 'serving.roll' } & ServingTarget)
@@ -64,6 +64,7 @@ async function assignAndAwait(
   const isReady = async (): Promise<boolean> => {
     const status = await agents.status(node);
     // A mirror cannot serve before it has copied from its origin. Show why that fails, if it does.
+    // Only a mirror, which serves a copy of another repository, reports `origins`.
     const originFault =
       status?.origins && status.faults?.find(({ code }) => code === 'nothing-new');
     progress(originFault ? originFault.what : status?.doing);
@@ -91,6 +92,6 @@ async function assign(node: Ip, hash: string, { ports, desired }: StepContext): 
   await ports.files.write(onVolume.wanted(node), record, rootOnly);
 }
 
-/** The node runs the desired specification, is healthy, and has content. */
+/** The node runs the desired specification and is healthy, which includes having content. */
 export const serves = (status: NodeStatus, hash: string): boolean =>
   status.serving.hash === hash && status.serving.healthy;
