@@ -1,10 +1,12 @@
 /**
- * The last step of the audit: builds the report of one CA. It lists the payloads (ROA prefixes, ASPAs
- * and router keys) that relying parties are missing or get in excess, grouped by cause. It adds the
- * problems of the CA itself: a lost certificate, changed resources, or that it cannot sign.
+ * The last step of the audit: builds the report of one CA. It lists the payloads (ROA prefixes,
+ * ASPAs and router keys) that relying parties are missing or get in excess, grouped by cause. It
+ * adds the problems of the CA itself: a lost certificate, changed resources, or failure to sign.
  *
- * A difference is pending if a recent change explains it, and unchecked if it could not be validated.
- * `krillCert` is Krill's copy of a key's certificate, and `publishedCert` is the parent's.
+ * A difference is pending if a recent change explains it, and unchecked if it could not be
+ * validated. For each key, `submitted` has the validator's input: Krill's copy of the certificate
+ * (`krillCert`), the parent's (`publishedCert`) and the publication point. `resultOf` gives the
+ * validator's verdict.
  */
 
 import { byGravity, type CaAudit, type Comparison } from '@krillmanager/core';
@@ -89,8 +91,9 @@ function summarise(
  * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill
  * contact the CA's parents.
  *
- * That is safe only if the parents publish every key that Krill has. Krill contacts all parents at
- * once and revokes any key that it does not know, which may be the only certified one.
+ * The answer is false if any of Krill's keys lacks a published certificate. Krill's data may then
+ * predate a key rollover. It contacts all parents at once, and would revoke the newer key, which it
+ * does not know and which may be the only certified one.
  */
 function hasParentChangedResources(
   { keys }: Ca,
@@ -108,11 +111,14 @@ function hasParentChangedResources(
     const hasSameResources =
       containsAll(publishedCert.resources, krillCert.resources) &&
       containsAll(krillCert.resources, publishedCert.resources);
-    return publishedCert.notBeforeMs >= krillCert.notBeforeMs && !hasSameResources;
+    // An older certificate only means that the parent has yet to publish the one that Krill has.
+    const isPublicationCurrent = publishedCert.notBeforeMs >= krillCert.notBeforeMs;
+    return isPublicationCurrent && !hasSameResources;
   });
 }
 
 function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): string | null {
+  // `identityKey` is empty if none was found in the CA's stored state.
   const lostKeyId = [...keys.map(({ id }) => id), identityKey].find(
     (id) => id !== '' && !context.canSign(id),
   );
@@ -125,6 +131,7 @@ function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): s
       return isPublished ? [key.manifestEndsMs, point.endsMs] : [key.manifestEndsMs];
     }),
   );
+  // A working Krill would already have renewed a manifest that expires before `lateBeforeMs`.
   if (firstExpiryMs >= context.lateBeforeMs) return null;
   return `its next manifest is late: the present one expires at ${isoTime(firstExpiryMs)}`;
 }

@@ -17,6 +17,7 @@ const leaseSchema = recordOf<{ readonly atMs: number }>(() => ({ atMs: field.num
 const renewEveryMs = 30_000;
 /** Long enough for the operator to retry a failed restore with another backup. */
 const leaseMs = 5 * minuteMs;
+const maxClockSkewMs = minuteMs;
 
 /** Runs `work`, and keeps renewing the lease meanwhile if an update is held. */
 export async function withRestoreLease<T>(
@@ -25,7 +26,8 @@ export async function withRestoreLease<T>(
 ): Promise<T> {
   // A new node holds nothing itself. The hold record on the volume shows that other nodes may.
   const renew = async (): Promise<void> => {
-    if ((await served.held()) === null && (await files.read(onVolume.hold)) === null) return;
+    const isHeldHere = (await served.held()) !== null;
+    if (!isHeldHere && (await files.read(onVolume.hold)) === null) return;
     await files.write(onVolume.restoring, JSON.stringify({ atMs: clock.now() }), readableToAll);
   };
   // The restore itself reports a volume that fails.
@@ -40,5 +42,5 @@ export async function withRestoreLease<T>(
  */
 export async function readLeaseEndMs({ files, clock }: LeasePorts): Promise<number> {
   const lease = await readRecord(files, onVolume.restoring, leaseSchema).catch(() => null);
-  return lease === null || lease.atMs > clock.now() + minuteMs ? 0 : lease.atMs + leaseMs;
+  return lease === null || lease.atMs > clock.now() + maxClockSkewMs ? 0 : lease.atMs + leaseMs;
 }

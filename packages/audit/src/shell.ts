@@ -5,9 +5,10 @@ export interface Shell {
   readonly directory: string;
   /** Who runs the script, if that is not this process's user. */
   readonly uid?: number;
-  readonly run: (script: string, input: string) => Promise<string>;
+  readonly run: (script: string, stdin: string) => Promise<string>;
 }
 
+/** Creates the shell's working directory, so that the script's user can write to it. */
 export function makeDirectory({ directory, uid }: Shell): void {
   mkdirSync(directory, { recursive: true });
   chmodSync(directory, 0o755);

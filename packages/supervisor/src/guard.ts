@@ -6,6 +6,8 @@
  * - The permit is a file from `krillmanager init` that allows one initialisation.
  * - `places` has the paths of these files. A `Refusal` keeps Krill stopped, and tells the operator
  *   why.
+ * - `readGuarded` reads a JSON file. It returns null if it is missing, and throws a `Refusal` if it
+ *   is damaged. `openSettings` adds the defaults to stored settings.
  *
  * Invariant: Krill starts without data only for a permitted initialisation, and only on this
  * cluster's volume.
@@ -131,6 +133,7 @@ const permitSchema = recordOf<object>(() => ({}));
 
 /** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
 export async function checkStartPermission(places: Places): Promise<Permission> {
+  // The agent creates this file while it suspects that the cluster has removed this node.
   if ((await orWhenMissing(null, stat(places.blocked))) !== null) {
     throw new Refusal('node-doubted', 'the cluster may have gone on without this server', {
       todo: 'see "krillmanager status" here, and on the other servers',

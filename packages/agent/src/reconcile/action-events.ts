@@ -29,7 +29,8 @@ export function eventOf(action: Action, view: View): readonly [ActionName, strin
     return isNewNode ? null : ['volume-mount', `${text}: ${reasonForMount(view)}`];
   }
   if (action.do === 'startContainer') {
-    if (action.container === view.memory.serving?.spec.follower)
+    const krillsyncFallback = view.memory.serving?.spec.follower;
+    if (action.container === krillsyncFallback)
       return ['follow-peers', 'copying from the other nodes, because the volume cannot be read'];
     const hasExited = view.containers?.some(
       (container) => container.specHash === specHash(action.container) && !container.running,

@@ -20,7 +20,7 @@ export interface NodePorts
   readonly withKrillPortTaken: () => readonly Ip[];
   /** How far this node is behind the others; null if it is not. */
   readonly lag: () => Lag | null;
-  /** The address family over which a master called to add this server; null if none did. */
+  /** The address family of the request that asked this server to join; null if none came. */
   readonly recruitedOver: () => IpFamily | null;
   /**
    * Shared with the task "images". It sets `reload` if an image is corrupt, and the loop clears it.

@@ -49,12 +49,14 @@ export async function compareServingFiles(
   const availableFiles = files.flatMap((file) =>
     file.wantedContent === null ? [] : [{ ...file, wantedContent: file.wantedContent }],
   );
+  // NGINX returns this hash on its status port, which shows whether it has loaded these files.
   const hash = contentHash(
     Object.fromEntries(availableFiles.map(({ path, wantedContent }) => [path, wantedContent])),
   );
   const changes = availableFiles.flatMap(
     ({ localContent, wantedContent, ...file }): FileChange[] => {
       const content = file.path === 'nginx.conf' ? withHash(wantedContent, hash) : wantedContent;
+      // The content is wrapped in a function, so that printing a change reveals no private key.
       return content === localContent ? [] : [{ ...file, content: () => content }];
     },
   );

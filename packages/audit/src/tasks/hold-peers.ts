@@ -14,6 +14,8 @@ export const servesAtLeast = (
 const toleranceMs = 5000;
 
 /**
+ * Whether most other nodes already serve the update that this node holds.
+ *
  * A node that was down sees many small removals as one large one, and holds what the others have
  * published. A node that joined during the hold publishes without comparing, so it has no vote.
  */
@@ -27,7 +29,7 @@ export function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Ans
 /**
  * Candidates hold the update, can read the volume (they report `copies`), and run this node's
  * release. The one that serves the highest serial wins, and the order of `nodes` breaks a tie. The
- * scheduler's own election (`runsOn`) does not know serials.
+ * task scheduler cannot elect this node, because it does not know serials.
  */
 export function electDecider(
   nodes: readonly Ip[],

@@ -5,6 +5,8 @@
  * Terms:
  * - Brick: the directory with one server's replica of the volume.
  * - Arbiter: a brick that votes, but stores no file contents. It is always the last brick.
+ * - Member: a node that the volume's records list. `isMember`, however, asks whether a server is a
+ *   connected GlusterFS peer.
  * - Heal: GlusterFS copies to a brick what it lacks.
  * - Reset: an empty directory is declared a new brick, so that it is healed from the others.
  *
@@ -31,6 +33,7 @@ export function wantedBricks(
   const keepsArbiter =
     currentVolume !== null && nodes.some((ip) => isArbiter(currentVolume, brickOn(ip)));
   const isNewArbiter = (ip: Ip): boolean => !keepsArbiter && isArbiter(desiredVolume, brickOn(ip));
+  // `facts` has an entry for each node whose agent answers.
   const rank = (ip: Ip): number => {
     if (exists(brickOn(ip)) || isNewArbiter(ip)) return 0;
     return facts.has(ip) ? 1 : 2;
@@ -49,7 +52,7 @@ export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === f
 export const includesBrick = (bricks: readonly Brick[], brick: Brick): boolean =>
   bricks.some((other) => isSameBrick(brick, other));
 
-/** GlusterFS needs more than half of the bricks. With exactly half, the first brick breaks the tie. */
+/** GlusterFS needs over half of the bricks. With exactly half, the first brick breaks the tie. */
 export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Brick[]): boolean {
   const half = allBricks.length / 2;
   const hasFirstBrick = usableBricks.some((brick) => brick === allBricks[0]);

@@ -12,6 +12,7 @@ export function planCluster(observed: Observed, desired: Desired): readonly Step
   const { settings } = desired;
   const steps: Step[] = [];
   if (contents?.cluster == null) {
+    // This step founds a new cluster: it stores the cluster's id.
     steps.push({ kind: 'cluster.found', cluster: clusterOf(observed, desired) });
   }
   // The certificate comes first. Only the stored `tls.mode` shows where the stored certificate is
@@ -30,6 +31,7 @@ function planCertificate({ contents, nowMs }: Observed, desired: Desired): reado
   const { settings, certificate: operatorCertificate } = desired;
   const certificate = contents?.certificate ?? null;
   if (settings.tls.mode === 'own') {
+    // If this command was given no certificate, the stored one stays.
     const isUnchanged =
       operatorCertificate === undefined || certificate?.pem === operatorCertificate.certificate;
     return isUnchanged ? [] : [{ kind: 'certificate.copy', names: operatorCertificate.names }];
@@ -48,6 +50,7 @@ function planCertificate({ contents, nowMs }: Observed, desired: Desired): reado
   const storedMode = contents?.settings?.tls.mode ?? 'private';
   const isFromClusterCa = certificate !== null && storedMode === 'private';
   const coversNames = isFromClusterCa && names.every((name) => certificate.names.includes(name));
+  // `isLasting` requires that a third of the certificate's lifetime is left.
   const canStay = coversNames && isLasting(certificate, certificateDays.server, nowMs);
   return canStay ? [] : [issueStep];
 }
@@ -57,6 +60,7 @@ function planAcmeAccount(
   { acmeFiles: configuredFiles }: Desired,
   { directory }: Extract<TlsSettings, { mode: 'acme' }>,
 ): readonly Step[] {
+  // Null means that the cluster has no ACME account yet.
   const storedFiles = contents?.acmeFiles ?? null;
   const isUnchanged =
     storedFiles !== null &&

@@ -28,6 +28,7 @@ export function planLeaving(observed: Observed, desired: Desired): readonly Step
       .filter((node) => !handledNodes.includes(node))
       .flatMap((node) => planNodeRemoval(observed, node)),
     ...planMountRestriction(desired),
+    // This step rewrites the node names in /etc/hosts.
     { kind: 'names.assign', nodes: desired.nodes },
   ];
 }
@@ -44,17 +45,17 @@ function planMountRestriction({ volume }: Desired): readonly Step[] {
 
 function planNodeRemoval(observed: Observed, node: Ip): readonly Step[] {
   const steps: Step[] = [];
-  const member = swarmNodeOf(observed, node);
+  const swarmNode = swarmNodeOf(observed, node);
   const isAgentReachable = observed.facts.has(node);
   if (isAgentReachable) steps.push({ kind: 'node.evict', node, destructive: true });
-  if (member !== null) {
-    steps.push({ kind: 'swarm.remove', node, nodeId: member.id, destructive: true });
+  if (swarmNode !== null) {
+    steps.push({ kind: 'swarm.remove', node, nodeId: swarmNode.id, destructive: true });
   }
   // In any state: a peer that was rejected while it joined must be removed too.
   const peer = observed.peers.find((candidate) => isPeer(candidate, node));
   if (peer !== undefined) {
     const host = peer.hosts[0] ?? hostName(node);
-    const isServerUp = peer.connected || member?.ready === true;
+    const isServerUp = peer.connected || swarmNode?.ready === true;
     // `silent` tells the operator that the agent does not answer, and whether its server runs.
     const forceDetails = isAgentReachable ? {} : ({ silent: isServerUp ? 'up' : 'down' } as const);
     steps.push({ kind: 'pool.detach', node, host, ...forceDetails, destructive: true });

@@ -30,19 +30,20 @@ export function planFirstServing(
 /** Whether a node cannot apply a specification now. */
 export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
 
-const isUnreachable: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
+const isAgentSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
 
 /**
  * Plans a rolling update of the nodes that do not serve the desired specification.
  *
- * An unavailable node does not delay the others. `serving.leaveWord` assigns its specification
- * without waiting, and the node applies it when it is back. If its agent answers but still reports
- * the old one, the next plan waits for it, after all other nodes.
+ * An unavailable node does not delay the others. The step `serving.leaveWord` only assigns its
+ * specification, without waiting, and the node applies it when it is back.
+ * @param isUnavailable may also include nodes whose agent answers, e.g. because their Docker is
+ *   down. If such a node does not serve what it was assigned, the next plan waits for it last.
  */
 export function planServing(
   observed: Observed,
   { nodes, serving, settings }: Desired,
-  isUnavailable: IsUnavailable = isUnreachable,
+  isUnavailable: IsUnavailable = isAgentSilent,
 ): readonly Step[] {
   const hash = servingHash(serving);
   const isAssigned = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;

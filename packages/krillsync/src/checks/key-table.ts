@@ -11,14 +11,14 @@ const fingerprintBytes = 6;
  * 48-bit fingerprint of each key. Half a million URIs take 13 MB, instead of 70 MB as strings.
  */
 export class KeyTable {
-  /** The fingerprints, which are never 0. A free slot has 0. */
-  #keys = new Float64Array(minSlots);
+  /** A free slot has 0. `fingerprintOf` adds 1, so that no fingerprint is 0. */
+  #fingerprints = new Float64Array(minSlots);
   #values = new Uint32Array(minSlots);
   size = 0;
 
   /** @returns whether the key is new. An existing key's value is overwritten. */
   set(key: string, value = 0): boolean {
-    if (2 * this.size >= this.#keys.length) this.#grow();
+    if (2 * this.size >= this.#fingerprints.length) this.#grow();
     return this.#put(fingerprintOf(key), value);
   }
 
@@ -29,13 +29,13 @@ export class KeyTable {
   get(key: string): number | undefined {
     const fingerprint = fingerprintOf(key);
     const slot = this.#slotOf(fingerprint);
-    return this.#keys[slot] === fingerprint ? this.#values[slot] : undefined;
+    return this.#fingerprints[slot] === fingerprint ? this.#values[slot] : undefined;
   }
 
   #put(fingerprint: number, value: number): boolean {
     const slot = this.#slotOf(fingerprint);
-    const isNew = this.#keys[slot] === 0;
-    this.#keys[slot] = fingerprint;
+    const isNew = this.#fingerprints[slot] === 0;
+    this.#fingerprints[slot] = fingerprint;
     this.#values[slot] = value;
     this.size += Number(isNew);
     return isNew;
@@ -43,18 +43,19 @@ export class KeyTable {
 
   /** The slot that has this fingerprint, or else the free slot where it belongs. */
   #slotOf(fingerprint: number): number {
-    const slots = this.#keys.length;
+    const slots = this.#fingerprints.length;
     let slot = fingerprint % slots;
-    while (this.#keys[slot] !== 0 && this.#keys[slot] !== fingerprint) slot = (slot + 1) % slots;
+    while (this.#fingerprints[slot] !== 0 && this.#fingerprints[slot] !== fingerprint)
+      slot = (slot + 1) % slots;
     return slot;
   }
 
   #grow(): void {
-    const [keys, values] = [this.#keys, this.#values];
-    this.#keys = new Float64Array(2 * keys.length);
-    this.#values = new Uint32Array(2 * keys.length);
+    const [fingerprints, values] = [this.#fingerprints, this.#values];
+    this.#fingerprints = new Float64Array(2 * fingerprints.length);
+    this.#values = new Uint32Array(2 * fingerprints.length);
     this.size = 0;
-    for (const [slot, fingerprint] of keys.entries())
+    for (const [slot, fingerprint] of fingerprints.entries())
       if (fingerprint !== 0) this.#put(fingerprint, values[slot] ?? 0);
   }
 }

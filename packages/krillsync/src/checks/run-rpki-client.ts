@@ -27,7 +27,7 @@ export interface ValidatorRun {
  * option -n is no alternative: version 8.2 (Debian 12) then crashes at the first manifest that is
  * missing or invalid.
  *
- * @returns the reason if it validated nothing.
+ * @returns a `ValidatorRun`, or a string that says why the run gave no result.
  * @throws KrillsyncError (local) if it cannot be started; an AbortError once `stop` is aborted.
  */
 export async function runRpkiClient(dir: string, tals: readonly string[], stop: AbortSignal) {
@@ -64,10 +64,10 @@ function execRpkiClient(
 
 /** rpki-client has several processes. If one is killed, another one reports it. */
 function describeExit(
-  { killed, signal, code }: ExecFileException,
+  { killed: hasTimedOut, signal, code }: ExecFileException,
   stderrLines: readonly string[],
 ): string {
-  if (killed) return `took more than ${runMaxMinutes} minutes`;
+  if (hasTimedOut) return `took more than ${runMaxMinutes} minutes`;
   const lastMessage =
     stderrLines.findLast((line) => /terminated signal/.test(line)) ?? stderrLines.at(-1);
   const why = lastMessage?.replace(/^(rpki-client: )+/, '') ?? `exit code ${code}`;

@@ -109,7 +109,10 @@ const awaitDrained = ({ agents, clock }: Ports, node: Ip, isDrained: boolean): P
     hint: `see "krillmanager status"; an agent of an older release cannot be drained`,
   });
 
-/** Starts the agent of this server, now and at every boot, and waits until it answers. */
+/**
+ * Starts the agent of this server, now and at every boot, and waits until it answers.
+ * @param where names the server in the timeout message, e.g. "on 192.0.2.1"
+ */
 export async function startAgent(
   { units, agents, clock }: Pick<Ports, 'units' | 'agents' | 'clock'>,
   ip: Ip,

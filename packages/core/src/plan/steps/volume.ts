@@ -7,7 +7,8 @@
  * - Heal: GlusterFS copies to a brick the files that it lacks.
  * - Seed: a bulk copy into a new brick before it joins, which shortens the heal.
  *
- * In a wait with `failing`, an error means "not yet", and its message is shown as progress.
+ * `until` polls a condition. With `failing: progress`, an error means "not yet", and its message is
+ * shown to the operator.
  *
  * Invariant: `volume.heal` succeeds only when the clients are connected to every brick, all bricks
  * run, and nothing is left to heal. Plans rely on that before they remove a running brick.
@@ -36,9 +37,9 @@ export type VolumeStep = Readonly<
   | { kind: 'volume.start'; volume: string; bricks: number }
   | { kind: 'volume.restartBricks'; volume: string; bricks: readonly Brick[] }
   /**
-   * Refills a brick whose directory is empty. It is destructive on a member: if the old disk is
-   * just unmounted, its data is outdated for good. For a new server, the operator confirms another
-   * step.
+   * Refills a brick whose directory is empty. It is destructive on an existing node: if the old
+   * disk is just unmounted, its data is outdated for good. For a new server, the operator confirms
+   * another step.
    */
   | { kind: 'volume.resetBrick'; volume: string; brick: Brick; destructive?: true }
   | { kind: 'volume.replaceBrick'; volume: string; lost: Brick; brick: Brick }
@@ -136,6 +137,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     describe: ({ volume, brick, replica }) =>
       `add brick ${replica} of volume ${volume} on ${formatBrick(brick)}`,
     apply: async ({ volume, brick, replica }, context) => {
+      // GlusterFS would take a seed that an earlier run left in the brick for healed data.
       await refuseStaleSeed(brick, context);
       await context.ports.pool.addBricks(volume, replica, [brick]);
     },
