@@ -135,6 +135,7 @@ function auditOfLostCa(handle: string): CaAudit {
   };
 }
 
+/** Pairs the key ID of each suspended child CA with the explanation for the operator. */
 const describeSuspendedChildren = ({ handle, childByKey, suspended }: Ca) =>
   [...childByKey]
     .filter(([, child]) => suspended.has(child))

@@ -24,8 +24,8 @@ export interface KeyResult {
   /** Why its payloads could not be validated. */
   readonly unchecked: string | null;
   /**
-   * Maps each published payload to why it is rejected, or to null. Null if the files are
-   * unreadable.
+   * Maps each published payload to why it is rejected, or to null if it is not. There is no map if
+   * the files are unreadable.
    */
   readonly payloads: ReadonlyMap<string, string | null> | null;
   /** The issuer's key, if the parent CA is in the same Krill. */
@@ -110,6 +110,7 @@ function assertCertificateValid(
     publishedCert instanceof Error ? krillCert : publishedCert;
   if (publishedCert instanceof Rejected && suspension) throw new Rejected('suspended', suspension);
   const verdict = attempt(() => orThrow(chain).verdict());
+  // The verdict is a string only if rpki-client rejects the certificate, and then says why.
   const isRevoked = typeof verdict === 'string' && verdict.startsWith('certificate revoked');
   if (isRevoked) {
     throw new Rejected('revoked', `the parent has revoked the certificate ${uri}`);

@@ -31,7 +31,7 @@ export class Unverifiable extends Error {}
 /** The cluster's own repository, as this node serves it. */
 export interface OwnRepository {
   readonly uri: string;
-  /** Null if this node serves nothing. */
+  /** The path of the rsync tree. Null if this node serves nothing. */
   readonly tree: string | null;
   /** Why the tree may differ from what RRDP clients get. */
   readonly outdated?: string | null;
@@ -149,6 +149,7 @@ async function fetchDirectories(
   );
   for (const [index, [directory, uris]] of [...urisByDirectory].entries()) {
     const [, , code, message = 'no answer in time'] = results.get(firstNumber + index) ?? [];
+    // rsync exits with 23 after a partial transfer, which may have other causes, too.
     const isFileAbsent = code === '23' && message.includes('No such file');
     const isAnswered = code === '0' || isFileAbsent;
     const failure = isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));

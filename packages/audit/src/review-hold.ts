@@ -33,7 +33,10 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
   readonly offered: string;
   /** Krill's data directory. */
   readonly data: string;
-  /** A loss is harmful from `least` payloads on, if they exceed `percent` of all or are a whole CA's. */
+  /**
+   * Losing `least` payloads or more is harmful if they exceed `percent` of all payloads, or if a
+   * whole CA disappears with them.
+   */
   readonly limits: { readonly percent: number; readonly least: number };
   /** Fetches certificates from the parents' repositories. Null means that none is fetched. */
   readonly shell: Shell | null;
@@ -41,7 +44,7 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
 
 /** A review must not take long, and a parent that does not answer takes 10 s or more. */
 const maxIssuersToFetch = 4;
-const maxPoints = 100;
+const maxReportedPoints = 100;
 
 export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   // Read the offered snapshot first, because Krill deletes it after its next serial.
@@ -57,7 +60,8 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   const unknownIssuers = objectsWithLosses.flatMap(({ certificate }) => {
     if (certificate?.issuerUri === undefined) return [];
     const { issuerId, issuerUri } = certificate;
-    const isKnown = certificates.has(issuerId) || issuerUri.startsWith(input.uri);
+    const isInOwnRepository = issuerUri.startsWith(input.uri);
+    const isKnown = certificates.has(issuerId) || isInOwnRepository;
     return isKnown ? [] : [[issuerId, issuerUri] as const];
   });
   const issuersToFetch = new Map([...new Map(unknownIssuers)].slice(0, maxIssuersToFetch));
@@ -120,7 +124,7 @@ function comparePayloads(
   const review: HoldReview = {
     isHarmless: points.length === 0 && !exceedsShare(removal, limits),
     losses,
-    points: points.toSorted().slice(0, maxPoints),
+    points: points.toSorted().slice(0, maxReportedPoints),
     example: example === undefined ? null : publishedRoa(example),
     waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
   };
@@ -143,7 +147,7 @@ function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: Readon
 const sizeOfPoint = (objects: readonly PublishedObject[]): number =>
   Math.max(payloadsOf(objects).size, objects.length + 2);
 
-/** The publication points of which neither a name nor a payload is left. */
+/** The publication points of which neither a file name nor a payload is left. */
 function vanishedPoints(served: Snapshot, offered: Snapshot) {
   const offeredPayloads = payloadsOf(offered.objects);
   const manifests = [...served.names].filter((uri) => uri.endsWith('.mft'));

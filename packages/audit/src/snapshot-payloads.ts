@@ -8,10 +8,10 @@ import { eachObject, manifestTimes, readPayloads } from '@krillmanager/krillsync
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { containsAll } from './resources.ts';
 
-/** Without the key, which would keep the whole object in memory. */
+/** It omits the public key, which would keep the whole object in memory. */
 type CertificateFields = Omit<Certificate, 'key'>;
 
-/** The `what` of a ROA. */
+/** The value of `PublishedObject.what` for a ROA. */
 export const roaPayloads = 'ROA payloads';
 
 export interface PublishedObject {
@@ -19,7 +19,7 @@ export interface PublishedObject {
   /** The kind of its payloads, such as "ROA payloads" or "ASPAs". */
   readonly what: string;
   readonly payloads: readonly string[];
-  /** Undefined if it cannot be read. */
+  /** The EE certificate of a signed object, or the .cer file itself. Undefined if unreadable. */
   readonly certificate: CertificateFields | undefined;
 }
 
@@ -29,7 +29,7 @@ export type Snapshot = Awaited<ReturnType<typeof readSnapshot>>;
 export async function readSnapshot(path: string) {
   const objects: PublishedObject[] = [];
   const names = new Set<string>();
-  /** By the key identifier of the CA. */
+  /** The nextUpdate of each manifest, by the key identifier of its CA. */
   const manifestEndsMs = new Map<string, number>();
   await eachObject(path, path, new AbortController().signal, (uri, base64) => {
     names.add(uri);
@@ -43,6 +43,7 @@ export async function readSnapshot(path: string) {
       if (certificate && times) manifestEndsMs.set(certificate.issuerId, times.nextUpdate * 1000);
       return;
     }
+    // An object without readable payloads counts as one payload, which its URI identifies.
     const { what = 'other objects', keys = [uri] } = readPayloads(uri, der) ?? {};
     objects.push({ uri, what, payloads: keys, certificate });
   });
@@ -115,7 +116,7 @@ export function validityTest({ objects, manifestEndsMs }: Snapshot, context: Val
 
 /**
  * The served objects with those of their payloads that the offered snapshot lacks. A ROA's payloads
- * count one by one. Any other object is replaced if its name stays.
+ * count one by one. Any other object counts as replaced, not lost, if its URI is still offered.
  */
 export function lostObjects(
   served: readonly PublishedObject[],

@@ -43,6 +43,7 @@ export type Action =
   /** Does nothing, and reports a problem that only the operator can fix. */
   | { readonly do: 'refuse'; readonly because: string }
   | { readonly do: 'loadImages'; readonly missing: readonly string[] }
+  /** `keep` names the services whose running containers, and thus their images, must stay. */
   | { readonly do: 'reloadImages'; readonly keep: readonly string[] }
   | { readonly do: 'writeFiles'; readonly changes: readonly FileChange[] }
   | { readonly do: 'startContainer'; readonly container: ContainerSpec }
@@ -55,6 +56,7 @@ export type Action =
   | { readonly do: 'setAddressFamily'; readonly family: IpFamily }
   | { readonly do: 'changeToTls' }
   | { readonly do: 'trust'; readonly trust: StorageTrust }
+  /** `as` is this node's address, here and below. `renewal` identifies the key rollover. */
   | { readonly do: 'offerKey'; readonly as: Ip; readonly renewal: string }
   | { readonly do: 'mount' }
   | {
@@ -105,6 +107,7 @@ const handlers: {
         await ports.containers.discardImages(ports.images, keep);
         await loadImages(archive, await imagesToLoad(ports.images, ports), ports);
       } finally {
+        // Clear the request for this reload even after a failure, so that it is not repeated.
         ports.imageRepair().reload = null;
       }
     },
@@ -252,6 +255,7 @@ const handlers: {
       await removeServedFiles(local);
       await local.remove(paths.brick);
       await names.assign([]);
+      // A new key and trust list keep the former peers from connecting to glusterd.
       await storageTls.close();
       await store.forget();
     },

@@ -22,7 +22,7 @@ export interface Tick {
   readonly view: View;
   readonly action: Action;
   readonly error: string | null;
-  /** Set if a damaged record has caused the error. */
+  /** Set if a damaged record (a JSON state file) has caused the error. */
   readonly recordFault?: Fault | null;
 }
 
@@ -73,7 +73,7 @@ async function observeAndDecide(
   return { view, action: nextAction(view) };
 }
 
-/** The pause if there is nothing to do. It can be long, because `WakeUp` interrupts it. */
+/** The pause if there is nothing to do. It can be long, because an incoming request ends it. */
 const restMs = 10_000;
 const waitMs = 1000;
 const maxBackOffMs = 30_000;
@@ -118,7 +118,9 @@ export async function runLoop(loop: Loop): Promise<void> {
     failures = isFailure(result) ? failures + 1 : 0;
     onTick(result, describeTick(result));
     const jitter = 0.9 + Math.random() * 0.2;
-    await wakeUp.pause(pauseAfter(result, failures) * jitter, clock, monotonicMs() - startedAtMs);
+    const pauseMs = pauseAfter(result, failures) * jitter;
+    const tickDurationMs = monotonicMs() - startedAtMs;
+    await wakeUp.pause(pauseMs, clock, tickDurationMs);
     onProgress();
   }
 }

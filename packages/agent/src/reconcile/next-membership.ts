@@ -25,9 +25,11 @@ export function nextMembership(view: View): Action {
   if (refusal !== null) return refusal;
   const family = wantedFamily(view);
   if (family !== null && family !== view.family) return { do: 'setAddressFamily', family };
-  if (view.storageTls?.isDue) return { do: 'changeToTls' };
+  const mustFollowClusterToTls = view.storageTls?.isDue;
+  if (mustFollowClusterToTls) return { do: 'changeToTls' };
   const hostsEntries = changedHostsEntries(view);
   if (hostsEntries.length > 0) return { do: 'assignNames', nodes: hostsEntries };
+  // A mount can answer and still keep a killed process from exiting. It is then mounted again.
   const blocksKilledProcess = mount.holds !== undefined;
   if (!mount.mounted || !mount.answering || blocksKilledProcess) {
     if (pool === null) return { do: 'wait', for: 'glusterd to answer' };
@@ -94,8 +96,9 @@ function refuseForeignPool({ joinTerms, pool, memory }: View): Action | null {
 function checkJoinTerms({ joinTerms, volume, swarm, memory }: View): Action | null {
   const isInSwarm = swarm !== null && swarm.state !== 'inactive';
   if (joinTerms === null || isInSwarm) return null;
-  // The cluster proved it when this node became a member. A node that rejoins knows its cluster.
-  if (memory.serving !== null) return null;
+  // A node that rejoins has checked the terms when it first became a member.
+  const hasBeenMember = memory.serving !== null;
+  if (hasBeenMember) return null;
   const { master, seal } = joinTerms;
   if (seal === 'wrong') {
     return { do: 'refuse', because: 'the master has another join secret than this server' };

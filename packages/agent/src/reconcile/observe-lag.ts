@@ -13,16 +13,16 @@ import type { LagView } from './view.ts';
 const syncingAfterMs = 10_000;
 
 /**
- * Null if this node does not lag, or if neither a restart nor a remount can help, as with a held
- * update.
+ * Null if this node does not lag, or if neither a restart nor a remount can help, as when krillsync
+ * holds back an update that removes too much.
  */
 export async function observeLag(
   { lag, containers }: Pick<NodePorts, 'lag' | 'containers'>,
-  state: string = join(paths.publish, 'state'),
+  krillsyncStateDir: string = join(paths.publish, 'state'),
 ): Promise<LagView | null> {
   const currentLag = lag();
-  if (currentLag === null || (await readHeldUpdate(state)) !== null) return null;
-  const health = await readReport(join(state, 'health.json'));
+  if (currentLag === null || (await readHeldUpdate(krillsyncStateDir)) !== null) return null;
+  const health = await readReport(join(krillsyncStateDir, 'health.json'));
   const { fault, error, at: reportedAt, sourceSeenAt } = health;
   // For example a full disk. krillsync is then unhealthy, which is handled elsewhere.
   if (fault === 'local') return null;
@@ -32,7 +32,7 @@ export async function observeLag(
   return {
     ...currentLag,
     isSyncing: error === null && sourceUncheckedMs > syncingAfterMs,
-    // If Docker does not answer, assume that Krill runs here.
+    // A remount would kill Krill. So if Docker does not answer, assume that Krill runs here.
     runsKrill:
       swarmContainers?.some((container) => container.name === 'krill' && container.running) ?? true,
   };

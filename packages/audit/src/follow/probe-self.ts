@@ -38,7 +38,7 @@ export async function probeSelf(
   return { ...rrdpResult, problem: `rsyncd, for ${uris[0]}: ${why}` };
 }
 
-/** rsyncd does not log connections from 127.0.0.2. */
+/** It connects from 127.0.0.2, which our rsyncd does not log, so probes stay out of its log. */
 const script = `while read -r uri; do
   rsync ${rsyncOptions.join(' ')} --address=127.0.0.2 -- "$uri" object 2>&1 </dev/null &&
     [ -s object ] && echo fetched && break

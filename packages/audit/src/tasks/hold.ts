@@ -46,13 +46,13 @@ type HoldPorts = Pick<
 >;
 
 /**
- * The last review and its version. It is on the shared volume, so that a new decider keeps the
- * deadline.
+ * The last review, with the RRDP session and serial that it covers. It is on the shared volume, so
+ * that a new decider keeps the deadline.
  */
 interface HoldRecord extends RepositoryVersion {
   readonly review: HoldReview;
   readonly atMs: number;
-  /** Since when a new or repaired payload may have waited. */
+  /** Since when a new or repaired payload may have waited. Null if none has. */
   readonly waitingSinceMs: number | null;
 }
 
@@ -64,8 +64,9 @@ const holdSchema = recordOf<HoldRecord>(() => ({
   waitingSinceMs: field.numberOrNull,
 }));
 
-/** A new certificate may come without a new serial. */
+/** Even the same serial is reviewed again, because a parent may change a CA's certificate. */
 const reviewEveryMs = minuteMs;
+/** How often a review may fetch certificates from the repositories of parent CAs. */
 const askParentsEveryMs = 2 * minuteMs;
 /** Accept this much before the deadline, so that the update is served by the announced time. */
 const leadMs = 30_000;
@@ -163,6 +164,7 @@ export function watchHold(ports: HoldPorts): Task {
         return {};
       }
       maxDelayMs = holdDelayMinutes(settings) * minuteMs;
+      // `status` names the last backup that still has what the update removes.
       const backup = await backupBefore(held, settings, ports).catch(() => null);
       const updateStatus = (): void => {
         // krillsync ends the hold itself at `held.endsAt`, before served manifests expire.

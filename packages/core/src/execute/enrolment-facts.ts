@@ -6,7 +6,8 @@ import type { Agents } from '../ports/ports.ts';
 /**
  * Members answer over mutual TLS. A server outside the cluster has no certificate, so its answer
  * over plain HTTP has to do. Anybody could forge that, so it never stands in for a member's.
- * @param isForeign the other clusters that the answer may name; by default, none
+ * @param isForeign tells whether a cluster id is not ours. Without it, only a server that is in no
+ *   cluster is accepted
  * @returns null if there is no acceptable answer
  */
 export function acceptFromOutsider<Answer extends Pick<NodeFacts, 'cluster'>>(

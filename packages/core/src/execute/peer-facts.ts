@@ -48,7 +48,7 @@ export async function fetchPeerFacts(
     const isLeaving = leaving.includes(ip);
     const timeoutMs = isLeaving ? timeoutsMs.lastWord : undefined;
     let answer = await fetchFacts(ip, timeoutMs);
-    // A member may be down. A new server must be observed, even if it is slow.
+    // A silent member just counts as down, but a new server cannot be added without its facts.
     const shouldRetry = isLeaving || !recordedNodes.includes(ip);
     for (let retries = 2; retries > 0 && answer === null && shouldRetry; retries -= 1) {
       // The agent may be starting.

@@ -80,7 +80,8 @@ function checkQuorum(observed: Observed, desired: Desired): UserError[] {
 /** More than half of the remaining managers must answer. Those that are down are demoted first. */
 function checkManagers(observed: Observed, desired: Desired): UserError[] {
   const managers = countRemainingManagers(observed, desired);
-  if (managers === null || managers.answering * 2 > managers.all) return [];
+  const isNobodyDemoted = managers === null;
+  if (isNobodyDemoted || managers.answering * 2 > managers.all) return [];
   return finding(
     `only ${managers.answering} of the ${managers.all} remaining Swarm managers would answer, which is no majority`,
     { hint: startServersHint },
@@ -106,6 +107,7 @@ function checkBrickMoves(observed: Observed, desired: Desired): UserError[] {
   // A brick that is no longer wanted is `lost` if it is offline, and `surplus` if it still runs.
   const { kept, added, lost, surplus } = diffBricks(observed.volume, observed, desired);
   const waitsForHeal = added.length > lost.length || surplus.length > 0;
+  // The plan restarts or resets these bricks itself, so they do not block the heal.
   const repairs = stoppedBricks(observed).filter(isRepairable);
   const staysOffline = (brick: Brick): boolean =>
     isOffline(observed, brick) && !repairs.some((repair) => isSameBrick(repair.brick, brick));

@@ -19,7 +19,8 @@ import type { Step } from './step.ts';
 export function planServingTrial({ contents }: Observed, desired: Desired): readonly Step[] {
   const { settings, serving, self } = desired;
   const { http, server } = settings.nginx;
-  const isSpecChanged = contents?.wanted.get(self) !== servingHash(serving);
+  const assignedSpecHash = contents?.wanted.get(self);
+  const isSpecChanged = assignedSpecHash !== servingHash(serving);
   return [
     ...((http || server) && isSpecChanged
       ? [{ kind: 'serving.try', service: 'nginx' } as const]
@@ -94,6 +95,7 @@ export function planKrillFallback(
   const isKrillRunning = services.some(({ name, running }) => name === 'krill' && running === 1);
   const isKrillWorking = isKrillRunning && krill?.state === 'initialised';
   if (!storedSettings || hasFallback || !isKrillWorking) return [];
+  // `comparesWithBgp` is the setting that makes Krill compare its ROAs with BGP announcements.
   const [oldValues, newValues] = [storedSettings, desired.settings].map((settings) =>
     canonicalJson([ownKrillSettings(settings), comparesWithBgp(settings), settings.proxy]),
   );

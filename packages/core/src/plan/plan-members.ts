@@ -6,6 +6,7 @@
  * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`. The value
  *   `leads` keeps it off the Swarm's leader.
  * - Leaving node: a node that the cluster still knows, but that is no longer configured.
+ * - Drained node: a member that the operator has taken out of service, but not removed.
  * - Evicted node: a leaving node whose agent has been ordered to leave.
  * - Brick: a node's replica of the GlusterFS volume.
  *
@@ -165,7 +166,7 @@ export function planKrillEvacuation(observed: Observed, desired: Desired): reado
 }
 
 /**
- * Nodes that still exist but are no longer configured. They are searched in the settings, in the
+ * Known nodes that are no longer configured. They are looked up in the stored settings, in the
  * records on the volume and in the pool. So a removal that was interrupted anywhere is found and
  * completed. A peer that never was a node is not removed.
  */

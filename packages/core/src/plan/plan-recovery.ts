@@ -41,6 +41,7 @@ export interface Recovery {
 export const recovery = (request: Recovery): CommandScope => ({
   plan: (observed, desired) => planRecovery(observed, desired, request),
   check: (observed, desired) => checkRecovery(observed, desired, request),
+  // These daemons must answer on this server, or the plan would be wrong.
   asks: ['docker', 'gluster'],
   lost: request.lost,
 });

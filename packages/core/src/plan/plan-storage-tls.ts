@@ -33,6 +33,7 @@ const tlsOf = ({ facts }: Observed, ip: Ip) => facts.get(ip)?.storageTls;
 /** False if the operator has given GlusterFS other certificates. The plan then leaves TLS alone. */
 const isTlsManaged = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
 
+/** GlusterFS reports the status "created" until a volume is first started. */
 export const isVolumeInUse = ({ volume }: Observed): boolean =>
   volume !== null && volume.status !== 'created';
 
@@ -54,6 +55,7 @@ export function withTlsOptions(observed: Observed, desired: Desired): Desired {
   return { ...desired, volume: { ...volume, options: { ...volume.options, ...tlsOptions } } };
 }
 
+/** This server's local copy or the list on the volume, whichever is newer. */
 const currentTrustList = ({ trust, contents }: Observed) => newerTrust(trust, contents?.trust);
 
 export const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>

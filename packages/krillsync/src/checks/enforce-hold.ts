@@ -79,7 +79,10 @@ const holdTimesFor = (expiry: number | undefined, margin: number) =>
 const snapshotPathOf = ({ pathOf, notification }: Change['before']) =>
   pathOf(notification.snapshot);
 
-/** The served version stays the same, so its manifests are read only once. */
+/**
+ * Holds the whole update. The served version then stays the same, so the expiry in the previous
+ * record is reused. If the served manifests cannot be read, the hold has no end time.
+ */
 async function holdAllCas(
   setup: Setup,
   { marginSeconds }: RemovalRule,
@@ -131,7 +134,8 @@ async function holdExceptRenewals(
     rule,
   );
   if (!isRestHeld) {
-    // The other possible cause is that the update removes objects that validators refuse.
+    // A CA is released because its manifest expires soon, or because the update removes objects
+    // that validators refuse. Only the first case has an expiry time to report.
     const endsByExpiry = plan.expiry !== undefined && plan.expiry - margin <= now;
     return endsByExpiry ? { ...holdTimes, isOver: true } : { isOver: true };
   }

@@ -38,7 +38,8 @@ export async function passGates(
   try {
     const before = served && versionFiles(setup, served.notification);
     const warning = before && (await checkRemoval(setup, { before, after: files, state }));
-    if (files.staged.length > 0) {
+    const hasFetchedNewFiles = files.staged.length > 0;
+    if (hasFetchedNewFiles) {
       for (const gate of gates) await gate(setup, { files, bytes, treePath });
     }
     if (warning !== undefined) setup.log.warn(warning);
@@ -65,6 +66,7 @@ async function checkRemoval(setup: Setup, change: Change): Promise<string | unde
     return undefined;
   }
   if (maxRemoval) return enforceHold(setup, maxRemoval, change);
+  // An error in the served files is only logged, because this update may repair them.
   return tryReadServed(setup, async () => {
     const removal = await findRemoval(setup, change, moreThanHalf);
     if (!exceedsShare(removal, moreThanHalf)) return undefined;

@@ -49,6 +49,7 @@ export async function placeAnchors(
     const [file, path] = [join(dir, `${name}.tal`), join('ta', name, 'anchor.cer')];
     makeDirectories(join(dir, 'cache', 'ta', name));
     writeFileSync(join(dir, 'cache', path), certificate);
+    // The offline run never fetches this URI. Only its file name must match the one in the cache.
     writeFileSync(file, formatTal('rsync://anchor.invalid/ta/anchor.cer', tal));
     anchors.push({ tal: tal.file, file, path });
   }

@@ -25,6 +25,7 @@ import type { Handlers } from '../step.ts';
 export type ClusterStep = Readonly<
   /** Founds a new cluster. */
   | { kind: 'cluster.found'; cluster: ClusterRecord }
+  /** A mirror serves a copy of a repository, and has neither GlusterFS nor Swarm. */
   | { kind: 'mirror.prepare' }
   /** Raises the cluster's epoch during `recover`, which makes all agents leave the old Swarm. */
   | { kind: 'cluster.renew'; cluster: ClusterRecord }
@@ -121,6 +122,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     describe: () => 'keep the applied configuration for "krillmanager edit"',
     apply: async (_step, { ports: { files }, desired: { configuration, replaces, settings } }) => {
       if (configuration !== undefined) await keepAppliedText(configuration.reveal(), files);
+      // Remember the settings that `edit` replaces: other servers' files may still have them.
       await recordReplaced(files, replaces ?? null, servicesOf(settings));
     },
   },
@@ -131,7 +133,11 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
 };
 
-/** Keeps the key of an existing account, which may have authorizations and rate limits. */
+/**
+ * Keeps the key of an existing account, which may have authorizations and rate limits.
+ * @param acmeFiles the CA certificate of a private ACME server (not the cluster's authority), and
+ *   the key for external account binding. Each is null if it is not configured
+ */
 async function prepareAcmeAccount(
   acmeFiles: AcmeFiles = { authority: null, eabKey: null },
   { files, certificates }: CertificatePorts,

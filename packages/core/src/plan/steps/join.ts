@@ -104,7 +104,8 @@ export const joinHandlers: Handlers<JoinStep> = {
       { node, pool: record },
       { ports: { pool, agents, clock }, desired, progress },
     ) => {
-      // Its agent answers when its glusterd, which restarts twice, is ready.
+      // `recruit` tells the server's agent to take the lost node's place in the pool. It answers
+      // when its glusterd, which restarts twice, is ready.
       const hasRejoined = async (): Promise<boolean> =>
         (await agents.recruit(node, desired.nodes, record)) !== null &&
         isMember(await pool.peers(), node);

@@ -17,6 +17,7 @@ import { checkDrainSafety } from '../check-drain-safety.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
 export type ReleaseStep = Readonly<
+  /** `file` is the archive's local path, and `name` its path on the volume. */
   | { kind: 'release.stage'; file: string; name: string }
   | { kind: 'release.change'; node: Ip; order: ReleaseOrder }
   | { kind: 'release.clear' }
