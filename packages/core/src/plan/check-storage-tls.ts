@@ -73,7 +73,7 @@ function checkTlsReadiness(ip: Ip, observed: Observed, { self }: Desired): reado
     });
   }
   // An agent of an earlier release says nothing about TLS. Another check reports that agent.
-  if (facts.storageTls === undefined) return [];
+  if (!facts.storageTls) return [];
   const hasKey = facts.storageTls.certificate !== null;
   // This server creates its key when the plan runs.
   if (hasKey || ip === self) return [];

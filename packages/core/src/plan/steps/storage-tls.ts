@@ -214,7 +214,7 @@ async function awaitTlsState(
     pendingNodes = pendingNodes.filter((_ip, index) => {
       const { gluster, storageTls } = facts[index] ?? {};
       const isGlusterdUp = Boolean(gluster);
-      const hasFinished = isGlusterdUp && storageTls !== undefined && isDone(storageTls);
+      const hasFinished = isGlusterdUp && storageTls && isDone(storageTls);
       return !hasFinished;
     });
     if (pendingNodes.length > 0) throw new Error(`waiting for ${pendingNodes.join(', ')}`);

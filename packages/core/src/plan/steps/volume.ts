@@ -207,6 +207,7 @@ async function awaitClientsConnected(
   };
   const areConnected = async (): Promise<boolean> => {
     const bricks = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
+    if (bricks.length === 0) throw new Error(`glusterd lists no bricks of volume ${volume}`);
     const problems = await Promise.all(
       nodes.map(async (ip) => findConnectionProblem(ip, await fetchStatus(ip), bricks)),
     );
