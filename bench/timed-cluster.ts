@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { minuteMs, paths } from '../packages/core/src/index.ts';
+import { minuteMs, onVolume, paths } from '../packages/core/src/index.ts';
 import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
 import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import { Cluster, type StatusJson } from '../packages/e2e/src/harness/cluster.ts';
@@ -158,11 +158,19 @@ export async function timeOfFailover(): Promise<number> {
 
 /**
  * Replaces a server that does not run Krill.
+ * @param writes how often a file is replaced between the loss and the replacement, as Krill does it
  * @returns the seconds of `init`, from its start until all bricks are complete, and of a tar pipe
  */
-export async function timeOfReplacement(): Promise<readonly number[]> {
+export async function timeOfReplacement(writes = 0): Promise<readonly number[]> {
   const dead = (await cluster.status('h1')).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
   await lab.kill(dead);
+  const write = `import os
+os.chdir('${paths.volume}/${onVolume.krillData}')
+for number in range(${writes}):
+    with open(f'.tmp/.tmp{number}', 'w') as file: file.write('{}')
+    os.rename(file.name, 'written')
+os.remove('written')`;
+  if (writes > 0) await lab.exec('h1', ['python3', '-c', write], patient);
   await lab.wipe(dead);
   await lab.boot(dead);
   await cluster.prepareSlave(dead);

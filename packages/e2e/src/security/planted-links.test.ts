@@ -18,7 +18,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { backupAdapters } from '@krillmanager/backup/adapters';
 import { exportRoute } from '@krillmanager/backup/source/fetch-export';
 import { knownSecrets } from '@krillmanager/cli/report/known-secrets';
-import { onVolume } from '@krillmanager/core';
+import { onVolume, parseIp } from '@krillmanager/core';
 import { confinedFiles, hostFiles } from '@krillmanager/host';
 import { plantLink, testWithViews, withProgram } from '@krillmanager/host/testing/planted-links';
 import { openKrillData } from '@krillmanager/krill-data';
@@ -178,7 +178,10 @@ testWithViews('a seed brings a link as a link', async () => {
   setId('krill/a', 'b'.repeat(32));
   mkdirSync(join(volume, onVolume.seed));
   const brick = join(root, 'work');
-  await brickSeed(places()).pack('1');
+  await brickSeed({ ...places(), definitions: join(volume, onVolume.seed) }).pack(
+    '1',
+    parseIp('10.0.0.3'),
+  );
   await brickSeed({ brick, volume }).unpack('1');
   expect(listOutside()).toBe(outsideBefore);
   expect(existsSync(join(brick, 'krill/a/secret'))).toBe(true);

@@ -7,8 +7,8 @@ export const recordsOf = (brick: string): string => join(brick, '.glusterfs');
 export const linkOf = (brick: string, gfid: string): string =>
   join(recordsOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
 
-/** Lists files by their ids: those with an open write, or those that another brick lacks. */
-export const indexOf = (brick: string, name: 'dirty' | 'xattrop'): string =>
+/** Lists ids: of files with an open write, of those that another brick lacks, or of changed directories. */
+export const indexOf = (brick: string, name: 'dirty' | 'xattrop' | 'entry-changes'): string =>
   join(recordsOf(brick), 'indices', name);
 
 /** @param hex as getfattr prints an id */

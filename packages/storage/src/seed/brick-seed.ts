@@ -1,5 +1,5 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import type { Ip } from '@krillmanager/core';
 import { hourMs, onVolume, paths } from '@krillmanager/core';
@@ -14,6 +14,7 @@ import {
 import { linkOf, recordsOf } from '../brick/brick-layout.ts';
 import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
+import { chooseFullHeals, type FullHeals, markFullHeal } from './full-heals.ts';
 
 /** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
 const attributes = ['--xattrs', '--xattrs-include=trusted.g*', '--numeric-owner'];
@@ -23,14 +24,19 @@ const rootId = '00000000-0000-0000-0000-000000000001';
 export function brickSeed({
   brick,
   volume,
+  definitions,
 }: {
   readonly brick: string;
   readonly volume: string;
+  /** glusterd's directory with a file for each brick. */
+  readonly definitions?: string;
 } = paths) {
   const records = recordsOf(brick);
   /** It has the form of a brick, so that its content only has to be renamed. */
   const staged = join(records, seedMark);
   const archiveOf = (id: string): string => join(volume, onVolume.seed, `${basename(id)}.tgz`);
+  const fullHealsOf = (id: string): string => `${archiveOf(id)}.full-heals.json`;
+  const brickIdOf = async (node: Ip) => (await readBrickIds(definitions)).get(node) ?? '';
   /** The brick's process makes this directory when it starts. */
   const hasJoined = (): boolean => existsSync(join(records, 'indices'));
 
@@ -45,16 +51,19 @@ export function brickSeed({
   return {
     /** Whether this brick has recorded that the brick of that node lacks a change of this file. */
     isMarked: async (file: string, node: Ip): Promise<boolean> =>
-      (await markedBricks([join(brick, file)])).has((await readBrickIds()).get(node) ?? ''),
+      (await markedBricks([join(brick, file)])).has(await brickIdOf(node)),
 
     /** @throws Error if the archive might fill the volume, which Krill needs meanwhile */
-    pack: async (id: string): Promise<void> => {
+    pack: async (id: string, lost: Ip): Promise<void> => {
       // Exit code 1, of both programs: Krill has changed a file meanwhile. The heal brings that one.
       const options = { accept: [1], timeoutMs: hourMs };
       const { stdout } = await runCommand(['du', '-sk', join(brick, onVolume.krill)], options);
       const { bavail, bsize } = await statfs(brick);
       if (1024 * Number.parseInt(stdout, 10) > bavail * bsize)
         throw new Error('the volume has too little free space');
+      const input = JSON.stringify(await chooseFullHeals(brick, await brickIdOf(lost)));
+      // In another process, because the volume may hang.
+      await runCommand(['dd', `of=${fullHealsOf(id)}`], { input });
       const create = ['--create', `--file=${archiveOf(id)}`, '--use-compress-program=gzip -1'];
       await runTar(
         [...create, ...attributes, `--directory=${brick}`, onVolume.krill],
@@ -78,7 +87,9 @@ export function brickSeed({
           ...attributes,
           `--directory=${staged}`,
         ]);
-        await linkIds(staged);
+        const ids = await readGfids(staged, onVolume.krill);
+        linkIds(staged, ids);
+        await markFullHeals(staged, ids, fullHealsOf(id));
         await syncFileSystem(staged);
       } catch (error) {
         await rm(staged, { recursive: true });
@@ -100,12 +111,20 @@ export function brickSeed({
 
 export type BrickSeed = ReturnType<typeof brickSeed>;
 
+async function markFullHeals(top: string, ids: ReadonlyMap<string, string>, file: string) {
+  const text = await orWhenMissing(null, readFile(file, 'utf8'));
+  // The agent of an earlier release has packed this seed.
+  if (text === null) return;
+  const { brickId, gfids }: FullHeals = JSON.parse(text);
+  for (const [path, gfid] of ids)
+    if (gfids.includes(gfid)) await markFullHeal(join(top, path), brickId);
+}
+
 /**
  * Gives each entry its second name, by its id. The archive cannot bring these: if the source reuses an
  * inode while tar runs, tar would give a new id the content of a deleted file.
  */
-async function linkIds(top: string): Promise<void> {
-  const ids = await readGfids(top, onVolume.krill);
+function linkIds(top: string, ids: ReadonlyMap<string, string>): void {
   const made = new Set<string>();
   const link = (path: string, isDirectory: boolean, parent: string): void => {
     const [entry, id] = [join(top, path), ids.get(path)];

@@ -73,7 +73,9 @@ export function seedBrick(ports: SeedPorts): Task {
       await work(order, to, 'done', () => jobs.run(unpackSeedJob, { id }));
     if (!addresses.includes(from)) return;
     if (source === 'working')
-      await work(order, from, 'packed', () => requireMarks(order).then(() => brickSeed.pack(id)));
+      await work(order, from, 'packed', () =>
+        requireMarks(order).then(() => brickSeed.pack(id, order.lost)),
+      );
     if (source === 'packed' && target === 'done')
       await work(order, from, 'done', () => requireMarks(order));
   };
