@@ -522,7 +522,7 @@ sequence:
   minutes: 11
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
-    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,layout,steps/leave}
+    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,plan-fast-heal,layout,steps/leave}
     - packages/{cli/src/leave,agent/src/reconcile/membership-watch,agent/src/reconcile/membership-answers}
     - packages/cli/src/commands/leave
 service-address:

@@ -84,10 +84,10 @@ export const volumeOptions: Readonly<Record<string, string>> = {
   'performance.force-readdirp': 'off',
 };
 
-/**
- * A heal waits for many round trips for each file. Only a new volume gets these: GlusterFS refuses
- * the first for a single copy, and an upgrade must not change the traffic between the nodes.
- */
+/** glusterd sets it when it creates a volume with replicas, but not when a volume grows. */
+export const granularHealOption = 'cluster.granular-entry-heal';
+
+/** A heal waits for many round trips for each file. GlusterFS refuses the first for a single brick. */
 export const healOptions: Readonly<Record<string, string>> = {
   'cluster.shd-max-threads': '4',
   // By default, one thread of a brick serves all heals, and the others spin while a request waits.

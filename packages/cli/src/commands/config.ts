@@ -11,6 +11,7 @@ import {
   defaultsVersion,
   describeMissingDefaults,
   exitCodes,
+  healsFast,
   holdDelayMinutes,
   holdPassesRenewals,
   removesRefusedObjects,
@@ -47,7 +48,11 @@ export async function configShow(context: Context): Promise<number> {
   const configuration = context.machine.isRoot
     ? {
         ...given,
-        storage: { ...given.storage, shutOutDegraded: shutsOutDegraded(settings) },
+        storage: {
+          ...given.storage,
+          fastHeal: healsFast(settings),
+          shutOutDegraded: shutsOutDegraded(settings),
+        },
         serving: { stayCurrent: staysCurrent(settings) },
         krill: { ...given.krill, bgp, removeRefusedObjects },
         hold: { ...given.hold, maxDelayMinutes, passRenewals },

@@ -1,9 +1,11 @@
 import {
   answersOf,
+  changedDefaults,
   type Desired,
   defaultsVersion,
   describeDistance,
   everything,
+  healsFast,
   type Ip,
   isMember,
   isPooled,
@@ -87,9 +89,21 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     },
     finish: async (desired, steps, inRole) => {
       await draft?.accept(false);
+      await offerFastHeal(context, desired);
       if (!draft?.awaitsData) await printWhenServed(inRole, desired, steps, certificateProblem);
     },
   }).catch((error: unknown) => bringFormerBack(context, error));
+}
+
+/** The options change the traffic between the nodes, so an older cluster gets them only on request. */
+async function offerFastHeal({ machine, say }: Context, { settings, volume }: Desired) {
+  if (settings.publication || settings.storage.fastHeal === false) return;
+  const currentVolume = await machine.pool.volume(volume.name).catch(() => null);
+  if (currentVolume === null || !changedDefaults.fastHeal.isMissingFrom(currentVolume)) return;
+  const remedy = healsFast(settings)
+    ? 'Run "krillmanager init" again when all nodes are healthy'
+    : 'Set storage.fastHeal to true with "krillmanager edit", or to false to silence this note';
+  say(`! The volume lacks the heal options of a new one, so a brick heals slowly. ${remedy}`);
 }
 
 /** Before the first change, so that the operator can still choose other servers. */

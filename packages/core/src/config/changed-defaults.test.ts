@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { tlsOptions } from '../model/storage-trust.ts';
+import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { settings } from '../testing/three-nodes.ts';
 import {
@@ -22,7 +23,10 @@ const oldVolume: VolumeState = {
   bricks: [],
   options: {},
 };
-const newVolume = { ...oldVolume, options: tlsOptions };
+const newVolume = {
+  ...oldVolume,
+  options: { ...tlsOptions, ...healOptions, [granularHealOption]: 'on' },
+};
 const oldest = { ...settings, krill: { mode: 'own', ca: 'ca' }, defaultsVersion: 1 } as const;
 
 test('a new cluster lacks nothing, and the oldest one everything', () => {

@@ -7,6 +7,7 @@
 import type { ClusterSettings } from '../model/cluster.ts';
 import { hasTlsOptions } from '../model/storage-trust.ts';
 import { uriMaxLength } from '../model/validator-limits.ts';
+import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 
 /** Of a new cluster. */
@@ -103,6 +104,16 @@ export const changedDefaults = {
     page: 'serving.md#a-node-without-the-volume',
     exceptModes: ['third-party'],
   },
+  fastHeal: {
+    since: 5,
+    ...switchedOn,
+    keys: ['storage.fastHeal'],
+    effect: 'A grown volume heals as fast as a new one',
+    page: 'install.md#replace-a-dead-server',
+    isMissingFrom: ({ replica, options }) =>
+      replica > 1 &&
+      [granularHealOption, ...Object.keys(healOptions)].some((key) => !(key in options)),
+  },
   maxUriLength: {
     since: 5,
     value: uriMaxLength,
@@ -161,3 +172,6 @@ export const shutsOutDegraded = (settings: Settings<'storage'>): boolean =>
 
 export const staysCurrent = (settings: Settings<'serving'>): boolean =>
   settings.serving?.stayCurrent ?? defaultOf('stayCurrent', settings);
+
+export const healsFast = (settings: Settings<'storage'>): boolean =>
+  settings.storage.fastHeal ?? defaultOf('fastHeal', settings);

@@ -10,9 +10,8 @@ import { appliesTo, type ChangedDefault, changedDefaults } from './changed-defau
 export function describeMissingDefaults(
   settings: ClusterSettings,
   volume: VolumeState | null,
-  rows: readonly ChangedDefault[] = Object.values(changedDefaults),
 ): readonly string[] {
-  return rows
+  return Object.values<ChangedDefault>(changedDefaults)
     .filter((row) => appliesTo(row, settings) && !row.keys.some((key) => isSet(settings, key)))
     .flatMap(({ since, keys, value, effect, isMissingFrom }) => {
       if (isMissingFrom && volume === null) return `${effect}: unknown, glusterd does not answer`;

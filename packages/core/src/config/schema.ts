@@ -231,6 +231,12 @@ export const configurationSchema = z.strictObject({
       .describe(
         'whether GlusterFS encrypts its traffic and admits only the nodes; if not set, a new cluster does, and an existing one stays as it is',
       ),
+    fastHeal: z
+      .boolean()
+      .optional()
+      .describe(
+        'whether `init` gives a grown volume the heal options of a new one; if not set, on in a new cluster',
+      ),
     shutOutDegraded: z
       .boolean()
       .optional()

@@ -52,8 +52,8 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
   // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
   const { maxDelayMinutes: _, ...hold } = settings.hold;
-  // Nor is it one that an earlier release only waits for a degraded node.
-  const { shutOutDegraded: _s, ...storage } = settings.storage;
+  // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
+  const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
   // Or that such a node serves what it has.
   const { stayCurrent: _c, ...serving } = settings.serving ?? {};
   return unknownIn(

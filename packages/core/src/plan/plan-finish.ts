@@ -3,6 +3,7 @@ import type { Desired, Observed } from '../model/cluster.ts';
 import { isVolumeUnreadable } from '../model/cluster.ts';
 import { nextReplaced } from '../records/applied-configuration.ts';
 import type { CommandScope } from './command-scope.ts';
+import { planFastHeal } from './plan-fast-heal.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -11,13 +12,16 @@ import type { Step } from './step.ts';
  * - `recovery.end` removes the marker of an interrupted `recover`.
  * - `configuration.keep` stores the applied configuration file on the shared volume, for `edit`.
  * - `acme.order` orders the TLS certificate.
+ * - The heal options of a grown volume come last, because they may wait for a heal.
  */
 export const withFinish = (scope: CommandScope): CommandScope => ({
   ...scope,
   finishes: true,
   plan: (observed, desired) => {
     const { version, steps } = scope.plan(observed, desired);
-    const finalSteps = isVolumeUnreadable(observed) ? [] : planFinish(steps, observed, desired);
+    const finalSteps = isVolumeUnreadable(observed)
+      ? []
+      : [...planFinish(steps, observed, desired), ...planFastHeal(observed, desired)];
     return { version, steps: [...steps, ...finalSteps] };
   },
 });

@@ -76,6 +76,11 @@ export interface StoragePool {
   volume(name: string): Promise<VolumeState | null>;
   createVolume(spec: VolumeSpec): Promise<void>;
   setOptions(name: string, options: Readonly<Record<string, string>>): Promise<void>;
+  /**
+   * `setOptions` cannot set this option on a started volume.
+   * @throws UserError while a brick is down, or entries wait for a heal
+   */
+  enableGranularHeal(name: string): Promise<void>;
   startVolume(name: string): Promise<void>;
   addBricks(name: string, replica: number, bricks: readonly Brick[]): Promise<void>;
   removeBricks(name: string, replica: number, bricks: readonly Brick[]): Promise<void>;

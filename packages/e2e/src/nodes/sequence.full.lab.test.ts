@@ -1,5 +1,13 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import {
+  healOptions,
+  hostName,
+  minuteMs,
+  parseIp,
+  tlsOptions,
+  usualSettings,
+  volumeFor,
+} from '@krillmanager/core';
 import { isFull } from '@krillmanager/testkit/counts';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
@@ -92,6 +100,27 @@ describe('nodes come and go', () => {
   test('three', async () => {
     // Krill goes on while the new copies heal.
     expect(await krillsCodes(lab, 'h1', become('h1', ['h2', 'h3']))).toEqual(['200']);
+  });
+
+  test('the grown volume has all options of a new one', async () => {
+    const nodes = (['h1', 'h2', 'h3'] as const).map((host) => parseIp(cluster.ip(host)));
+    const options = {
+      ...volumeFor(nodes, usualSettings.storage).options,
+      ...tlsOptions,
+      ...healOptions,
+    };
+    const bricks = nodes.map((ip) => `${hostName(ip)}:/srv/new-brick`).join(' ');
+    // The agents' questions may hold glusterd's lock for a moment.
+    const gluster = (words: string) =>
+      eventually(() => lab.sh('h1', `gluster --mode=script volume ${words}`), Boolean, minuteMs);
+    const optionsOf = async (name: string) =>
+      (await gluster(`get ${name} all`)).replaceAll(/ enable\b/g, ' on').split(/ *\n/);
+    await gluster(`create new replica 3 ${bricks} force`);
+    await gluster(`set new ${Object.entries(options).flat().join(' ')}`);
+    const newOptions = await optionsOf('new');
+    await gluster('delete new');
+    expect(newOptions).toContainEqual(expect.stringMatching(/granular-entry-heal +on$/));
+    expect(await optionsOf('krillmanager')).toEqual(newOptions);
   });
 
   test(`with ${newcomers.join(' and ')}`, async () => {

@@ -108,6 +108,14 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       ]);
       await setOptions(name, options);
     },
+    enableGranularHeal: async (name) => {
+      const argv = ['volume', 'heal', name, 'granular-entry-heal', 'enable'];
+      // Prints prose even with `--xml`.
+      const { stdout, exitCode } = await runXml(run, argv, changeSeconds);
+      if (exitCode === 0) return;
+      const reason = stdout.trim() || `gluster has exited with ${exitCode}`;
+      throw new UserError(`enabling granular heal of the volume ${name}: ${reason}`);
+    },
     startVolume: async (name) => {
       if ((await volume(name))?.status === 'started') return;
       await change(`starting the volume ${name}`, ['volume', 'start', name]);

@@ -180,6 +180,7 @@ export function storagePoolContract(make: () => Promise<StoragePoolSubject>): vo
     test('whose process has ended is started again', async () => {
       await subject.endBrick(node(2).ip, { lost: false });
       await running(2);
+      await expect(pool(0).enableGranularHeal('contract')).rejects.toThrow(UserError);
       expect(await pool(0).startHealing('contract')).toBe(false);
       expect(await pool(0).onlineBricks('contract')).toEqual([brick(0), brick(1)]);
       await pool(0).restartBricks('contract');

@@ -1,6 +1,7 @@
 import {
   type Brick,
   formatBrick,
+  granularHealOption,
   hostName,
   type Ip,
   ipOfHost,
@@ -80,19 +81,30 @@ export class FakeStoragePool implements StoragePool {
     return { name, status, replica, bricks, options };
   }
 
-  async createVolume({ name, bricks, replica, options }: VolumeSpec): Promise<void> {
+  async createVolume({ name, bricks, replica, options: givenOptions }: VolumeSpec): Promise<void> {
     const what = `creating the volume ${name}`;
     const pool = this.#own(what);
     if (pool.volumes.has(name)) throw new UserError(`${what}: Volume ${name} already exists`);
     this.#world.requirePlaces(pool, bricks, what);
     const pending = { entries: 0, untilMs: 0 };
     const ended = new Map();
+    const options = { ...(replica > 1 && { [granularHealOption]: 'on' }), ...givenOptions };
     pool.volumes.set(name, { name, status: 'created', replica, bricks, options, pending, ended });
   }
 
   async setOptions(name: string, options: Readonly<Record<string, string>>): Promise<void> {
     const volume = this.#existing(name, `setting options of the volume ${name}`);
     volume.options = { ...volume.options, ...options };
+  }
+
+  async enableGranularHeal(name: string): Promise<void> {
+    const what = `enabling granular heal of the volume ${name}`;
+    const volume = this.#existing(name, what);
+    if (!volume.bricks.every((brick) => this.#world.runs(volume, brick)))
+      throw new UserError(`${what}: One or more bricks could be down`);
+    if ((await this.healPending(name)) > 0)
+      throw new UserError(`${what}: One or more entries need heal`);
+    volume.options = { ...volume.options, [granularHealOption]: 'on' };
   }
 
   async startVolume(name: string): Promise<void> {

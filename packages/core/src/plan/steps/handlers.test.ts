@@ -190,6 +190,10 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'volume.heal', volume: 'v', bricks: 4, nodes },
     'wait until every brick of volume v is in use and healed',
   ],
+  'volume.enableGranularHeal': [
+    { kind: 'volume.enableGranularHeal', volume: 'v', bricks: 3, nodes },
+    'enable granular heal of volume v, once all bricks are healed',
+  ],
   'volume.removeBrick': [
     { kind: 'volume.removeBrick', volume: 'v', brick: { host: 'a', path: '/b' }, replica: 3 },
     'reduce volume v to 3 replicas: remove the one on a:/b',

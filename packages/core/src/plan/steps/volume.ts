@@ -48,6 +48,7 @@ export type VolumeStep = Readonly<
   | { kind: 'volume.addBrick'; volume: string; brick: Brick; replica: number }
   /** `bricks` is how many bricks must run. `nodes` are those whose clients are checked. */
   | { kind: 'volume.heal'; volume: string; bricks: number; nodes: readonly Ip[] }
+  | { kind: 'volume.enableGranularHeal'; volume: string; bricks: number; nodes: readonly Ip[] }
   /**
    * Destructive if the node stays. For a leaving node, the operator confirms its removal instead.
    */
@@ -147,6 +148,24 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     apply: async ({ volume, bricks, nodes }, context) => {
       await awaitClientsConnected(volume, nodes, context);
       await awaitHealed(volume, bricks, context);
+    },
+  },
+  'volume.enableGranularHeal': {
+    describe: ({ volume }) =>
+      `enable granular heal of volume ${volume}, once all bricks are healed`,
+    apply: async ({ volume, bricks, nodes }, context) => {
+      const { pool, clock } = context.ports;
+      await awaitClientsConnected(volume, nodes, context);
+      await awaitHealed(volume, bricks, context);
+      // GlusterFS checks that again, and may take a write in progress for an unhealed file.
+      await until(() => pool.enableGranularHeal(volume).then(() => true), {
+        clock,
+        timeoutMs: timeoutsMs.brickOnline,
+        everyMs: 1000,
+        what: 'GlusterFS to enable granular heal',
+        hint: `see "gluster volume heal ${volume} info", then run this command again`,
+        failing: context.progress,
+      });
     },
   },
   'volume.removeBrick': {
