@@ -1,8 +1,9 @@
 /**
  * Chooses the next step that makes this server a full member of the cluster. The conditions are
- * checked in order, and the first unmet one gives the action: configure glusterd and /etc/hosts,
- * mount the shared volume, cache its settings, join the Swarm, record the Swarm node ID, and adopt
- * the serving specification.
+ * checked in order, and the first unmet one gives the action: set glusterd's address family and
+ * TLS, complete /etc/hosts, mount the shared volume, update the trusted certificates, cache the
+ * settings, join the Swarm, record the Swarm node ID, and adopt the specification of the serving
+ * stack (NGINX, rsyncd and krillsync). The action `rest` means that there is nothing to do here.
  * - `volume` has the records on the shared volume, and `memory` their cache on the local disk.
  * - `pool` is GlusterFS's storage pool. The master is the server that runs `init`.
  * - The join terms limit who may add this server: one master's address, a join secret, or both. The
@@ -12,11 +13,19 @@
  * terms.
  */
 
-import { familyOf, type Ip, type IpFamily, ipOfHost, isPeer, ownAddress } from '@krillmanager/core';
+import {
+  type ClusterRecord,
+  familyOf,
+  type Ip,
+  type IpFamily,
+  ipOfHost,
+  isPeer,
+  ownAddress,
+} from '@krillmanager/core';
 import { selfOf } from '@krillmanager/tasks';
 import type { Action } from './action.ts';
 import { nextSwarmJoin } from './next-swarm-join.ts';
-import type { View } from './view.ts';
+import type { View, VolumeView } from './view.ts';
 
 export function nextMembership(view: View): Action {
   const { mount, volume, memory, pool } = view;
@@ -47,7 +56,7 @@ export function nextMembership(view: View): Action {
       because: `the volume belongs to cluster ${volume.cluster.id}, but this node to ${memory.cluster.id}`,
     };
   }
-  return checkJoinTerms(view) ?? nextInCluster(view);
+  return checkJoinTerms(view) ?? nextInCluster(view, volume, volume.cluster);
 }
 
 /** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
@@ -62,16 +71,17 @@ function nextAsMirror({ volume, memory }: View): Action {
 }
 
 /**
- * Installs a newer list of trusted GlusterFS certificates, or offers a new key during a key
- * renewal.
+ * Installs a newer list of trusted GlusterFS certificates, or takes part in a key rollover. The
+ * master starts one by putting a random ID (`renewal`) into the list. Each node answers once with
+ * `offerKey`: it creates a key, and leaves the certificate and that ID on the volume.
  */
 function nextTrust({ storageTls, volume, addresses }: View): Action | null {
   if (storageTls === null || volume?.trust == null) return null;
-  const { trust, offeredRenewal, settings } = volume;
+  const { trust, offeredRenewal: answeredRenewal, settings } = volume;
   if (trust.serial > (storageTls.serial ?? 0)) return { do: 'trust', trust };
   const { renewal } = trust;
   const self = ownAddress(settings?.nodes ?? [], addresses);
-  const isOfferDue = renewal !== undefined && renewal !== offeredRenewal;
+  const isOfferDue = renewal !== undefined && renewal !== answeredRenewal;
   if (!isOfferDue || self === null) return null;
   return { do: 'offerKey', as: self, renewal };
 }
@@ -117,9 +127,8 @@ function checkJoinTerms({ joinTerms, volume, swarm, memory }: View): Action | nu
   };
 }
 
-function nextInCluster(view: View): Action {
-  const { memory, volume, swarm, addresses, missingImages, nowMs } = view;
-  if (volume?.cluster == null) return { do: 'rest' };
+function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): Action {
+  const { memory, swarm, addresses, missingImages, nowMs } = view;
   if (volume.settings === null) return { do: 'wait', for: 'the master to publish the settings' };
   const self = ownAddress(volume.settings.nodes, addresses);
   // Settings without this node are not stored. If it lost power during its removal, it would
@@ -130,7 +139,7 @@ function nextInCluster(view: View): Action {
       ? { do: 'wait', for: 'the master to list this server among the nodes' }
       : { do: 'refuse', because: 'no address of this server is in the list of nodes' };
   }
-  const { epoch } = volume.cluster;
+  const { epoch } = cluster;
   // Each `recover` raises the epoch.
   const wasClusterRecovered = memory.cluster !== null && memory.cluster.epoch < epoch;
   if (wasClusterRecovered) {
@@ -138,8 +147,8 @@ function nextInCluster(view: View): Action {
     if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
     if (swarm.state !== 'inactive') return { do: 'leaveSwarm', epoch };
   }
-  if (differs(memory.cluster, volume.cluster) || differs(memory.settings, volume.settings)) {
-    return { do: 'cacheSettings', cluster: volume.cluster, settings: volume.settings };
+  if (differs(memory.cluster, cluster) || differs(memory.settings, volume.settings)) {
+    return { do: 'cacheSettings', cluster, settings: volume.settings };
   }
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   if (swarm.state === 'inactive' || swarm.state === 'error') {
@@ -168,28 +177,24 @@ function wantedFamily({ memory, addresses, pool, recruitedOver }: View): IpFamil
   return isStandalone ? recruitedOver : null;
 }
 
-/**
- * All addresses that need a name in /etc/hosts, or an empty list if none is missing. Joining nodes
- * are included, because glusterd refuses a brick on a node that a peer cannot resolve. Until the
- * settings list this server, the pool's peers and its own addresses are included, too.
- */
-function changedHostsEntries({
-  pool,
-  addresses,
-  hostsFileIps,
-  memory,
-  volume,
-}: View): readonly Ip[] {
-  const peers = (pool?.peers ?? []).flatMap(({ hosts }) => hosts.map(ipOfHost));
-  const peerIps = peers.filter((ip) => ip !== null);
-  const poolAddresses = peerIps.length > 0 ? [...peerIps, ...addresses] : [];
-  const joiningNodes = volume?.admitted ?? [];
-  const nodes = [...(memory.settings?.nodes ?? []), ...joiningNodes];
-  const isSelfListed = ownAddress(nodes, addresses) !== null;
-  const requiredEntries = isSelfListed ? nodes : [...nodes, ...poolAddresses];
-  const entries = [...new Set([...hostsFileIps, ...requiredEntries])].sort();
+/** The present and the missing addresses of /etc/hosts, or an empty list if none is missing. */
+function changedHostsEntries(view: View): readonly Ip[] {
+  const { hostsFileIps } = view;
+  const entries = [...new Set([...hostsFileIps, ...addressesNeedingNames(view)])].sort();
   const isFileComplete = entries.length === hostsFileIps.length;
   return isFileComplete ? [] : entries;
+}
+
+function addressesNeedingNames({ pool, addresses, memory, volume }: View): readonly Ip[] {
+  // `admitted` includes joining servers: glusterd refuses a brick that a peer cannot resolve.
+  const nodes = [...(memory.settings?.nodes ?? []), ...(volume?.admitted ?? [])];
+  const isSelfListed = ownAddress(nodes, addresses) !== null;
+  if (isSelfListed) return nodes;
+  // A new server knows only its pool, and not yet which of its own addresses the cluster uses.
+  const peerIps = (pool?.peers ?? [])
+    .flatMap(({ hosts }) => hosts.map(ipOfHost))
+    .filter((ip) => ip !== null);
+  return peerIps.length > 0 ? [...nodes, ...peerIps, ...addresses] : nodes;
 }
 
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);

@@ -57,8 +57,8 @@ function* startsAndRestarts(view: View, wantedSpecs: readonly ContainerSpec[]): 
   for (const container of wantedSpecs) {
     // Docker refuses krillsync's bind mount while the volume does not answer, e.g. after its client
     // has crashed. A later action of the loop remounts the volume.
-    const needsVolume =
-      container.name === 'krillsync' && container !== memory.serving?.spec.follower;
+    const isFollower = container === memory.serving?.spec.follower;
+    const needsVolume = container.name === 'krillsync' && !isFollower;
     if (needsVolume && !(mount.mounted && mount.answering)) continue;
     const actual = containers.find((each) => runsWithSpec(each, container));
     if (actual === undefined) {
@@ -119,7 +119,8 @@ function reasonToRestart(actual: ContainerState, view: View): string | null {
   const { name, health, illness, startedAtMs } = actual;
   const startedAgoMs = attempts.startedAgoMs[name] ?? Number.POSITIVE_INFINITY;
   const restartedAgoMs = attempts.restartedAgoMs[name] ?? Number.POSITIVE_INFINITY;
-  // A bind mount keeps pointing at the mount that existed when the container started.
+  // A bind mount keeps pointing at the mount that existed when the container started. The
+  // follower does not read from the volume, so it is not affected.
   const hasStaleMount =
     name === 'krillsync' && startedAtMs < mount.sinceMs && !findFollowerContainer(view);
   if (hasStaleMount && startedAgoMs >= remountCooldownMs) {

@@ -1,5 +1,5 @@
 import { allRoles, fault, minuteMs, notificationName } from '@krillmanager/core';
-import { failsAfter, isRunning, type Task } from '@krillmanager/tasks';
+import { failsAfter, isRunning as isMeantToServe, type Task } from '@krillmanager/tasks';
 import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
@@ -37,7 +37,7 @@ export function checkServing({
     retryMs: minuteMs,
     timeoutMs: 25 * minuteMs,
     isNeeded: async ({ memory, containers }) =>
-      isRunning({ memory }) &&
+      isMeantToServe({ memory }) &&
       // With a third party's repository, there is no rsyncd.
       ['nginx', 'rsyncd'].every((name) =>
         containers?.some((container) => container.name === name && container.running),

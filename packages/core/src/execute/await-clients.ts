@@ -66,8 +66,9 @@ export async function awaitPublished(
     timeoutMs: timeoutsMs.published,
     what: 'Krill to publish its changes',
     hint: 'see "krillmanager status" and "krillmanager logs krill"',
+    // This value is not shown. Each change of it restarts the timeout.
     progress: () => `${rounds} ${awaitedTasks.length}`,
-    // The volume may be slow while Krill publishes much.
+    // Errors are shown and retried, because the volume may be slow while Krill publishes much.
     failing: progress,
   });
   return version as RepositoryVersion;

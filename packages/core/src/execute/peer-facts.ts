@@ -35,11 +35,13 @@ export async function fetchPeerFacts(
   clusterId: string | undefined,
   { agents, clock }: Ports,
 ): Promise<readonly PeerReply[]> {
+  const isOtherCluster = (id: string): boolean => id !== clusterId;
   const fetchFacts = async (ip: Ip, timeoutMs: number | undefined) => {
     const facts = await agents.facts(ip, timeoutMs);
     if (facts !== null) return { facts, isUnverified: false };
+    // A server in no cluster, or in another one, cannot give an authenticated reply.
     const plainAnswer = await agents.plainFacts(ip, timeoutMs);
-    const outsiderFacts = acceptFromOutsider(plainAnswer, (id) => id !== clusterId);
+    const outsiderFacts = acceptFromOutsider(plainAnswer, isOtherCluster);
     return outsiderFacts && { facts: outsiderFacts, isUnverified: true };
   };
   const requests = nodes.map(async (ip) => {

@@ -10,7 +10,8 @@ import type { Step } from './step.ts';
 export function planNode(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
   const steps: Step[] = [];
-  if (!observed.agentEnabled || !observed.facts.has(self)) {
+  const isAgentAnswering = observed.facts.has(self);
+  if (!observed.agentEnabled || !isAgentAnswering) {
     steps.push({ kind: 'agent.enable', node: self });
   }
   if (!nodes.every((ip) => observed.named.includes(ip))) {
@@ -31,9 +32,10 @@ export const planSwarm = (observed: Observed, { self }: Desired): readonly Step[
 /** Debian's glusterd uses IPv4 only, unless it is configured otherwise. */
 function planAddressFamily({ facts }: Observed, nodes: readonly Ip[]): readonly Step[] {
   return nodes.flatMap((node): readonly Step[] => {
-    const currentFamily = facts.get(node)?.gluster?.family ?? familyOf(node);
     const family = familyOf(node);
-    return currentFamily === family ? [] : [{ kind: 'glusterd.speak', node, family }];
+    const reportedFamily = facts.get(node)?.gluster?.family ?? null;
+    const needsChange = reportedFamily !== null && reportedFamily !== family;
+    return needsChange ? [{ kind: 'glusterd.speak', node, family }] : [];
   });
 }
 

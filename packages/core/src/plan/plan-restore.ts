@@ -80,7 +80,8 @@ function planRestore(
   }
   if (isPending('data.replace')) {
     steps.push({ kind: 'data.replace', id, from, destructive: true });
-    // If the command is killed later, `init` can tell by this that the local file is outdated.
+    // This server's configuration file is rewritten only after Krill has started. If the command is
+    // killed before that, the copy on the volume tells `init` that the file is outdated.
     if (hasSettings) steps.push(storeConfigurationOnVolume);
   }
 
@@ -102,8 +103,8 @@ function planRestore(
 /** Rolls a restore back to the former data, if Krill does not start with the restored data. */
 export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope => ({
   plan: (observed, desired) => {
-    if (observed.contents?.restore?.done === 'data.return')
-      return planServices(observed, desired, { krill: true });
+    const isFormerDataBack = observed.contents?.restore?.done === 'data.return';
+    if (isFormerDataBack) return planServices(observed, desired, { krill: true });
     const { steps } = planServices(stateAfterDataSwap(observed), desired, { krill: true });
     const configurationSteps: readonly Step[] = hadSettings ? [storeConfigurationOnVolume] : [];
     return { version: 1, steps: [{ kind: 'data.return', id }, ...configurationSteps, ...steps] };

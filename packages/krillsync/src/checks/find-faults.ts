@@ -54,7 +54,9 @@ async function checkHash({ rrdpDir, stop: signal, progress }: Setup, path: strin
   const actualHash = createHash('sha256');
   let size = 0;
   try {
-    for await (const chunk of isGzip ? pipeline(file, createGunzip(), () => {}) : file) {
+    // The callback can ignore errors, because reading the stream throws them, too.
+    const content = isGzip ? pipeline(file, createGunzip(), () => {}) : file;
+    for await (const chunk of content) {
       actualHash.update(chunk);
       size += chunk.length;
       progress?.show(`${path}: ${Math.round(size / 1e6)} MB compared`);
@@ -126,6 +128,7 @@ async function compareWithSnapshot(setup: Setup, tree: NewTree, version: Version
   return repeatedUris.size > 0 ? compareEntries(setup, tree, version, path, repeatedUris) : faults;
 }
 
+/** Checks that the tree has each object of the snapshot at `path`, and nothing else. */
 async function compareEntries(
   { rrdpDir, stateDir, stop, progress }: Setup,
   { root, includesHost }: NewTree,
@@ -144,6 +147,7 @@ async function compareEntries(
         faults.push(`${file} is not what is published as ${uri.text}`);
       }
     },
+    // Only deltas withdraw objects.
     withdraw() {},
   };
   const skippedCount = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
@@ -159,18 +163,9 @@ async function compareEntries(
     onInvalidObject,
   );
   await scanFile(join(rrdpDir, path), path, handler, stop);
-  let fileCount = 0;
-  const specialFileFaults: string[] = [];
-  for await (const { directory, entries } of walkTree(root, stop)) {
-    for (const entry of entries) {
-      if (entry.isFile()) fileCount += 1;
-      // Links and special files are never published, and a link could expose other files.
-      else if (!entry.isDirectory()) {
-        specialFileFaults.push(`${join(directory, entry.name)} is neither a file nor a directory`);
-      }
-    }
-  }
-  // Objects that were skipped when the tree was built are no fault: a repair would skip them again.
+  const { fileCount, specialFileFaults } = await inspectFileTypes(root, stop);
+  // Each object that was skipped when the tree was built explains one fault and one missing file.
+  // Those alone are not reported, because a repair would skip them again.
   const lacksOnlySkipped =
     faults.length <= skippedCount && fileCount === objectCount - skippedCount;
   if (lacksOnlySkipped) return specialFileFaults;
@@ -178,6 +173,21 @@ async function compareEntries(
     faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
   }
   return [...faults, ...specialFileFaults];
+}
+
+/** Counts regular files. Links and special files are faults: a link could expose other files. */
+async function inspectFileTypes(root: string, stop: AbortSignal) {
+  let fileCount = 0;
+  const specialFileFaults: string[] = [];
+  for await (const { directory, entries } of walkTree(root, stop)) {
+    for (const entry of entries) {
+      if (entry.isFile()) fileCount += 1;
+      else if (!entry.isDirectory()) {
+        specialFileFaults.push(`${join(directory, entry.name)} is neither a file nor a directory`);
+      }
+    }
+  }
+  return { fileCount, specialFileFaults };
 }
 
 function hasContent(path: string, content: Buffer): boolean {

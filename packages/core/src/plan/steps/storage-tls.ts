@@ -51,6 +51,7 @@ export type StorageTlsStep = Readonly<
     }
   /** Turns TLS off on new servers, for a cluster without TLS. They are installed with TLS on. */
   | { kind: 'tls.waive'; nodes: readonly Ip[] }
+  /** `krill` is the Swarm service to remove for the switch and to create again, if any. */
   | { kind: 'tls.switch'; nodes: readonly Ip[]; krill: SingletonSpec | null; destructive: true }
   /** For a switch that was interrupted. The agents complete it. */
   | { kind: 'tls.await'; nodes: readonly Ip[] }
@@ -63,14 +64,11 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       `let GlusterFS trust the keys of ${count(Object.keys(certificates).length, 'node')}, and no others${unproven.length === 0 ? '' : `. Nothing proves that of ${unproven.join(', ')}, which has no join secret`}`,
     apply: async ({ certificates, awaited, isOn }, context) => {
       const { ports, desired } = context;
-      const certificate = await ports.storageTls.prepare();
-      const listedCertificates = certificates[desired.self] ?? [];
-      const completeList = {
-        ...certificates,
-        [desired.self]: listedCertificates.includes(certificate)
-          ? listedCertificates
-          : [certificate],
-      };
+      const ownCertificate = await ports.storageTls.prepare();
+      const plannedEntry = certificates[desired.self] ?? [];
+      // After an interrupted key rollover, the entry has a second certificate, which must stay.
+      const ownEntry = plannedEntry.includes(ownCertificate) ? plannedEntry : [ownCertificate];
+      const completeList = { ...certificates, [desired.self]: ownEntry };
       // If the volume is mounted, the agent turns TLS on instead, because that needs a remount.
       if (isOn && !(await ports.mount.state()).mounted) await ports.storageTls.turn(true);
       await distributeTrust({ certificates: completeList }, awaited, context);
@@ -189,7 +187,10 @@ async function distributeTrust(
   );
 }
 
-/** Returns the new server's facts from its reply, which cannot be authenticated yet, or null. */
+/**
+ * Sends the list to the agent of a new server, with a seal if there is a join secret.
+ * @returns the facts in its reply, which cannot be authenticated yet, or null if there are none
+ */
 async function sendTrust(
   ip: Ip,
   trust: StorageTrust,
@@ -217,6 +218,7 @@ async function awaitTlsState(
       const hasFinished = isGlusterdUp && storageTls && isDone(storageTls);
       return !hasFinished;
     });
+    // `until` passes this message to `failing`, and polls again.
     if (pendingNodes.length > 0) throw new Error(`waiting for ${pendingNodes.join(', ')}`);
     return true;
   };
