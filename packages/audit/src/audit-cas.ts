@@ -63,35 +63,36 @@ const maxPublicationDelayMs = { own: 2 * minuteMs, other: hourMs };
 export async function auditCas({ data, own, shell, progress, ...input }: AuditInput) {
   const nowMs = input.now();
   const handles = (await listCas(data)).toSorted();
+  // An older change cannot explain a difference, so its time is not needed.
+  const changesSinceMs = nowMs - maxPublicationDelayMs.other;
   const cas: Ca[] = [];
   for (const handle of handles) {
     // Read the configuration after the keys, so that it includes every change that led to them.
     const keys = await readCertifiedKeys(data, handle);
-    const sinceMs = nowMs - maxPublicationDelayMs.other;
-    cas.push({ handle, keys, ...(await readCaConfiguration(data, handle, sinceMs)) });
+    cas.push({ handle, keys, ...(await readCaConfiguration(data, handle, changesSinceMs)) });
     progress?.(cas.length, handles.length);
   }
   const storedKeyIds = await listKeys(data);
   const keys = cas.flatMap((ca) => ca.keys);
   const validator = openValidator(input.validator);
-  const submitted = await withCache(input.cache, input.now(), (answers) =>
-    submitKeys(keys, openPublished(own, shell, answers), validator, input.now),
+  const submitted = await withCache(input.cache, input.now(), (cachedFiles) =>
+    submitKeys(keys, openPublished(own, shell, cachedFiles), validator, input.now),
   );
   const validatorMs = await validator.run();
 
-  const evaluateFromTree = keyEvaluator(
-    submitted,
-    new Map(cas.flatMap(describeSuspendedChildren)),
-    input.now(),
-  );
-  // An rsync tree that lags behind RRDP does not show what most relying parties get.
+  const suspensionByKeyId = new Map(cas.flatMap(describeSuspendedChildren));
+  const evaluateKey = keyEvaluator(submitted, suspensionByKeyId, input.now());
+  // Our repository is read from its rsync tree. If that lags behind RRDP, it does not show what
+  // most relying parties get.
+  const whyTreeLags = own?.outdated;
   const resultOf = (key: CertifiedKey) =>
-    own?.outdated && isOwnUri(key.manifestUri, own)
-      ? { ...evaluateFromTree(key), unchecked: own.outdated }
-      : evaluateFromTree(key);
+    whyTreeLags && isOwnUri(key.manifestUri, own)
+      ? { ...evaluateKey(key), unchecked: whyTreeLags }
+      : evaluateKey(key);
   const changeTimeByKey = new Map(
     cas.flatMap((ca) => ca.keys.map((key) => [key, ca.keysChangedAtMs])),
   );
+  // Krill can be configured to wait between two RRDP serials, which delays a change further.
   const serialIntervalMs = own?.serialMs ?? 0;
   const maxDelayMsAt = (uri: string): number =>
     isOwnUri(uri, own) ? maxPublicationDelayMs.own + serialIntervalMs : maxPublicationDelayMs.other;

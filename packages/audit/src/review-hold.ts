@@ -42,6 +42,9 @@ export interface ReviewInput extends Omit<ValidityContext, 'certificates'> {
   readonly shell: Shell | null;
 }
 
+/** Null means that the parent has withdrawn the key's certificate. */
+type CertificateByKeyId = Map<string, Certificate | null>;
+
 /** A review must not take long, and a parent that does not answer takes 10 s or more. */
 const maxIssuersToFetch = 4;
 const maxReportedPoints = 100;
@@ -57,17 +60,36 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
 
   // Krill has no certificate of other publishers, or of a CA that has lost all its resources. The
   // parent's repository may show that their payloads are already invalid.
-  const unknownIssuers = objectsWithLosses.flatMap(({ certificate }) => {
-    if (certificate?.issuerUri === undefined) return [];
+  const unknownIssuers = findUnknownIssuers(objectsWithLosses, certificates, input.uri);
+  const issuersToFetch = new Map([...unknownIssuers].slice(0, maxIssuersToFetch));
+  const fetchedCertificates = await fetchCertificates(issuersToFetch, input.shell);
+  for (const [id, certificate] of fetchedCertificates) certificates.set(id, certificate);
+  return issuersToFetch.size === 0 ? review : compare().review;
+}
+
+/** The URI of each issuer's certificate that neither Krill nor our repository has, by key ID. */
+function findUnknownIssuers(
+  objects: readonly PublishedObject[],
+  knownCertificates: CertificateByKeyId,
+  ownRepositoryUri: string,
+): ReadonlyMap<string, string> {
+  const uriByKeyId = new Map<string, string>();
+  for (const { certificate } of objects) {
+    if (certificate?.issuerUri === undefined) continue;
     const { issuerId, issuerUri } = certificate;
-    const isInOwnRepository = issuerUri.startsWith(input.uri);
-    const isKnown = certificates.has(issuerId) || isInOwnRepository;
-    return isKnown ? [] : [[issuerId, issuerUri] as const];
-  });
-  const issuersToFetch = new Map([...new Map(unknownIssuers)].slice(0, maxIssuersToFetch));
-  const published = openPublished(null, input.shell);
-  await published.fetch([...issuersToFetch.values()]);
-  for (const [id, uri] of issuersToFetch) {
+    const isKnown = knownCertificates.has(issuerId) || issuerUri.startsWith(ownRepositoryUri);
+    if (!isKnown) uriByKeyId.set(issuerId, issuerUri);
+  }
+  return uriByKeyId;
+}
+
+/** Leaves out a certificate that cannot be fetched or parsed, because its state is unknown. */
+async function fetchCertificates(uriByKeyId: ReadonlyMap<string, string>, shell: Shell) {
+  const certificates: CertificateByKeyId = new Map();
+  const noOwnRepository = null;
+  const published = openPublished(noOwnRepository, shell);
+  await published.fetch([...uriByKeyId.values()]);
+  for (const [id, uri] of uriByKeyId) {
     try {
       const der = published.read(uri);
       const certificate = der === null ? null : readCertificate(der);
@@ -79,12 +101,12 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
       if (!(error instanceof Unverifiable)) throw error;
     }
   }
-  return issuersToFetch.size === 0 ? review : compare().review;
+  return certificates;
 }
 
 /** A damaged CA must not prevent the review of the others. Its payloads count as valid. */
 async function readKrillCertificates(data: string) {
-  const certificateById = new Map<string, Certificate | null>();
+  const certificateById: CertificateByKeyId = new Map();
   for (const ca of await listCas(data)) {
     for (const key of await readCertifiedKeys(data, ca).catch(() => [])) {
       const certificate = readCertificate(key.certificate);
@@ -94,6 +116,7 @@ async function readKrillCertificates(data: string) {
   return certificateById;
 }
 
+/** An object's `what` is the kind of its payloads, such as "ROA payloads" or "ASPAs". */
 const payloadsOf = (objects: readonly PublishedObject[], kind?: string): ReadonlySet<string> =>
   new Set(
     objects.flatMap(({ what, payloads }) => (kind === undefined || what === kind ? payloads : [])),
@@ -108,7 +131,8 @@ function comparePayloads(
   const validOffered = offered.objects.filter(validityTest(offered, context));
   const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
   const objectsWithLosses = withoutCoveredVrps(lostObjects(validServed, offered), newVrps);
-  const losses = [...new Set(served.objects.map(({ what }) => what))].map(
+  const payloadKinds = new Set(served.objects.map(({ what }) => what));
+  const losses = [...payloadKinds].map(
     (what): HeldLoss => ({
       what,
       lost: payloadsOf(objectsWithLosses, what).size,
@@ -143,9 +167,11 @@ function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: Readon
     .filter(({ payloads }) => payloads.length > 0);
 }
 
-/** A CA's payloads or its objects, whichever are more. As in krillsync, its manifest and CRL count. */
-const sizeOfPoint = (objects: readonly PublishedObject[]): number =>
-  Math.max(payloadsOf(objects).size, objects.length + 2);
+/** A CA's payloads or its files, whichever are more. As in krillsync, manifest and CRL count. */
+function sizeOfPoint(objects: readonly PublishedObject[]): number {
+  const manifestAndCrl = 2;
+  return Math.max(payloadsOf(objects).size, objects.length + manifestAndCrl);
+}
 
 /** The publication points of which neither a file name nor a payload is left. */
 function vanishedPoints(served: Snapshot, offered: Snapshot) {

@@ -82,12 +82,14 @@ export async function submitKeys(
     keysWithCerts.map(({ key, krillCert, publishedCert, certToValidate }) => {
       const chain =
         publishedCert instanceof Unverifiable ? publishedCert : submitChain(certToValidate);
-      const submit = publishedCert instanceof Error || chain instanceof Error ? null : chain.submit;
+      const lacksPublishedChain = publishedCert instanceof Error || chain instanceof Error;
+      const submit = lacksPublishedChain ? null : chain.submit;
       const submitObject = (uri: string, der: Buffer): SubmittedObject => {
         const payloads = payloadsIn(uri, der);
         // `place` stores a file where rpki-client looks for its URI, and asks for no verdict.
         if (uri.endsWith('.crl')) validator.place(uri, der);
-        if (payloads.length === 0 && uri !== key.manifestUri) return objectWithoutPayloads;
+        const needsVerdict = payloads.length > 0 || uri === key.manifestUri;
+        if (!needsVerdict) return objectWithoutPayloads;
         const signer = readCertificate(uri.endsWith('.cer') ? der : embeddedCertificate(der));
         // An older object may name a former URI of its CA's certificate.
         if (submit) validator.place(signer?.issuerUri, certToValidate.der);

@@ -38,14 +38,15 @@ export function newAttempts(monotonicMs: () => number) {
     },
     /**
      * @param error null if the action succeeded
-     * @param recordFault set if a damaged record has caused the error
+     * @param fault set if a damaged record has caused the error
      */
-    recordAction: (action: Action, error: string | null, recordFault?: Fault | null): void => {
+    recordAction: (action: Action, error: string | null, fault?: Fault | null): void => {
       const what = describeAction(action);
       // The loop idles, or repeats a failed action, only if it has nothing else left to try.
       const isRoundOver = isIdle(action) || failures.has(what);
       if (isRoundOver) failures.clear();
-      if (error !== null) failures.set(what, { what, error, ...(recordFault && { recordFault }) });
+      if (error !== null)
+        failures.set(what, { what, error, ...(fault && { recordFault: fault }) });
       const now = monotonicMs();
       if (action.do === 'startContainer') startedAt.set(action.container.name, now);
       if (action.do === 'restart') {

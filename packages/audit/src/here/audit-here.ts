@@ -73,6 +73,7 @@ export const auditHere =
 /**
  * Finds the rsync tree that this node serves, after waiting for it to catch up with RRDP.
  * `outdated` says why it has not, or is null. `serialMs` is the least time between two serials.
+ * `tree` is null if this node serves none yet.
  * @returns null if Krill publishes only at a third party
  */
 async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInput['own']> {
@@ -90,14 +91,15 @@ async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInpu
   // Use only the base name, because a compromised krillsync could point the link anywhere.
   const treePath =
     linkTarget && join(await viewWithoutLinks(paths.publish), 'rsync', basename(linkTarget));
+  // The setting may be "MODULE/PATH". The tree is rsyncd's module, and the repository is at PATH.
+  const pathInModule = uris.rsyncModule.split('/').slice(1);
   const anchor = {
     uri: `rsync://${domains.rsync}/ta/ta.cer`,
     file: join(paths.serving, 'ta/ta.cer'),
   };
   return {
     uri: repositoryUris(settings).rsync,
-    // The tree begins at rsyncd's module, and the repository may lie below that.
-    tree: treePath && join(treePath, ...uris.rsyncModule.split('/').slice(1)),
+    tree: treePath && join(treePath, ...pathInModule),
     outdated,
     serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
     ...(krill.mode === 'testbed' && { anchor }),

@@ -35,7 +35,7 @@ export interface Execution {
   readonly warn?: (step: Step, what: string) => void;
   /** If it returns true, the run ends before the next step, or when a step waits. */
   readonly interrupted: () => boolean;
-  /** Awaited before each step. If it throws, the run ends there. */
+  /** Awaited before each group of steps, to renew the command's lock. An error ends the run. */
   readonly ready?: () => Promise<void>;
 }
 

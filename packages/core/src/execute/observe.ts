@@ -8,6 +8,7 @@
  * - Recorded node: a node that those records list.
  * - Named node: a node that has an entry in this server's /etc/hosts.
  * - Leaving node: a node that is recorded or in the storage pool, but no longer configured.
+ * - Recovery: a run of `krillmanager recover`, after servers were lost for good.
  *
  * Invariant: what cannot be read is marked as unknown, so that no plan takes it for missing. A
  * local daemon that does not answer is null in this server's facts, an unreadable volume has null
@@ -38,9 +39,10 @@ const glusterdRetryMs = 5000;
 export interface Observation {
   readonly ports: Ports;
   readonly self: Ip;
+  /** The configured nodes. */
   readonly nodes: readonly Ip[];
   readonly joinSecret?: Secret;
-  /** Servers that are gone for good. Neither they nor a leader of the Swarm are waited for. */
+  /** Set only in a recovery. Neither these servers nor a leader of the Swarm are waited for. */
   readonly lost?: readonly Ip[];
   /** Also observe what the last steps of `init` need. */
   readonly finishes?: true;
@@ -128,8 +130,8 @@ export async function observe(observation: Observation): Promise<Observed> {
       !isImpostor(reply, { contents: volumeState.contents, swarmNodes }),
   );
   // Listing the nodes waits for a leader. Once there is one, the first membership is outdated.
-  const hasLeaderNow = canQuerySwarm && !hadLeader;
-  const membership = hasLeaderNow ? await swarm.membership() : initialMembership;
+  const hasGainedLeader = canQuerySwarm && !hadLeader;
+  const membership = hasGainedLeader ? await swarm.membership() : initialMembership;
   return {
     self,
     nowMs: clock.now(),
@@ -147,6 +149,7 @@ export async function observe(observation: Observation): Promise<Observed> {
     swarm: membership,
     swarmNodes,
     services,
+    // The TLS certificates that this server's GlusterFS accepts.
     trust: await ports.storageTls.trust(),
     peers,
     volume,
@@ -166,10 +169,12 @@ async function fetchStatus(ip: Ip, { ports: { agents, clock }, nodes, asksAgents
   }
 }
 
+/** Reads what the last steps of `init` need, such as the saved configuration file. */
 async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<ObservedFinish> {
   const text = await files.read(onVolume.configuration);
   return {
     configuration: text === null ? null : new Secret(text),
+    // The settings that `edit` has replaced. Files on other servers may still have them.
     replaced: await readReplaced(files),
     isRecovering: (await local.read(paths.recovery)) !== null,
     // If this cannot be read, plan an ACME order. It reports the cause without failing `init`.
@@ -180,7 +185,11 @@ async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<Observ
 /** Whether the server has proved that it has the same join secret, or requires none. */
 function matchesJoinSecret(facts: NodeFacts, secret: Secret | undefined, { seal }: Ports): boolean {
   const proof = facts.recruit?.proof ?? null;
-  return proof === null || (secret !== undefined && seal(secret, recruitText(facts)) === proof);
+  const requiresSecret = proof !== null;
+  if (!requiresSecret) return true;
+  if (secret === undefined) return false;
+  const expectedProof = seal(secret, recruitText(facts));
+  return proof === expectedProof;
 }
 
 /** An error handler for Swarm queries. It adds a remedy if the Swarm is known to lack a leader. */
@@ -214,7 +223,7 @@ const listRecordedNodes = (contents: VolumeContents | null): readonly Ip[] => [
   ...(contents?.members.keys() ?? []),
 ];
 
-/** Returns null if glusterd does not answer. That blocks only the removal of bricks. */
+/** Null if no volume is started or glusterd does not answer. That blocks only brick removal. */
 async function fetchOnlineBricks(
   volume: VolumeState | null,
   { pool, clock }: Ports,

@@ -39,7 +39,7 @@ function planCertificate({ contents, nowMs }: Observed, desired: Desired): reado
   const names = [...new Set(Object.values(settings.domains))].sort();
   const issueStep = { kind: 'certificate.issue', names } as const;
   if (settings.tls.mode === 'acme') {
-    // The ACME order comes later. Until then, any valid certificate will do, or a self-issued one.
+    // The ACME order comes later. Until then, any valid certificate for the names will do.
     const isUsable =
       certificate !== null &&
       names.every((name) => covers(certificate.names, name)) &&
@@ -55,6 +55,10 @@ function planCertificate({ contents, nowMs }: Observed, desired: Desired): reado
   return canStay ? [] : [issueStep];
 }
 
+/**
+ * `acmeFiles` are stored with the account: the CA certificate of the ACME server, and the key for
+ * external account binding. If this command was given none, the stored ones stay.
+ */
 function planAcmeAccount(
   contents: VolumeContents | null,
   { acmeFiles: configuredFiles }: Desired,

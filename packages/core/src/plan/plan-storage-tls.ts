@@ -3,10 +3,12 @@
  *
  * Terms:
  * - Trust list: the certificates that GlusterFS accepts, by node, with a serial number. It is on
- *   the shared volume, and each node has a local copy. The step `trust.set` distributes a new list.
+ *   the shared volume, and each node has a local copy. The step `trust.set` distributes a new list,
+ *   and waits until the `awaited` nodes have it.
  * - Newcomer: a configured server that is in no cluster yet. It starts with TLS on.
  * - Switch: turning TLS on for a volume that is in use. All nodes do it together, and for good.
  * - Facts: the report of a server's agent. A server without facts is unreachable.
+ * - `isMember` tests whether a server is a connected peer in the GlusterFS pool.
  *
  * Invariant: a node is on the trust list before it joins, and stays there until it has left or is
  * down and being removed. While TLS is on, a certificate that another member reports never replaces

@@ -21,6 +21,7 @@ import type { Handlers, StepContext } from '../step.ts';
 
 export type CustomSettingsStep = Readonly<
   | { kind: 'serving.try'; service: 'nginx' | 'rsyncd' }
+  // `hash` identifies the settings. It is stored for each node that passes, to skip later trials.
   | { kind: 'krill.try'; nodes: readonly Ip[]; hash: string }
   | { kind: 'krill.keepFormer' }
   | { kind: 'krill.secrets' }
@@ -62,7 +63,8 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   'krill.keepFormer': {
     describe: () => "keep Krill's present settings, until it has started with the new ones",
     apply: async (_step, { ports: { files } }) => {
-      const { krill, proxy, limits } = openSettings((await readSettings(files)) ?? {});
+      const settingsWithDefaults = openSettings((await readSettings(files)) ?? {});
+      const { krill, proxy, limits } = settingsWithDefaults;
       const secrets = await files.read(onVolume.krillSecrets);
       const fallback: FormerKrill = { settings: { krill, proxy, limits }, secrets };
       await files.write(onVolume.krillFormer, JSON.stringify(fallback), rootOnly);

@@ -37,6 +37,7 @@ const replaceableFiles = {
   [onVolume.acmeThumbprint]: readableToAll,
   [onVolume.acmeAccount]: rootOnly,
   [onVolume.acmeState]: readableToAll,
+  // The RPKI trust anchor of a testbed.
   [`${onVolume.trustAnchor}/ta.cer.b64`]: readableToAll,
   [`${onVolume.trustAnchor}/ta.tal`]: readableToAll,
 };
@@ -82,6 +83,7 @@ export async function inheritSecrets(
   await inheritCertificate(readBackup, authority, settings, ports);
 }
 
+/** Takes only the account's key. The ACME server's CA and the EAB key stay as configured here. */
 async function inheritAcmeAccount(readBackup: ReadBackup, { files }: SecretPorts): Promise<void> {
   const [account, thumbprint] = [
     await readBackup(onVolume.acmeAccount),
