@@ -24,7 +24,7 @@ import {
   readRecord,
   restoreSchema,
 } from '@krillmanager/core';
-import { rarely, recallSettings } from '@krillmanager/host';
+import { rarely as throttled, recallSettings } from '@krillmanager/host';
 import type { JobContext, TaskPorts } from '@krillmanager/tasks';
 import { auditFingerprint } from './audit-fingerprint.ts';
 import type { AuditAdapters } from './here/adapters.ts';
@@ -52,9 +52,12 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
   const fingerprint = await auditFingerprint((await machine.release()).release, machine.served);
   const previousRecord =
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
+  // The validator runs in a container, so `process.cpuUsage` does not include it.
   let validatorMs = 0;
-  // Cached files from before this time are fetched again.
-  let fetchedAtMs = isScheduled ? Math.min(previousRecord.fetchedAtMs ?? 0, triedAtMs) : triedAtMs;
+  // Files that were cached before the cutoff are fetched again. The record passes it on to later
+  // audits on any node. It is capped at the present, in case a clock was ahead.
+  const previousCutoffMs = Math.min(previousRecord.fetchedAtMs ?? 0, triedAtMs);
+  let cacheCutoffMs = isScheduled ? previousCutoffMs : triedAtMs;
   const saveRecord = (change: Partial<AuditRecord>): Promise<void> => {
     const { user, system } = process.cpuUsage(cpuAtStart);
     const record = {
@@ -62,7 +65,7 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       ...change,
       triedAtMs,
       state: fingerprint,
-      fetchedAtMs,
+      fetchedAtMs: cacheCutoffMs,
       cpuMs: Math.round((user + system) / 1000 + validatorMs),
     };
     return files
@@ -70,31 +73,33 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       .catch((error: unknown) => say(`! "status" will not show this audit: ${messageOf(error)}`));
   };
   try {
-    const reportProgress = rarely(say);
+    const reportProgress = throttled(say);
     const restore = await readRecord(files, onVolume.restore, restoreSchema).catch(() => null);
     const options = {
+      // A restore from a backup counts as a change of every ROA, which takes time to publish.
       restoredAtMs: restore?.stagedAtMs ?? 0,
       // An up-to-date local GlusterFS brick is much faster to read than the mounted volume.
       fromOwnBrick: await hasGoodBrick(settings, machine),
       progress: (done: number, total: number) => reportProgress(`${done} of ${total} CAs are read`),
     };
-    const audit = async () => {
-      const cachedSinceMs = Math.max(fetchedAtMs, clock.now() - auditEveryMs);
+    const runPass = async () => {
+      const cachedSinceMs = Math.max(cacheCutoffMs, clock.now() - auditEveryMs);
       const result = await machine.auditCas(settings, { ...options, cachedSinceMs });
       validatorMs += result.validatorMs;
       return result;
     };
     const auditAtMostTwice = async () => {
-      const firstResult = await audit().catch(() => null);
+      const firstResult = await runPass().catch(() => null);
       const hasCompleted = firstResult !== null;
       if (hasCompleted && !hasNewProblems(firstResult.cas, previousRecord)) return firstResult;
       await clock.sleep(2000);
       // A new problem may come from the cache, so the second pass fetches everything again.
-      if (hasCompleted) fetchedAtMs = clock.now();
-      return audit();
+      if (hasCompleted) cacheCutoffMs = clock.now();
+      return runPass();
     };
-    const { cas, keys } = await auditAtMostTwice();
-    const keysHash = createHash('sha256').update(keys.toSorted().join()).digest('hex');
+    const { cas, keys: keyIds } = await auditAtMostTwice();
+    // The record notes when this hash changes, because new CA keys need a new backup.
+    const keysHash = createHash('sha256').update(keyIds.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
     const hasNoCa = settings.krill.mode === 'repository' && cas.length === 0;
     const summary = { ...findings.summary, ...(hasNoCa && { hasNoCa }) };

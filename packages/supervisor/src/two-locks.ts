@@ -20,6 +20,7 @@ import { renewalOverdueMs, retryEveryMs } from './policy.ts';
 type Pair<T> = readonly [T, T];
 
 export class TwoLocks {
+  /** Tells this from `NotHeld` in the result of `tryAcquire`. */
   readonly held = true;
   /** Resolves if a holder exits unexpectedly. One lock is then free. */
   readonly lost: Promise<void>;
@@ -63,7 +64,7 @@ export class TwoLocks {
     return this.#renewedAt;
   }
 
-  /** Monotonic time of the last attempt that was refused; 0 if none was. */
+  /** Monotonic time of the last renewal attempt that failed, for any reason; 0 if none has. */
   get refusedAt(): number {
     return this.#refusedAt;
   }
@@ -94,13 +95,16 @@ export class TwoLocks {
   #recordRenewal(index: 0 | 1, lock: HeldLock, startedAt: number): void {
     this.#track(index, lock);
     this.#renewedAt = startedAt;
+    // `release` may have been called while this lock was being taken.
     if (this.#released) void this.#releaseOne(index);
   }
 
   #track(index: 0 | 1, lock: HeldLock): void {
     this.#locks[index] = lock;
     void lock.lost.then(() => {
-      if (this.#locks[index] === lock) this.#reportLoss();
+      // A deliberate release clears the entry before the holder exits.
+      const isUnexpected = this.#locks[index] === lock;
+      if (isUnexpected) this.#reportLoss();
     });
   }
 

@@ -30,6 +30,7 @@ interface WantedFile {
 interface ComparedFile extends Omit<WantedFile, 'content'> {
   /** Null if there is no local copy. */
   readonly localContent: string | null;
+  /** Null if neither the volume nor a local copy supplies it. */
   readonly wantedContent: string | null;
 }
 
@@ -72,17 +73,22 @@ export async function compareServingFiles(
  * an invalid pair that Krill's container may have written.
  */
 function keepValidKeyPairs(files: readonly ComparedFile[]): readonly ComparedFile[] {
-  const mismatchedFiles = files.flatMap((key) => {
+  const keyFiles = files.filter(({ path }) => path.endsWith('.key'));
+  const mismatchedFiles = keyFiles.flatMap((key) => {
     const certificate = files.find(({ path }) => path === key.path.replace(/\.key$/, '.pem'));
-    if (certificate === undefined || certificate === key) return [];
-    const pair = [certificate, key];
-    if (pair.every(({ wantedContent, localContent }) => wantedContent === localContent)) return [];
-    const isLocalPairValid = isPair(certificate.localContent ?? '', key.localContent ?? '');
-    if (!isLocalPairValid) return [];
-    return isPair(certificate.wantedContent ?? '', key.wantedContent ?? '') ? [] : pair;
+    return certificate !== undefined && wouldBreakPair(certificate, key) ? [certificate, key] : [];
   });
   return files.map((file) =>
     mismatchedFiles.includes(file) ? { ...file, wantedContent: file.localContent } : file,
+  );
+}
+
+function wouldBreakPair(certificate: ComparedFile, key: ComparedFile): boolean {
+  const isChanged = [certificate, key].some((file) => file.wantedContent !== file.localContent);
+  return (
+    isChanged &&
+    isPair(certificate.localContent ?? '', key.localContent ?? '') &&
+    !isPair(certificate.wantedContent ?? '', key.wantedContent ?? '')
   );
 }
 

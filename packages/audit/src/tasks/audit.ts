@@ -23,7 +23,7 @@ import {
   readRecord,
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { isRunning } from '@krillmanager/tasks';
+import { isRunning as areServicesStarted } from '@krillmanager/tasks';
 import { auditFingerprint } from '../audit-fingerprint.ts';
 import { auditJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
@@ -47,8 +47,9 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       // While the volume is unavailable, the last result is reported, with its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
-      // `state` is the fingerprint of what was audited: our release and the served version.
-      hasInputChanged = record.state !== (await auditFingerprint(release(), served));
+      // The fingerprint covers our release, and the session and serial that this node serves.
+      const auditedFingerprint = record.state;
+      hasInputChanged = auditedFingerprint !== (await auditFingerprint(release(), served));
       // The backup task makes an extra backup if the CAs' keys are newer than its last one.
       shared.keysSinceMs = record.keysSinceMs;
       const { faults, note } = judgeAudit(record, clock.now());
@@ -57,13 +58,15 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   };
 
   const everyMs = (): number => {
-    const isInconclusive = record.failure !== null || record.summary?.pending !== 0;
-    const usualMs = isInconclusive || record.faults.length > 0 ? 2 * minuteMs : auditEveryMs;
+    // `pending` counts recent changes that have not reached relying parties yet.
+    const isSettled = record.summary?.pending === 0;
+    const isAllWell = record.failure === null && isSettled && record.faults.length === 0;
+    const usualMs = isAllWell ? auditEveryMs : 2 * minuteMs;
     // `auditRestMs` is the minimum pause. It grows with the CPU time of the last audit.
     return Math.max(auditRestMs(record), hasInputChanged ? 0 : usualMs);
   };
 
-  const canAudit = (view: NodeView) => view.volume !== null && isRunning(view);
+  const canAudit = (view: NodeView) => view.volume !== null && areServicesStarted(view);
 
   const auditTask: Task = {
     name: 'audit',
@@ -100,7 +103,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     isNeeded: (view) => casWithChangedResources().length > 0 && canAudit(view),
     run: async () => {
       for (const ca of casWithChangedResources()) {
-        if (isFresh(clock.now() - (refreshedAtMs.get(ca) ?? 0), auditEveryMs)) continue;
+        const refreshedAgoMs = clock.now() - (refreshedAtMs.get(ca) ?? 0);
+        if (isFresh(refreshedAgoMs, auditEveryMs)) continue;
         await ports.refreshParents(ca);
         refreshedAtMs.set(ca, clock.now());
         ports.say(`CA ${ca} asks its parents, because one of them publishes other resources`);

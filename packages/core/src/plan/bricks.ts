@@ -5,8 +5,7 @@
  * Terms:
  * - Brick: the directory with one server's replica of the volume.
  * - Arbiter: a brick that votes, but stores no file contents. It is always the last brick.
- * - Member: a node that the volume's records list. `isMember`, however, asks whether a server is a
- *   connected GlusterFS peer.
+ * - Member: a node that has joined the cluster, and so has a record on the volume (`contents`).
  * - Heal: GlusterFS copies to a brick what it lacks.
  * - Reset: an empty directory is declared a new brick, so that it is healed from the others.
  *
@@ -17,7 +16,12 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
-import { type Brick, formatBrick, isMember, type VolumeState } from '../ports/storage-pool.ts';
+import {
+  type Brick,
+  formatBrick,
+  isMember as isConnectedPeer,
+  type VolumeState,
+} from '../ports/storage-pool.ts';
 import { isReinstalledPeer } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 
@@ -26,6 +30,7 @@ export function wantedBricks(
   { volume: currentVolume, facts }: Observed,
   { nodes, volume: desiredVolume }: Desired,
 ): readonly Brick[] {
+  // All bricks have the same path.
   const path = desiredVolume.bricks[0]?.path ?? '';
   const brickOn = (ip: Ip): Brick => ({ host: hostName(ip), path });
   const exists = (brick: Brick): boolean => includesBrick(currentVolume?.bricks ?? [], brick);
@@ -100,7 +105,7 @@ export function stoppedBricks(observed: Observed): readonly StoppedBrick[] {
   return (volume?.bricks ?? []).flatMap((brick) => {
     const ip = ipOfHost(brick.host);
     if (ip === null || !isOffline(observed, brick)) return [];
-    const isServerUp = ip === self || isMember(peers, ip) || isReinstalledPeer(observed, ip);
+    const isServerUp = ip === self || isConnectedPeer(peers, ip) || isReinstalledPeer(observed, ip);
     return isServerUp ? [{ brick, directoryState: facts.get(ip)?.brick ?? null }] : [];
   });
 }
@@ -124,24 +129,24 @@ export function planBrickRepair(observed: Observed, desired: Desired): readonly 
   const candidates = stoppedBricks(observed).filter(({ brick }) =>
     includesBrick(keptBricks, brick),
   );
-  const resets = candidates.filter(isEmpty);
-  const restarts = candidates.filter((candidate) => !isEmpty(candidate));
+  const empty = candidates.filter(isEmpty);
+  const notEmpty = candidates.filter((candidate) => !isEmpty(candidate));
 
   // A member's old disk may be just unmounted, so the operator has to confirm its reset.
   const memberHosts = [...(observed.contents?.members.keys() ?? [])].map(hostName);
   const isOnMember = ({ brick }: StoppedBrick): boolean => memberHosts.includes(brick.host);
-  const steps = resets.map((reset): Step => {
-    const step = { kind: 'volume.resetBrick', volume, brick: reset.brick } as const;
-    return isOnMember(reset) ? { ...step, destructive: true } : step;
+  const steps = empty.map((stopped): Step => {
+    const step = { kind: 'volume.resetBrick', volume, brick: stopped.brick } as const;
+    return isOnMember(stopped) ? { ...step, destructive: true } : step;
   });
 
-  steps.push(...planRestart(volume, restarts));
+  steps.push(...planRestart(volume, notEmpty));
 
   // Wait for the heal of a member's brick, so that the operator does not replace the next disk too
   // early. That wait needs all bricks to run. The brick of a new server heals in the background.
   const offlineCount = keptBricks.filter((brick) => isOffline(observed, brick)).length;
   const willAllRun = candidates.filter(isRepairable).length === offlineCount;
-  if (resets.some(isOnMember) && willAllRun) {
+  if (empty.some(isOnMember) && willAllRun) {
     const nodes = [...observed.facts.keys()];
     steps.push({ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes });
   }

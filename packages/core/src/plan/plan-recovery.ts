@@ -8,6 +8,8 @@
  *   filled.
  * - Epoch: a counter in the cluster's record on the volume. An agent that reads a higher epoch
  *   leaves its old Docker Swarm.
+ * - `facts` and `status` are the reports of the agents that answer. `contents` has the records on
+ *   the volume.
  *
  * The caller plans again after each run, so a recovery has two phases. First, the lost bricks are
  * removed, which gives the surviving ones the quorum. Then the epoch is raised, and the plan of
@@ -52,9 +54,9 @@ function planRecovery(observed: Observed, desired: Desired, { epoch }: Recovery)
     return { version: 1, steps: planVolumeRecovery(observed, desired) };
   }
   const currentCluster = contents?.cluster ?? null;
-  if (contents === null || currentCluster === null || hasEpoch(observed, epoch)) {
-    return planInit(observed, desired);
-  }
+  // Without a cluster record, there is no epoch to raise.
+  if (contents === null || currentCluster === null) return planInit(observed, desired);
+  if (hasEpoch(observed, epoch)) return planInit(observed, desired);
   // Plan for the state after `cluster.renew`, when all agents have left the old Swarm.
   const cluster = { ...currentCluster, epoch };
   const stateInNewEpoch: Observed = {
@@ -108,7 +110,7 @@ function checkRecovery(
       hint: 'form a new cluster with "krillmanager init", and bring a backup back with "krillmanager restore FILE"',
     });
   }
-  const completeNodes = nodesWithData.filter((ip) => !mayBeIncomplete(observed, ip));
+  const completeNodes = nodesWithData.filter((ip) => hasCompleteBrick(observed, ip));
   const eligibleNodes = completeNodes.length === 0 && isLastCopy ? nodesWithData : completeNodes;
   if (eligibleNodes.length === 0) {
     return finding(
@@ -142,9 +144,12 @@ export function checkRecoveryNeeded(observed: Observed, desired: Desired): reado
 const notLostHint =
   'see "krillmanager status"; "krillmanager init" with another list of servers removes those that are gone';
 
-/** Nothing is known about a brick whose agent does not answer. */
-const mayBeIncomplete = ({ status }: Observed, ip: Ip): boolean =>
-  !status.has(ip) || copyState(ip, status) === 'incomplete';
+const isKnownIncomplete = ({ status }: Observed, ip: Ip): boolean =>
+  copyState(ip, status) === 'incomplete';
+
+/** A brick whose agent does not answer counts as neither complete nor incomplete. */
+const hasCompleteBrick = (observed: Observed, ip: Ip): boolean =>
+  observed.status.has(ip) && !isKnownIncomplete(observed, ip);
 
 /**
  * Whether the surviving bricks cannot form a quorum. Incomplete bricks do not count, because
@@ -154,7 +159,7 @@ function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): bo
   const bricks = observed.volume?.bricks ?? [];
   const brickNodes = nodesOfBricks(bricks);
   const isSurvivor = (ip: Ip): boolean => nodes.includes(ip);
-  const isIncomplete = (ip: Ip): boolean => copyState(ip, observed.status) === 'incomplete';
+  const isIncomplete = (ip: Ip): boolean => isKnownIncomplete(observed, ip);
   if (brickNodes.every(isSurvivor)) return false;
   // A readable volume proves the quorum, unless it relies on an incomplete brick.
   const isQuorumInDoubt =

@@ -3,7 +3,8 @@
  * (served) version because the new (offered) one removes too much. Meanwhile, the served manifests
  * approach their expiry.
  * - A point is a publication point: the directory of one CA. A renewal is a new manifest for it.
- * - A renewal is due from one margin before the point's served manifest expires.
+ * - The margin is the validity, in seconds, that a served manifest should always have left. With
+ *   less, the manifest and its renewal are due.
  * - To release a point is to publish its offered objects in an interim version, while the others
  *   stay held.
  *
@@ -83,9 +84,11 @@ async function readPoints(snapshot: string, stop: AbortSignal) {
   const addOversizedObject = (): void => {
     pointOf('').refused += 1;
   };
-  await eachObject(snapshot, snapshot, stop, addObject, addOversizedObject);
+  const nameInErrors = snapshot;
+  await eachObject(snapshot, nameInErrors, stop, addObject, addOversizedObject);
   // Validators also refuse a file that has the same name as a directory.
-  for (const uri of uris.filter(clashTest(points.keys()))) pointOf(uri).refused += 1;
+  const isAlsoDirectory = clashTest(points.keys());
+  for (const uri of uris.filter(isAlsoDirectory)) pointOf(uri).refused += 1;
   return points;
 }
 
@@ -111,18 +114,24 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const dueAt = ({ expiries, isRenewed }: PointChange): number =>
     isRenewed ? earliest(expiries) - margin : never;
   const duePoints = points.filter((point) => point.isRepaired || dueAt(point) <= now);
-  // The point that shrinks most is taken as the cause of the hold. Its release publishes the
-  // removal.
-  const [cause] = points.toSorted((a, b) => b.lostBytes - a.lostBytes);
-  const causeDueAt = cause && cause.lostBytes > 0 ? dueAt(cause) : never;
+  // The release of the point that caused the hold publishes the removal, even if the hold goes on.
+  const cause = findCauseOfHold(points);
+  const causeDueAt = cause === undefined ? never : dueAt(cause);
+  const removalPublishedAt = Math.min(holdEndsAt, causeDueAt);
   const isUrgent = causeDueAt <= now || duePoints.some(({ isRepaired }) => isRepaired);
   const pointsToRelease = isInterimDue(duePoints, isUrgent, times) ? duePoints : [];
   return {
     isOver: now >= holdEndsAt,
-    /** The removal will be published one margin before this time. */
-    expiry: holdEndsAt === never ? undefined : Math.min(holdEndsAt, causeDueAt) + margin,
+    /** The expiry that limits the hold. Undefined if no manifest is served. */
+    expiry: holdEndsAt === never ? undefined : removalPublishedAt + margin,
     releasedPoints: new Set(pointsToRelease.map(({ point }) => point)),
   };
+}
+
+/** The point that shrinks most is taken as the cause. Undefined if none shrinks. */
+function findCauseOfHold(points: readonly PointChange[]): PointChange | undefined {
+  const shrinkingPoints = points.filter(({ lostBytes }) => lostBytes > 0);
+  return shrinkingPoints.toSorted((a, b) => b.lostBytes - a.lostBytes)[0];
 }
 
 /**

@@ -5,7 +5,11 @@
  */
 
 import type { Ip } from '../../model/ip.ts';
-import { hasPart, type KrillRefusal, type NodeStatus } from '../../model/node-status.ts';
+import {
+  hasPart as isHealthy,
+  type KrillRefusal,
+  type NodeStatus,
+} from '../../model/node-status.ts';
 import { UserError } from '../../model/user-error.ts';
 import type { Ports } from '../../ports/ports.ts';
 
@@ -64,7 +68,7 @@ export function watchKrill(
       if (status) countStarts(ip, status);
     }
     startupProgress = statuses.find((status) => status?.krillStart)?.krillStart;
-    isKrillUp = statuses.some((status) => hasPart(status, 'krill'));
+    isKrillUp = statuses.some((status) => isHealthy(status, 'krill'));
     pendingRequest = null;
   };
   return {

@@ -46,9 +46,10 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
       `install release ${to} on ${node}, in place of ${from}`,
     apply: async ({ node, order }, context) => {
       const { files } = context.ports;
-      // An order without a checksum is a rollback. It does not wait for the other nodes to be
-      // healthy, because their failure may be its reason.
-      if (order.sha256 !== null) await awaitDrainSafety(node, context);
+      // A rollback does not wait for the other nodes to be healthy, because their failure may be
+      // its reason.
+      const isRollback = order.sha256 === null;
+      if (!isRollback) await awaitDrainSafety(node, context);
       await files.write(onVolume.releaseOrder(node), JSON.stringify(order), rootOnly);
       await awaitRelease(node, order, context);
       await files.remove(onVolume.releaseOrder(node));
