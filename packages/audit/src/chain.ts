@@ -5,7 +5,7 @@
  *
  * Invariant: `Rejected` means that relying parties reject the chain, too. If only this bottom-up
  * search fails, the error is `Unverifiable`, because relying parties work top-down and may still
- * succeed.
+ * succeed. `attempt` returns these two errors as values (an `Outcome`), and `orThrow` throws them.
  */
 
 import { directoryOf, type PublishedFiles, Unverifiable } from './published-files.ts';
@@ -21,6 +21,7 @@ export interface CaCertificate extends Certificate {
 /** A submitted certificate, linked to its issuer. The trust anchor has no issuer. */
 export interface Chain {
   readonly certificate: CaCertificate;
+  /** Returns why rpki-client rejects the certificate, or null if it is valid. */
   readonly verdict: Verdict;
   readonly issuer: Chain | null;
   /** Submits another file for validation under this chain's trust anchor. */
@@ -56,6 +57,19 @@ export async function fetchChains(
   const issuerUriOf = (child: Certificate) =>
     child.issuerUri && (ownUriByKeyId.get(child.issuerId) ?? child.issuerUri);
 
+  await fetchAncestors(certificates, issuerUriOf, published);
+  return createChainSubmitter(issuerUriOf, published, validator);
+}
+
+/** Returns undefined for a trust anchor, which has no AIA. */
+type IssuerUriOf = (child: Certificate) => string | undefined;
+
+/** Fetches one level of issuers and CRLs at a time. Errors are reported later, at submission. */
+async function fetchAncestors(
+  certificates: readonly CaCertificate[],
+  issuerUriOf: IssuerUriOf,
+  published: PublishedFiles,
+): Promise<void> {
   let level = certificates;
   for (let depth = 0; level.length > 0 && depth < maxChainDepth; depth += 1) {
     const uris = [...new Set(level.flatMap((child) => issuerUriOf(child) ?? []))];
@@ -66,7 +80,14 @@ export async function fetchChains(
         certificate === null || certificate instanceof Error ? [] : [certificate],
       );
   }
+}
 
+/** The returned function submits a certificate after its issuers, and each issuer only once. */
+function createChainSubmitter(
+  issuerUriOf: IssuerUriOf,
+  published: PublishedFiles,
+  validator: Validator,
+): (certificate: CaCertificate) => Outcome<Chain> {
   const chainByUri = new Map<string, Outcome<Chain>>();
   const issuerChainAt = (uri: string): Chain => {
     if (!chainByUri.has(uri)) {

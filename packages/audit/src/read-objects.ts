@@ -1,5 +1,6 @@
 /**
  * Extracts the fields that the audit needs from DER-encoded RPKI objects. It verifies no signature.
+ * An `Element` is a DER value: its tag, and the offsets at which its content starts and ends.
  */
 
 import {
@@ -46,6 +47,7 @@ const hexOf = (der: Buffer, element: Element | undefined): string =>
 export function readCertificate(der: Buffer): Certificate | undefined {
   const tbsCertificate = childAt(der, rootElement(der), 0);
   const fields = (tbsCertificate && allChildren(der, tbsCertificate)) ?? [];
+  // The skipped fields are version, serialNumber, signature and issuer.
   const [, , , , validity, subject, key] = fields;
   const [notBefore, notAfter] = [0, 1].map((index) => readTime(der, childAt(der, validity, index)));
   if (notBefore === undefined || notAfter === undefined || key === undefined) return undefined;
@@ -71,6 +73,7 @@ export function readCertificate(der: Buffer): Certificate | undefined {
   };
 }
 
+/** The tag of a GeneralName that is a uniformResourceIdentifier. */
 const uriTag = 0x86;
 const constructedBit = 0x20;
 const maxDepth = 6;
@@ -86,7 +89,7 @@ function collectUris(
   return children(der, element).flatMap((child) => collectUris(der, child, depth + 1));
 }
 
-/** The certificate in a manifest or a ROA (RFC 6488, 2.1.4). */
+/** The certificate in a manifest or a ROA (RFC 6488, 2.1.4). Empty if there is none. */
 export function embeddedCertificate(der: Buffer): Buffer {
   const signedData = childAt(der, childAt(der, rootElement(der), 1), 0);
   const certificates = childAt(der, signedData, 3);

@@ -109,6 +109,8 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
   ): Promise<Standing> => {
     const { answers, claims } = await pollPeers(peers, seesVolume);
     if (memory.former) return isListed(own, answers) ? { is: 'listed' } : unchanged;
+    // This node counts as removed if no peer of the newest epoch lists it, and one of them has
+    // newer knowledge: a higher epoch, or a list that it read after this node lost the volume.
     const removal = findRemoval(own, answers);
     if (removal !== undefined) return { is: 'removed', epoch: epochOf(removal) };
     const claim = findRemoval(own, [...answers, ...claims]);

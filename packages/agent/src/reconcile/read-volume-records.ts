@@ -39,7 +39,8 @@ export async function readVolumeRecords(
   const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
   const self = ownAddress(nodes, addresses());
   // `wanted` specifies this node's containers. `trust` has the TLS certificates of GlusterFS; while
-  // these are renewed, each node makes an `offer` of a new key.
+  // these are renewed, each node makes an `offer` of a new key. `member` has this node's Swarm
+  // node ID, and `admitted` lists the addresses that the firewall lets reach the volume.
   const [cluster, member, joinRequestedAtMs, wanted, admitted, evicted, offer] = await Promise.all([
     readRecord(volume, onVolume.cluster, clusterSchema),
     self && readRecord(volume, onVolume.member(self), memberSchema),
@@ -64,6 +65,7 @@ export async function readVolumeRecords(
   };
 }
 
+/** When this node asked to join the Swarm again, or null if it has no open request. */
 async function readJoinRequestTime(volume: VolumeFiles, ip: Ip): Promise<number | null> {
   const request = await readRecord(volume, requestPath({ ip, wants: 'join' }), joinRequestSchema);
   // Older releases write no time, so their requests count as very old.

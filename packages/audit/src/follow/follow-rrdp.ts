@@ -19,11 +19,12 @@ import { anchorPath, openRelay, type WebServer } from './open-relay.ts';
 import { absentManifest, makeAnchor } from './throw-away-certificates.ts';
 
 export interface RrdpTarget {
+  /** The public URI of the RRDP notification file. */
   readonly notification: string;
   /** The beginning of the objects' URIs. */
   readonly rsync: string;
   readonly server: WebServer;
-  /** What the server has on its disk. */
+  /** Reads the session and serial that the server has on its disk. Null if they are unknown. */
   readonly served: () => Promise<RepositoryVersion | null>;
   /** It can run rpki-client and reach loopback. Its directory keeps the cache between runs. */
   readonly shell: Shell;
@@ -42,9 +43,13 @@ export interface RrdpResult {
 }
 
 /**
- * Runs rpki-client, and prints its log, its RRDP state and up to 20 object URIs. rsync is disabled,
- * so that a fallback cannot hide a failure of RRDP. If rpki-client cannot store a file, it would
- * hang for 15 minutes, so the script kills it.
+ * Runs rpki-client with the TAL from stdin. Each line of the output has a prefix:
+ * - "rpki-client:" for its log. After 100 lines, only results and storage errors are kept.
+ * - "state" for its RRDP state, which includes the session and the serial.
+ * - "object" for each of up to 20 URIs that it has fetched.
+ *
+ * `-e /bin/false` disables rsync, so that a fallback cannot hide a failure of RRDP. If rpki-client
+ * cannot store a file, it would hang for 15 minutes, so the loop kills it by the PID in line one.
  */
 const script = (proxy: string, certificate: string) => `PATH=$PATH:/usr/sbin
 rm -rf cache/ta cache/.ta
@@ -74,14 +79,10 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
   const log = linesWithPrefix('rpki-client:', output);
   const resultIndex = log.findIndex((line) => line.startsWith(`${notification}: load`));
   const localError = log.find((line) => localErrorPattern.test(line));
-  const [, unstorablePath, why] =
-    /^rpki-client: (?:open|write|mkpath) \.rrdp\/\w+\/(\S+): (.*)/m.exec(output) ?? [];
+  const storageProblem = describeUnstorableObject(output);
   // If the disk is healthy, the object's name is the reason why it cannot be stored.
-  if (localError === undefined && unstorablePath !== undefined)
-    return {
-      problem: sanitiseText(`rpki-client refuses it: ${why}: rsync://${unstorablePath}`),
-      objects: [],
-    };
+  if (localError === undefined && storageProblem !== null)
+    return { problem: storageProblem, objects: [] };
   if (resultIndex < 0 || localError !== undefined) {
     // This frees the disk space. The next run starts from the snapshot.
     await shell.run('rm -rf cache || true', '');
@@ -92,25 +93,40 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
   // The log has this order: errors of deltas, the fallback to the snapshot, its errors, the result.
   const fallbackIndex = log.findIndex((line) => line.includes('delta sync failed'));
   const hasFallenBack = fallbackIndex >= 0;
-  // An HTTP error that the relay saw says more than rpki-client's log.
-  const explain = (lines: readonly string[], failure?: string): string =>
-    sanitiseText(failure ? `NGINX: ${failure}` : `rpki-client refuses it: ${extractErrors(lines)}`);
+  const [firstHttpError, lastHttpError] = [relay.failures[0], relay.failures.at(-1)];
   if (log[resultIndex]?.includes(' failed')) {
-    const failure = hasFallenBack ? relay.failures.at(-1) : relay.failures[0];
-    return { problem: explain(log.slice(fallbackIndex + 1, resultIndex), failure), objects: [] };
+    // After a fallback, the earlier errors concern the deltas, and only the snapshot's count.
+    const problem = hasFallenBack
+      ? explainFailure(log.slice(fallbackIndex + 1, resultIndex), lastHttpError)
+      : explainFailure(log.slice(0, resultIndex), firstHttpError);
+    return { problem, objects: [] };
   }
   const triedDeltas = log.some((line) => /: downloading \d+ deltas/.test(line));
+  const deltaProblem = hasFallenBack
+    ? explainFailure(log.slice(0, fallbackIndex), firstHttpError)
+    : null;
+  // If the server got a new version during the run, rpki-client may rightly have either one.
+  const canCompareSerials = isVersionUnchanged && servedVersion !== null;
   return {
-    problem:
-      isVersionUnchanged && servedVersion !== null ? describeLag(output, servedVersion) : null,
-    ...(triedDeltas && {
-      deltaProblem: hasFallenBack ? explain(log.slice(0, fallbackIndex), relay.failures[0]) : null,
-    }),
+    problem: canCompareSerials ? describeLag(output, servedVersion) : null,
+    ...(triedDeltas && { deltaProblem }),
     objects: linesWithPrefix('object', output).filter(
       (uri) => uri.startsWith(rsync) && isPlainUri(uri),
     ),
   };
 }
+
+/** Returns null unless rpki-client has failed to write an object to its cache. */
+function describeUnstorableObject(output: string): string | null {
+  const [, path, why] =
+    /^rpki-client: (?:open|write|mkpath) \.rrdp\/\w+\/(\S+): (.*)/m.exec(output) ?? [];
+  if (path === undefined) return null;
+  return sanitiseText(`rpki-client refuses it: ${why}: rsync://${path}`);
+}
+
+/** An HTTP error that the relay saw says more than rpki-client's log, so it takes precedence. */
+const explainFailure = (log: readonly string[], httpError: string | undefined): string =>
+  sanitiseText(httpError ? `NGINX: ${httpError}` : `rpki-client refuses it: ${extractErrors(log)}`);
 
 const localErrorPattern =
   /: (No space left on device|Disk quota exceeded|Read-only file system|Input\/output error|Permission denied|Cannot allocate memory)$|terminated signal/;

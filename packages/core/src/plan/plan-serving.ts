@@ -15,7 +15,7 @@ import type { Step } from './step.ts';
 import { serves } from './steps/serving.ts';
 
 /**
- * Assigns a specification to nodes that serve nothing yet, before the wait for Krill. Their
+ * Assigns a specification to nodes that have none yet, before the wait for Krill. Their
  * containers start meanwhile, and Krill's first publication is served at once.
  */
 export function planFirstServing(
@@ -54,16 +54,18 @@ export function planServing(
   };
   const unavailableNodes = nodes.filter((ip) => isUnavailable(observed, ip));
   const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip));
-  const outdatedNodes = [
-    ...nodes.filter(isAvailable).filter((ip) => !isAssigned(ip) || reportsNotServing(ip)),
-    ...unavailableNodes.filter((ip) => isAssigned(ip) && reportsNotServing(ip)),
-  ];
+  const outdatedNodes = nodes
+    .filter(isAvailable)
+    .filter((ip) => !isAssigned(ip) || reportsNotServing(ip));
+  // The wait for these nodes may time out, so they come last.
+  const stuckNodes = unavailableNodes.filter((ip) => isAssigned(ip) && reportsNotServing(ip));
+  // While the operator has stopped the services, the specification takes the containers down.
   const stopFlag = settings.stopped && ({ stopped: true } as const);
   return [
     ...(deferredNodes.length > 0
       ? [{ kind: 'serving.leaveWord', nodes: deferredNodes, hash } as const]
       : []),
-    ...outdatedNodes.map((node): Step => {
+    ...[...outdatedNodes, ...stuckNodes].map((node): Step => {
       const hasOtherSpec = observed.contents?.wanted.has(node) && !isAssigned(node);
       // Both kinds assign and wait. `roll` runs alone, and `await` on several nodes at once.
       return { kind: hasOtherSpec ? 'serving.roll' : 'serving.await', node, hash, ...stopFlag };

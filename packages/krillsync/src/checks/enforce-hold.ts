@@ -5,8 +5,8 @@
  *
  * A hold must not let served manifests expire. The margin is how long before their expiry it acts:
  * - Without `passesRenewals`, the whole hold ends one margin before the first manifest expires.
- * - With it, the CAs that cannot wait are published in an interim version, and the others stay
- *   held.
+ * - With it, the CAs that cannot wait are released: an interim version has their offered objects,
+ *   and the served objects of all others. A "point" is the publication point of one CA.
  *
  * A rule without a margin holds until the update is accepted.
  */
@@ -30,7 +30,11 @@ import { InterimReady, interimDirectory, writeInterim } from './interim-version.
 import { type Change, findRemoval, tryReadServed } from './removal.ts';
 import { comparePoints, planRenewals } from './renewals.ts';
 
-/** The fields to update in the stored hold record, and whether the hold is over. */
+/**
+ * The fields to update in the stored hold record, and whether the hold is over. The hold `endsAt`
+ * one margin before served content `expiresAt`; without these, it has no end time. `interim` is
+ * set only if a new interim version has to be served.
+ */
 type HoldDecision = Pick<HeldVersion, 'expiresAt' | 'endsAt' | 'interim'> & {
   readonly isOver?: boolean;
 };
@@ -100,26 +104,27 @@ async function holdAllCas(
 }
 
 /**
- * Writes an interim version if some CAs (`releasedPoints`) cannot wait. Its RRDP session is a hash of
- * its content. Its `base` is the last version of the source that clients got.
+ * Holds the update, but writes an interim version if some CAs cannot wait.
  * @returns undefined if the served snapshot cannot be read.
  */
 async function holdExceptRenewals(
   setup: Setup,
   rule: RemovalRule,
   change: Change,
-  { since, interim }: HeldVersion,
+  { since: heldSince, interim: lastInterim }: HeldVersion,
 ): Promise<HoldDecision | undefined> {
   const { marginSeconds: margin = 0 } = rule;
-  const { session, serial } = change.before.notification;
+  const served = change.before.notification;
   const snapshots = [snapshotPathOf(change.before), snapshotPathOf(change.after)] as const;
   const points = await tryReadServed(setup, () => comparePoints(...snapshots, setup.stop));
   if (points === undefined) return undefined;
   const now = setup.now() / 1000;
   // An interim version that did not reach the clients is made again at once.
-  const isLastInterimServed = interim?.session === session;
-  const lastInterimAt = isLastInterimServed ? secondsOf(interim.at) : undefined;
-  const plan = planRenewals(points, margin, { now, since: secondsOf(since) ?? now, lastInterimAt });
+  const isLastInterimServed = lastInterim?.session === served.session;
+  const lastInterimAt = isLastInterimServed ? secondsOf(lastInterim.at) : undefined;
+  const since = secondsOf(heldSince) ?? now;
+  // The plan batches releases by `lastInterimAt`, because each makes all clients fetch a snapshot.
+  const plan = planRenewals(points, margin, { now, since, lastInterimAt });
   const holdTimes = holdTimesFor(plan.expiry, margin);
   if (plan.isOver || plan.releasedPoints.size === 0) return { ...holdTimes, isOver: plan.isOver };
 
@@ -129,18 +134,17 @@ async function holdExceptRenewals(
     interimVersion,
   );
   // The interim version may already contain the large removal. Then nothing is left to hold.
-  const isRestHeld = requiresHold(
-    await findRemoval(setup, { ...change, before: interimFiles }, rule),
-    rule,
-  );
-  if (!isRestHeld) {
+  const remainingRemoval = await findRemoval(setup, { ...change, before: interimFiles }, rule);
+  if (!requiresHold(remainingRemoval, rule)) {
     // A CA is released because its manifest expires soon, or because the update removes objects
     // that validators refuse. Only the first case has an expiry time to report.
     const endsByExpiry = plan.expiry !== undefined && plan.expiry - margin <= now;
     return endsByExpiry ? { ...holdTimes, isOver: true } : { isOver: true };
   }
-  const isAlreadyServed = interimVersion.session === session;
+  // The RRDP session ID of an interim version is a hash of its content.
+  const isAlreadyServed = interimVersion.session === served.session;
   if (isAlreadyServed) return holdTimes;
-  const base = interim?.base ?? { session, serial };
+  // The base is the last version that clients got before any interim version of this hold.
+  const base = lastInterim?.base ?? { session: served.session, serial: served.serial };
   return { ...holdTimes, interim: { session: interimVersion.session, at: isoTime(now), base } };
 }

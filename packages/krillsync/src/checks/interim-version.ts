@@ -36,7 +36,7 @@ const namespace = 'xmlns="http://www.ripe.net/rpki/rrdp" version="1"';
  * @param releasedPoints the directory URIs whose objects are taken from the offered snapshot
  */
 export async function writeInterim(
-  { stateDir, notification, stop }: Setup,
+  { stateDir, notification: notificationUri, stop }: Setup,
   snapshots: readonly [served: string, offered: string],
   releasedPoints: ReadonlySet<string>,
 ): Promise<Notification> {
@@ -77,8 +77,7 @@ export async function writeInterim(
   const contentHash = createHash('sha256');
   await forEachElement((element) => contentHash.update(element));
   const digest = contentHash.digest('hex');
-  // RRDP requires the form of a version 4 UUID.
-  const session = digest.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
+  const session = formatAsUuid(digest);
   const rootAttributes = `${namespace} session_id="${session}" serial="1"`;
   const path = `${session}/1/${digest.slice(-16)}/snapshot.xml`;
 
@@ -94,13 +93,17 @@ export async function writeInterim(
   mkdirSync(dirname(join(directory, path)), { recursive: true });
   renameSync(join(directory, 'snapshot'), join(directory, path));
 
-  const rrdpBaseUri = directoryOf(notification.text);
+  const rrdpBaseUri = directoryOf(notificationUri.text);
   const uri = escapeXml(rrdpBaseUri + path);
   const reference = `<snapshot uri="${uri}" hash="${snapshotHash.digest('hex')}"/>`;
   const bytes = Buffer.from(`<notification ${rootAttributes}>\n  ${reference}\n</notification>\n`);
-  writeFileSync(join(directory, notification.fileName), bytes);
-  return parseNotification('the interim version', bytes, notification);
+  writeFileSync(join(directory, notificationUri.fileName), bytes);
+  return parseNotification('the interim version', bytes, notificationUri);
 }
+
+/** RRDP requires a version 4 UUID as the session ID. The 4 is its version, the 8 its variant. */
+const formatAsUuid = (hex: string): string =>
+  hex.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5');
 
 const escapeXml = (uri: string): string =>
   uri

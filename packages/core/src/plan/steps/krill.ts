@@ -7,6 +7,8 @@
  * - Permit: a file that allows one initialisation. So missing data never leads to new keys unasked.
  * - Sentinel: a file with the cluster's id, which shows Krill's container that it has the right
  *   volume.
+ * - Watch: it follows Krill's start. Its `poll` returns whether Krill is up. Each change of its
+ *   `startupProgress` text restarts the timeout of `until`.
  * - Authority: the cluster's private TLS CA. NGINX verifies Krill's certificate by it.
  *
  * Invariant: the sentinel exists only while Krill's directories are completely prepared. It is

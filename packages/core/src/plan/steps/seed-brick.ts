@@ -38,7 +38,8 @@ export async function seedBrick(
   context: StepContext,
 ): Promise<void> {
   try {
-    if (await orderSeed(volume, lost, brick, context)) return;
+    const isSeeded = await orderSeed(volume, lost, brick, context);
+    if (isSeeded) return;
   } catch (error) {
     const { progress, warn = progress } = context;
     warn(`the new brick is not seeded, so its heal takes longer: ${messageOf(error)}`);
@@ -49,6 +50,7 @@ export async function seedBrick(
 /** Throws unless the brick's agent confirms that the brick has no seed. */
 export async function refuseStaleSeed({ host }: Brick, { ports }: StepContext): Promise<void> {
   const node = ipOfHost(host);
+  // A brick whose host name encodes no address is never seeded.
   if (node === null) return;
   let facts = null as NodeFacts | null;
   const hasAnswered = async (): Promise<boolean> => {
@@ -81,10 +83,9 @@ async function orderSeed(
   if (target === null || lostNode === null || volumeState === null || isArbiter(volumeState, lost))
     return false;
   const statusByNode = await statusOfAll(nodes, agents);
-  const source = nodes.find(
-    (ip) =>
-      ip !== target && ip !== settings.storage.arbiter && copyState(ip, statusByNode) === 'good',
-  );
+  const hasCompleteBrick = (ip: Ip): boolean =>
+    ip !== settings.storage.arbiter && copyState(ip, statusByNode) === 'good';
+  const source = nodes.find((ip) => ip !== target && hasCompleteBrick(ip));
   if (source === undefined) throw new Error('no other brick is known to be complete');
   const order: SeedOrder = { id: String(clock.now()), from: source, to: target, lost: lostNode };
   try {
