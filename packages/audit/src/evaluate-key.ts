@@ -4,11 +4,15 @@
  * the parent's manifest lists the certificate.
  * - A payload is one ROA prefix, ASPA or router key, as text.
  * - `krillCert` is Krill's copy of the key's certificate, and `publishedCert` is the parent's.
+ * - `chain` is that certificate with its issuers, up to the trust anchor.
+ * - A suspension is the message that a parent in the same Krill has suspended this child CA.
  * - `point` is the key's publication point: its manifest and the files that it lists.
  *
  * A check throws `Rejected` if relying parties reject the key, or `Unverifiable` if it cannot tell.
- * `attempt` returns those errors as values. Invariant: any rejection takes precedence over "cannot
- * tell".
+ * `attempt` returns those errors as values, and `orThrow` throws such a value again. If
+ * `publishedCert`, `chain` or `point` could not be read, that field holds such an error.
+ *
+ * Invariant: any rejection takes precedence over "cannot tell".
  */
 
 import type { CertifiedKey } from '@krillmanager/krill-data';
@@ -54,10 +58,8 @@ export function keyEvaluator(
   };
 
   const evaluate = (key: CertifiedKey, submission: SubmittedKey): KeyResult => {
-    const { publishedCert, krillCert, chain } = submission;
-    const issuer = keyById.get(
-      (publishedCert instanceof Error ? krillCert : publishedCert).issuerId,
-    );
+    const { chain } = submission;
+    const issuer = keyById.get(bestKnownCert(submission).issuerId);
     const certificateError = attempt(() =>
       assertCertificateValid(submission, suspensionByKeyId.get(key.id), nowMs),
     );
@@ -101,21 +103,30 @@ const damagedKeyResult = rejectedResult(
   new Rejected('chain', "Krill's own copy of its certificate is damaged"),
 );
 
+const bestKnownCert = ({ publishedCert, krillCert }: SubmittedKey) =>
+  publishedCert instanceof Error ? krillCert : publishedCert;
+
+function isRevoked({ chain }: SubmittedKey): boolean {
+  // The verdict is a string only if rpki-client rejects the certificate, and then says why.
+  const verdict = attempt(() => orThrow(chain).verdict());
+  return typeof verdict === 'string' && verdict.startsWith('certificate revoked');
+}
+
 function assertCertificateValid(
-  { krillCert, publishedCert, chain }: SubmittedKey,
+  submission: SubmittedKey,
   suspension: string | undefined,
   nowMs: number,
 ): void {
-  const { uri, notAfterMs, manifestUri } =
-    publishedCert instanceof Error ? krillCert : publishedCert;
-  if (publishedCert instanceof Rejected && suspension) throw new Rejected('suspended', suspension);
-  const verdict = attempt(() => orThrow(chain).verdict());
-  // The verdict is a string only if rpki-client rejects the certificate, and then says why.
-  const isRevoked = typeof verdict === 'string' && verdict.startsWith('certificate revoked');
-  if (isRevoked) {
+  const { krillCert, publishedCert } = submission;
+  const { uri, notAfterMs, manifestUri } = bestKnownCert(submission);
+  // The parent's repository answers, but has no usable certificate for this key. A suspension or a
+  // revocation would explain that, so these are reported first.
+  const notPublishedError = publishedCert instanceof Rejected ? publishedCert : null;
+  if (notPublishedError && suspension) throw new Rejected('suspended', suspension);
+  if (isRevoked(submission)) {
     throw new Rejected('revoked', `the parent has revoked the certificate ${uri}`);
   }
-  if (publishedCert instanceof Rejected) throw publishedCert;
+  if (notPublishedError) throw notPublishedError;
   // If the parent is unreachable, Krill's copy counts: such a parent has not renewed it either.
   if (notAfterMs <= nowMs) throw new Rejected('chain', `${uri} expired at ${isoTime(notAfterMs)}`);
   if (manifestUri !== krillCert.manifestUri) {
@@ -124,7 +135,7 @@ function assertCertificateValid(
 }
 
 /**
- * @param isChainValid if false, rpki-client's verdicts are ignored, because it rejects everything then
+ * @param isChainValid if false, rpki-client rejects everything, so its verdicts are ignored
  */
 function evaluatePayloads({ point }: SubmittedKey, isChainValid: boolean) {
   const { manifest, files } = orThrow(point);

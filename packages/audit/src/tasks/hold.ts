@@ -91,7 +91,7 @@ export function watchHold(ports: HoldPorts): Task {
 
   const accept = async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
-    // repeating this acceptance too often would overwrite theirs.
+    // repeating this acceptance too often would overwrite those of other nodes.
     const wasJustAccepted =
       lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
     if (wasJustAccepted) return;
@@ -121,11 +121,8 @@ export function watchHold(ports: HoldPorts): Task {
     });
     notes = [];
     if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
-    // A waiting payload arrived after the previous review. It is backdated by two intervals at
-    // most, because the operator got no warning while no reviews ran.
-    const previousReviewAtMs = record?.atMs ?? (held.since ? Date.parse(held.since) : atMs);
-    const payloadArrivedAtMs =
-      review.waiting > 0 ? Math.max(previousReviewAtMs, atMs - 2 * reviewEveryMs) : null;
+    const hasWaitingPayloads = review.waiting > 0;
+    const payloadArrivedAtMs = hasWaitingPayloads ? estimateArrivalMs(record, held, atMs) : null;
     record = {
       session,
       serial,
@@ -137,6 +134,7 @@ export function watchHold(ports: HoldPorts): Task {
   };
 
   const decide = async (held: HeldUpdate, settings: ClusterSettings, self: Ip): Promise<void> => {
+    // If the record on the volume is unreadable, the copy in memory keeps the deadline.
     const storedRecord = await readRecord(files, onVolume.hold, holdSchema).catch(() => record);
     record =
       storedRecord && belongsToHold(storedRecord, held, await served.rrdp()) ? storedRecord : null;
@@ -160,7 +158,9 @@ export function watchHold(ports: HoldPorts): Task {
       const held = await served.held();
       await recordEvents(held);
       if (held === null || settings === null || self === null || settings.stopped) {
-        [record, notes, shared.hold] = [null, [], {}];
+        record = null;
+        notes = [];
+        shared.hold = {};
         return {};
       }
       maxDelayMs = holdDelayMinutes(settings) * minuteMs;
@@ -186,6 +186,16 @@ export function watchHold(ports: HoldPorts): Task {
       return { notes };
     },
   };
+}
+
+/**
+ * A waiting payload may have arrived right after the previous review, or when the hold began. It is
+ * backdated by two review intervals at most, because the operator got no warning without reviews.
+ */
+function estimateArrivalMs(previous: HoldRecord | null, held: HeldUpdate, nowMs: number): number {
+  const holdBeganAtMs = held.since ? Date.parse(held.since) : nowMs;
+  const earliestArrivalMs = previous?.atMs ?? holdBeganAtMs;
+  return Math.max(earliestArrivalMs, nowMs - 2 * reviewEveryMs);
 }
 
 /**

@@ -52,11 +52,12 @@ function toCheckedServer(
   desired: Desired,
 ): CheckedServer {
   const { settings, nodes } = desired;
+  const isNewServer = facts.cluster === null;
   // Whether the plan will put new data at this path, so that it needs free space.
   const getsData = (path: string): boolean => {
     // An arbiter keeps only the names of the files, not their contents.
     if (path === paths.brick && settings.storage.arbiter === ip) return false;
-    return facts.cluster === null || getsNewBrick(ip, observed, desired);
+    return isNewServer || getsNewBrick(ip, observed, desired);
   };
   const server = { name: ip, settings, peers: nodes.filter((node) => node !== ip), getsData };
   if (roleOf(settings) === 'mirror') {
@@ -65,7 +66,7 @@ function toCheckedServer(
     return { ...server, facts: mirrorFacts };
   }
   // `krillHost` selects the checks for a server that may run Krill, which an arbiter never does.
-  const krillHost = facts.cluster === null ? 'new' : 'present';
+  const krillHost = isNewServer ? 'new' : 'present';
   return {
     ...server,
     facts,
@@ -118,6 +119,7 @@ export const serverWarnings = (observed: Observed, desired: Desired): readonly s
   );
 
 export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
+  // `checkServer` reports a glusterd that does not answer.
   if (gluster === null) return [];
   const requiredMajor = poolMajor(facts.get(self)?.gluster ?? gluster);
   if (requiredMajor <= majorOf(gluster.version)) return [];

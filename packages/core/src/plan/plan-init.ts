@@ -88,7 +88,8 @@ function planMembersAndKrillFiles(observed: Observed, desired: Desired): readonl
   const memberSteps = planMembers(observed, desired);
   const secretSteps = planKrillSecrets(observed, desired);
   const [firstKrillStep] = planKrill(observed, desired);
-  // Only a first step can move up: after a failed initialisation, the old data has to go before.
+  // After a failed initialisation, an earlier step must clear Krill's old data. So `krill.prepare`
+  // runs during the join only if it is Krill's first step.
   return firstKrillStep?.kind === 'krill.prepare'
     ? insertBefore('member.await', memberSteps, [firstKrillStep, ...secretSteps])
     : [...secretSteps, ...memberSteps];

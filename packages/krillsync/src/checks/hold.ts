@@ -4,8 +4,8 @@
  * the hold expires.
  * - The served version is what clients get now. The offered version is the source's newest.
  * - A point is a publication point: the directory of one CA.
- * - An interim version is served during a hold. It has the old objects, except for CAs that cannot
- *   wait.
+ * - An interim version is served during a hold. It has the old objects, except for CAs whose
+ *   manifests are about to expire.
  * - The hold record (held.json) describes the held version. An acceptance is a copy of it: in
  *   accepted.json for this node, or in the barrier directory that all nodes share.
  *
@@ -19,11 +19,11 @@ import { replaceFile } from '../durable.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 
-/** The limits from which an update is held. The removal of a whole CA is held regardless. */
+/** The limits from which an update is held. `percent` does not apply to the loss of a whole CA. */
 export interface RemovalRule {
   /** It is held if relying parties lose more than this share. */
   readonly percent: number;
-  /** `percent` applies only from this number of losses on. */
+  /** `percent` applies from this many losses on. A lost CA needs this many objects or payloads. */
   readonly least: number;
   /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
   readonly marginSeconds?: number | undefined;

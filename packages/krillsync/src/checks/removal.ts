@@ -44,14 +44,12 @@ export async function findRemoval(
 ): Promise<Removal> {
   const { before } = change;
   const { namesFreeBytes: smallSnapshotBytes } = { ...sourceLimits, ...setup.limits };
-  // Below this size, comparing the snapshots is cheap, so the deltas are not used.
   const isSmallSnapshot =
     statSync(before.pathOf(before.notification.snapshot)).size < smallSnapshotBytes;
-  const smallRemoval = isSmallSnapshot
-    ? undefined
-    : await findSmallRemovalByDeltas(setup, change, rule);
-  const countsPayloads = isSmallSnapshot;
-  return smallRemoval ?? compareSnapshots(setup, change, rule, countsPayloads);
+  // A small snapshot is cheap to compare, so the shortcut through the deltas is not needed.
+  if (isSmallSnapshot) return compareSnapshots(setup, change, rule, 'payloads');
+  const smallRemoval = await findSmallRemovalByDeltas(setup, change, rule);
+  return smallRemoval ?? compareSnapshots(setup, change, rule, 'uris');
 }
 
 /** Stage 1. Returns undefined unless the deltas prove that the removal is small. */
@@ -59,18 +57,19 @@ async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: Remo
   const { before, after } = change;
   const [served, offered] = [before.notification, after.notification];
   const plan = planUpdate(served, offered);
-  const chain = chainFrom(served, offered);
-  if (plan.do !== 'update' || !plan.trustsDeltas || !chain?.length) return undefined;
+  const deltas = chainFrom(served, offered);
+  // Deltas are not trusted after a session reset, or if the source has rewritten its history.
+  if (plan.do !== 'update' || !plan.trustsDeltas || !deltas?.length) return undefined;
   const withdrawnUris = new Set<string>();
   let netGrowth = 0;
-  for (const delta of chain) {
+  for (const delta of deltas) {
     await after.scanDelta(delta, {
-      publish: ({ text }, _content, replaces) => {
-        withdrawnUris.delete(text);
-        if (replaces === undefined) netGrowth += 1;
+      publish: ({ text: uri }, _content, replacedHash) => {
+        withdrawnUris.delete(uri);
+        if (replacedHash === undefined) netGrowth += 1;
       },
-      withdraw: ({ text }) => {
-        withdrawnUris.add(text);
+      withdraw: ({ text: uri }) => {
+        withdrawnUris.add(uri);
         netGrowth -= 1;
       },
     });
@@ -84,7 +83,10 @@ async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: Remo
   return exceedsShare(removal, rule) ? undefined : removal;
 }
 
-/** The number was usually counted when the file arrived. */
+/**
+ * A snapshot's objects are usually counted during its download. The number is then in its record:
+ * in `staged` if this update has fetched it, or in `state` if an earlier one has.
+ */
 async function countObjects({ stop }: Setup, { after, state }: Change, files: VersionFiles) {
   const { snapshot } = files.notification;
   const fileRecord = [...after.staged, state.files.get(snapshot.path)].find(
@@ -104,15 +106,14 @@ const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 /**
  * Stage 2. Estimates the loss from the URIs that disappear and the ROAs that shrink. If the
  * estimate is large, it continues with stage 3.
- * @param countsPayloads whether the estimated share counts payloads. Otherwise it counts URIs, as
- *   stage 1 does.
+ * @param lossUnit what to count as lost when estimating the share. Stage 1 can count only URIs.
  * @throws KrillsyncError if the offered snapshot is invalid.
  */
 async function compareSnapshots(
   setup: Setup,
   change: Change,
   { least, percent }: RemovalRule,
-  countsPayloads: boolean,
+  lossUnit: 'payloads' | 'uris',
 ): Promise<Removal> {
   const { before, after } = change;
   const offeredSizeByUri = new KeyTable();
@@ -153,7 +154,8 @@ async function compareSnapshots(
     ([, point]) => point.hasManifest && point.keptObjects === 0,
   );
   const losesWholeCa = vanishedPoints.some(([, point]) => point.lostPayloads >= least);
-  const loss = countsPayloads ? lostPayloads : removedObjects;
+  const loss = lossUnit === 'payloads' ? lostPayloads : removedObjects;
+  // The total of payloads is unknown without parsing all objects, so the object count stands in.
   const losesLargeShare = loss >= least && loss * 100 > totalObjects * percent;
   const counts = { of: totalObjects, removed: removedObjects };
   if (!losesWholeCa && !losesLargeShare) return { ...counts, points: [] };
@@ -214,13 +216,14 @@ async function comparePayloads(
     const isReplaced = what !== 'ROA payloads' && offeredSizeByUri.has(uri);
     const loss = losses.get(what) ?? { lost: 0, of: 0 };
     const point = points.get(pointOf(uri));
+    // An object without readable payloads counts as one payload, which its URI identifies.
     for (const key of payloads?.keys ?? [uri]) {
       const isKept = isReplaced || offeredPayloads.has(key);
       if (point) point[isKept ? 'kept' : 'lost'] += 1;
       const isFirstOccurrence = countedPayloads.set(key);
       if (!isFirstOccurrence) continue;
       loss.of += 1;
-      loss.lost += Number(!isKept);
+      if (!isKept) loss.lost += 1;
     }
     losses.set(what, loss);
   });

@@ -79,8 +79,8 @@ export const dataHandlers: Handlers<DataStep> = {
       const stagedAtMs = clock.now();
       let reportedAtMs = stagedAtMs;
       const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
-      // The copy gets a new RRDP session, and manifest numbers that are raised according to
-      // `times`. Otherwise relying parties would refuse it as older than what they have.
+      // The copy gets a new RRDP session and higher manifest numbers. Otherwise relying parties
+      // would refuse it as older than what they have. `times` schedules the manifests' renewal.
       await krillData.stage(from, times, (copiedCount, totalCount, phase) => {
         if (phase) return progress(`${phase} ${totalCount} files in the bricks`);
         if (clock.now() - reportedAtMs < 2000) return;
@@ -141,10 +141,11 @@ async function replaceData(
     await krillData.outdateChanged(record.stagedAtMs);
     const formerDataPath = await moveDataAside(ports);
     locks.requireHeld();
-    await files.rename(onVolume.krillRestored, 'data');
+    await makeLiveData(files, onVolume.krillRestored);
     const canRollBack = formerDataPath !== null;
     if (canRollBack) await saveSecretsForRollback(files);
     else await files.remove(onVolume.formerSecrets);
+    // Clients of the backed-up cluster rely on its trust anchor, admin token and TLS keys.
     await krillData.putTrustAnchor(from);
     await inheritSecrets((path) => krillData.readSecret(from, path), desired.settings, ports);
     await files.write(onVolume.krillState, JSON.stringify({ state: 'initialised' }), krillOnly);
@@ -153,6 +154,10 @@ async function replaceData(
     await locks.release();
   }
 }
+
+/** Renames a directory beside Krill's to "data", the one that Krill uses. */
+const makeLiveData = (files: VolumeFiles, path: string): Promise<void> =>
+  files.rename(path, 'data');
 
 async function rollBackData(id: string, { ports, desired, progress }: StepContext): Promise<void> {
   const { swarm, files, krillData, clock } = ports;
@@ -176,7 +181,7 @@ async function rollBackData(id: string, { ports, desired, progress }: StepContex
     await moveDataAside(ports);
     locks.requireHeld();
     await rollBackSecrets(files);
-    await files.rename(record.before, 'data');
+    await makeLiveData(files, record.before);
     await writeRestoreRecord(files, { ...record, done: 'data.return', before: null });
   } finally {
     await locks.release();
@@ -198,6 +203,7 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
       const holdingNodes = [...statusByNode].filter(
         ([, { held }]) => held?.session === version.session,
       );
+      // The nodes may hold different serials. They are merged, so that one acceptance covers all.
       const held = heldTogether(new Map(holdingNodes));
       if (held === null) return;
       await acceptUpdate(ports.files, held.update);
@@ -207,7 +213,8 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
 
 /**
  * Orders Krill's supervisor to reissue all manifests, and waits until the nodes serve the result.
- * The supervisor does the work, because it continues long after this command (docs/adr/0035).
+ * The supervisor is the process that runs Krill in its container. It gets the job, because the
+ * reissue continues long after this command has ended (docs/adr/0035).
  */
 async function reissue(id: string, { ports, desired, progress }: StepContext): Promise<void> {
   const { files, clock } = ports;

@@ -12,14 +12,15 @@ import { timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
+/** Every kind assigns. `roll` and `await` then wait until the node has applied it. */
 export type ServingStep = Readonly<
-  /** For nodes that serve nothing: all at once, because no service is interrupted. */
+  /** For nodes without an assignment: all at once, early in the plan. `await` follows later. */
   | { kind: 'serving.assign'; nodes: readonly Ip[]; hash: string }
   /** For unavailable nodes. They apply it when they are back; no step waits for them. */
   | { kind: 'serving.leaveWord'; nodes: readonly Ip[]; hash: string }
-  /** For a node that serves another specification. The next node follows when this one serves. */
+  /** Replaces a different assignment. One node at a time, because it may interrupt the service. */
   | ({ kind: 'serving.roll' } & ServingTarget)
-  /** For a node that already has its specification, or that serves nothing. */
+  /** For a node that has this assignment already, or none. Several such steps run at once. */
   | ({ kind: 'serving.await' } & ServingTarget)
 >;
 
@@ -63,11 +64,7 @@ async function assignAndAwait(
   await assign(node, hash, context);
   const isReady = async (): Promise<boolean> => {
     const status = await agents.status(node);
-    // A mirror cannot serve before it has copied from its origin. Show why that fails, if it does.
-    // Only a mirror, which serves a copy of another repository, reports `origins`.
-    const originFault =
-      status?.origins && status.faults?.find(({ code }) => code === 'nothing-new');
-    progress(originFault ? originFault.what : status?.doing);
+    progress(describeProgress(status));
     return status !== null && serves(status, hash);
   };
   await until(isReady, {
@@ -76,6 +73,16 @@ async function assignAndAwait(
     what: stopped ? `${node} to stop serving` : `${node} to serve with the new settings`,
     hint: `see "krillmanager status", and "docker ps" on ${node}; its port 9654 must be open to this server`,
   });
+}
+
+/**
+ * A mirror serves a copy of another repository, its origin. It cannot serve before it has that
+ * copy, so a failure to fetch it is shown instead of the agent's current activity.
+ */
+function describeProgress(status: NodeStatus | null) {
+  const isMirror = Boolean(status?.origins);
+  const fetchFault = status?.faults?.find(({ code }) => code === 'nothing-new');
+  return isMirror && fetchFault ? fetchFault.what : status?.doing;
 }
 
 async function assignAll(
