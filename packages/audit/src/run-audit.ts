@@ -24,7 +24,7 @@ import {
   readRecord,
   restoreSchema,
 } from '@krillmanager/core';
-import { rarely as throttled, recallSettings } from '@krillmanager/host';
+import { recallSettings, rarely as throttled } from '@krillmanager/host';
 import type { JobContext, TaskPorts } from '@krillmanager/tasks';
 import { auditFingerprint } from './audit-fingerprint.ts';
 import type { AuditAdapters } from './here/adapters.ts';

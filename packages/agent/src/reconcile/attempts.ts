@@ -45,8 +45,7 @@ export function newAttempts(monotonicMs: () => number) {
       // The loop idles, or repeats a failed action, only if it has nothing else left to try.
       const isRoundOver = isIdle(action) || failures.has(what);
       if (isRoundOver) failures.clear();
-      if (error !== null)
-        failures.set(what, { what, error, ...(fault && { recordFault: fault }) });
+      if (error !== null) failures.set(what, { what, error, ...(fault && { recordFault: fault }) });
       const now = monotonicMs();
       if (action.do === 'startContainer') startedAt.set(action.container.name, now);
       if (action.do === 'restart') {
