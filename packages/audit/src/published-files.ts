@@ -139,24 +139,45 @@ async function fetchDirectories(
   const directories = new Map<string, FetchedDirectory>();
   if (urisByDirectory.size === 0) return directories;
   makeDirectory(shell);
-  const lines = [...urisByDirectory].map(
-    ([directory, uris], index) =>
-      `${firstNumber + index} ${hasManifest(uris) ? directory : uris.join(' ')}\n`,
+  const requests = [...urisByDirectory].map(([directory, uris], index) => ({
+    number: firstNumber + index,
+    directory,
+    uris,
+    isComplete: hasManifest(uris),
+  }));
+  const lines = requests.map(
+    ({ number, directory, uris, isComplete }) =>
+      `${number} ${isComplete ? directory : uris.join(' ')}\n`,
   );
-  const output = await shell.run(script, lines.join(''));
-  const results = new Map(
-    [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)].map((match) => [Number(match[1]), match]),
-  );
-  for (const [index, [directory, uris]] of [...urisByDirectory].entries()) {
-    const [, , code, message = 'no answer in time'] = results.get(firstNumber + index) ?? [];
-    // rsync exits with 23 after a partial transfer, which may have other causes, too.
-    const isFileAbsent = code === '23' && message.includes('No such file');
-    const isAnswered = code === '0' || isFileAbsent;
-    const failure = isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));
-    const path = join(shell.directory, String(firstNumber + index));
-    directories.set(directory, { path, failure, isComplete: hasManifest(uris) });
+  const resultByNumber = parseResults(await shell.run(script, lines.join('')));
+  for (const { number, directory, isComplete } of requests) {
+    const failure = describeFailure(resultByNumber.get(number));
+    const path = join(shell.directory, String(number));
+    directories.set(directory, { path, failure, isComplete });
   }
   return directories;
+}
+
+interface RsyncResult {
+  readonly code: string;
+  readonly message: string;
+}
+
+function parseResults(output: string): ReadonlyMap<number, RsyncResult> {
+  const lines = [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)];
+  return new Map(
+    lines.map(([, number, code = '', message = '']) => [Number(number), { code, message }]),
+  );
+}
+
+/** Null if the server has answered, even if only that a file does not exist. */
+function describeFailure(result: RsyncResult | undefined): string | null {
+  if (result === undefined) return 'no answer in time';
+  const { code, message } = result;
+  // rsync exits with 23 after a partial transfer, which may have other causes, too.
+  const isFileAbsent = code === '23' && message.includes('No such file');
+  const isAnswered = code === '0' || isFileAbsent;
+  return isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));
 }
 
 /**

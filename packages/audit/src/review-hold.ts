@@ -131,18 +131,8 @@ function comparePayloads(
   const validOffered = offered.objects.filter(validityTest(offered, context));
   const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
   const objectsWithLosses = withoutCoveredVrps(lostObjects(validServed, offered), newVrps);
-  const payloadKinds = new Set(served.objects.map(({ what }) => what));
-  const losses = [...payloadKinds].map(
-    (what): HeldLoss => ({
-      what,
-      lost: payloadsOf(objectsWithLosses, what).size,
-      of: payloadsOf(served.objects, what).size,
-    }),
-  );
-  const vanished = vanishedPoints(served, offered);
-  const points = [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
-    .filter(([point, objects]) => vanished.has(point) && sizeOfPoint(objects) >= limits.least)
-    .map(([point]) => point);
+  const losses = countLossesByKind(served, objectsWithLosses);
+  const points = findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least);
   const [example] = payloadsOf(objectsWithLosses, roaPayloads);
   const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
   const review: HoldReview = {
@@ -153,6 +143,28 @@ function comparePayloads(
     waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
   };
   return { review, objectsWithLosses };
+}
+
+function countLossesByKind(served: Snapshot, objectsWithLosses: readonly PublishedObject[]) {
+  const payloadKinds = new Set(served.objects.map(({ what }) => what));
+  return [...payloadKinds].map(
+    (what): HeldLoss => ({
+      what,
+      lost: payloadsOf(objectsWithLosses, what).size,
+      of: payloadsOf(served.objects, what).size,
+    }),
+  );
+}
+
+/** The vanished points that lose enough to count as the loss of a whole CA. */
+function findLostPoints(
+  vanished: ReadonlySet<string>,
+  objectsWithLosses: readonly PublishedObject[],
+  least: number,
+) {
+  return [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
+    .filter(([point, objects]) => vanished.has(point) && sizeOfPoint(objects) >= least)
+    .map(([point]) => point);
 }
 
 /** Drops the lost VRPs whose prefix a new VRP covers, and the objects that then lose nothing. */

@@ -90,30 +90,41 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
       `rpki-client fails: ${sanitiseText(localError ?? (extractErrors(log) || output))}`,
     );
   }
-  // The log has this order: errors of deltas, the fallback to the snapshot, its errors, the result.
-  const fallbackIndex = log.findIndex((line) => line.includes('delta sync failed'));
-  const hasFallenBack = fallbackIndex >= 0;
-  const [firstHttpError, lastHttpError] = [relay.failures[0], relay.failures.at(-1)];
   if (log[resultIndex]?.includes(' failed')) {
-    // After a fallback, the earlier errors concern the deltas, and only the snapshot's count.
-    const problem = hasFallenBack
-      ? explainFailure(log.slice(fallbackIndex + 1, resultIndex), lastHttpError)
-      : explainFailure(log.slice(0, resultIndex), firstHttpError);
-    return { problem, objects: [] };
+    return { problem: explainFailedLoad(log, resultIndex, relay.failures), objects: [] };
   }
-  const triedDeltas = log.some((line) => /: downloading \d+ deltas/.test(line));
-  const deltaProblem = hasFallenBack
-    ? explainFailure(log.slice(0, fallbackIndex), firstHttpError)
-    : null;
   // If the server got a new version during the run, rpki-client may rightly have either one.
   const canCompareSerials = isVersionUnchanged && servedVersion !== null;
   return {
     problem: canCompareSerials ? describeLag(output, servedVersion) : null,
-    ...(triedDeltas && { deltaProblem }),
+    ...(hasTriedDeltas(log) && { deltaProblem: explainFallback(log, relay.failures) }),
     objects: linesWithPrefix('object', output).filter(
       (uri) => uri.startsWith(rsync) && isPlainUri(uri),
     ),
   };
+}
+
+const hasTriedDeltas = (log: readonly string[]): boolean =>
+  log.some((line) => /: downloading \d+ deltas/.test(line));
+
+/** The log's order is: errors of deltas, the fallback to the snapshot, its errors, the result. */
+const findFallbackIndex = (log: readonly string[]): number =>
+  log.findIndex((line) => line.includes('delta sync failed'));
+
+/** After a fallback, only the snapshot's errors count. */
+function explainFailedLoad(
+  log: readonly string[],
+  resultIndex: number,
+  httpErrors: readonly string[],
+): string {
+  const fallbackIndex = findFallbackIndex(log);
+  if (fallbackIndex < 0) return explainFailure(log.slice(0, resultIndex), httpErrors[0]);
+  return explainFailure(log.slice(fallbackIndex + 1, resultIndex), httpErrors.at(-1));
+}
+
+function explainFallback(log: readonly string[], httpErrors: readonly string[]): string | null {
+  const fallbackIndex = findFallbackIndex(log);
+  return fallbackIndex < 0 ? null : explainFailure(log.slice(0, fallbackIndex), httpErrors[0]);
 }
 
 /** Returns null unless rpki-client has failed to write an object to its cache. */

@@ -72,14 +72,14 @@ const askParentsEveryMs = 2 * minuteMs;
 const leadMs = 30_000;
 
 export function watchHold(ports: HoldPorts): Task {
-  const { files, clock, served, shared, actions } = ports;
+  const { files, clock, served, shared } = ports;
   let notes: readonly string[] = [];
   let record: HoldRecord | null = null;
   let maxDelayMs = 0;
   let leaseEndMs = 0;
   const recordEvents = holdEventRecorder(ports);
-  let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
-  let lastAcceptance = { serial: 0, atMs: -Infinity };
+  const reviewer = throttledReviewer(ports);
+  const accept = throttledAcceptor(ports);
 
   /** When case 3 accepts the update. Infinity means never. */
   const deadlineAtMs = (): number => {
@@ -89,17 +89,6 @@ export function watchHold(ports: HoldPorts): Task {
     return Math.max(leaseEndMs, waitingSinceMs + maxDelayMs);
   };
 
-  const accept = async (held: HeldUpdate, because: string): Promise<void> => {
-    // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
-    // repeating this acceptance too often would overwrite those of other nodes.
-    const wasJustAccepted =
-      lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
-    if (wasJustAccepted) return;
-    await acceptUpdate(files, held);
-    lastAcceptance = { serial: held.serial, atMs: clock.now() };
-    actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
-  };
-
   const reviewIfDue = async (held: HeldUpdate): Promise<void> => {
     const { session, serial } = held;
     const atMs = clock.now();
@@ -107,18 +96,8 @@ export function watchHold(ports: HoldPorts): Task {
       record?.session === session &&
       record.serial === serial &&
       isFresh(atMs - record.atMs, reviewEveryMs);
-    const isInCooldown = isFresh(atMs - lastReview.atMs, lastReview.cooldownMs);
-    if (isReviewCurrent || isInCooldown) return;
-    const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
-    const review = await ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
-      // A slow review delays the next one, so that frequent serials do not keep a core busy.
-      const cooldownMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
-      lastReview = {
-        atMs,
-        cooldownMs,
-        parentsAskedAtMs: asksParents ? atMs : lastReview.parentsAskedAtMs,
-      };
-    });
+    if (isReviewCurrent || reviewer.isInCooldown(atMs)) return;
+    const review = await reviewer.run(atMs);
     notes = [];
     if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
     const hasWaitingPayloads = review.waiting > 0;
@@ -186,6 +165,39 @@ export function watchHold(ports: HoldPorts): Task {
       return { notes };
     },
   };
+}
+
+function throttledAcceptor({ files, clock, actions }: HoldPorts) {
+  let lastAcceptance = { serial: 0, atMs: -Infinity };
+  return async (held: HeldUpdate, because: string): Promise<void> => {
+    // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
+    // repeating this acceptance too often would overwrite those of other nodes.
+    const wasJustAccepted =
+      lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
+    if (wasJustAccepted) return;
+    await acceptUpdate(files, held);
+    lastAcceptance = { serial: held.serial, atMs: clock.now() };
+    actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
+  };
+}
+
+function throttledReviewer(ports: HoldPorts) {
+  const { clock } = ports;
+  let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
+  const isInCooldown = (atMs: number) => isFresh(atMs - lastReview.atMs, lastReview.cooldownMs);
+  const run = (atMs: number) => {
+    const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
+    return ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
+      // A slow review delays the next one, so that frequent serials do not keep a core busy.
+      const cooldownMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
+      lastReview = {
+        atMs,
+        cooldownMs,
+        parentsAskedAtMs: asksParents ? atMs : lastReview.parentsAskedAtMs,
+      };
+    });
+  };
+  return { isInCooldown, run };
 }
 
 /**

@@ -97,14 +97,18 @@ export async function findTreeFaults(
     }
     const path = await findSourceSnapshot(setup, name);
     if (path !== undefined) return await compareWithSnapshot(setup, tree, version, path);
-    const treeRecord = readState(setup.stateDir).trees.get(name);
-    if (!treeRecord) return [`${tree.root} is not known, so its files cannot be checked`];
-    const fileCount = await countFiles(tree.root, singleThread(setup.stop));
-    const isComplete = fileCount === treeRecord.objects;
-    return isComplete ? [] : [`${tree.root} has ${fileCount} files, but had ${treeRecord.objects}`];
+    return await compareFileCount(setup, tree, name);
   } catch (error) {
     return [messageOf(error)];
   }
+}
+
+async function compareFileCount(setup: Setup, tree: NewTree, name: string) {
+  const treeRecord = readState(setup.stateDir).trees.get(name);
+  if (!treeRecord) return [`${tree.root} is not known, so its files cannot be checked`];
+  const fileCount = await countFiles(tree.root, singleThread(setup.stop));
+  const isComplete = fileCount === treeRecord.objects;
+  return isComplete ? [] : [`${tree.root} has ${fileCount} files, but had ${treeRecord.objects}`];
 }
 
 /** The snapshot that a tree was made from, as a path below the RRDP directory, if it exists. */
@@ -130,12 +134,36 @@ async function compareWithSnapshot(setup: Setup, tree: NewTree, version: Version
 
 /** Checks that the tree has each object of the snapshot at `path`, and nothing else. */
 async function compareEntries(
-  { rrdpDir, stateDir, stop, progress }: Setup,
-  { root, includesHost }: NewTree,
+  setup: Setup,
+  tree: NewTree,
   version: Version,
   path: string,
   repeatedUris: RepeatedUris,
 ): Promise<readonly string[]> {
+  const { stateDir, stop } = setup;
+  const { root } = tree;
+  const skippedCount = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
+  const { faults, objectCount } = await compareContents(setup, tree, version, path, repeatedUris);
+  const { fileCount, specialFileFaults } = await inspectFileTypes(root, stop);
+  // Each object that was skipped when the tree was built explains one fault and one missing file.
+  // Those alone are not reported, because a repair would skip them again.
+  const lacksOnlySkipped =
+    faults.length <= skippedCount && fileCount === objectCount - skippedCount;
+  if (lacksOnlySkipped) return specialFileFaults;
+  if (fileCount !== objectCount) {
+    faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
+  }
+  return [...faults, ...specialFileFaults];
+}
+
+/** Gives one fault for each object that is invalid, or whose file is missing or differs. */
+async function compareContents(
+  { rrdpDir, stop, progress }: Setup,
+  { root, includesHost }: NewTree,
+  version: Version,
+  path: string,
+  repeatedUris: RepeatedUris,
+) {
   const faults: string[] = [];
   let objectCount = 0;
   const sink: ObjectSink = {
@@ -150,7 +178,6 @@ async function compareEntries(
     // Only deltas withdraw objects.
     withdraw() {},
   };
-  const skippedCount = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
   const onInvalidObject = ({ message }: Error): void => {
     objectCount += 1;
     faults.push(message);
@@ -163,16 +190,7 @@ async function compareEntries(
     onInvalidObject,
   );
   await scanFile(join(rrdpDir, path), path, handler, stop);
-  const { fileCount, specialFileFaults } = await inspectFileTypes(root, stop);
-  // Each object that was skipped when the tree was built explains one fault and one missing file.
-  // Those alone are not reported, because a repair would skip them again.
-  const lacksOnlySkipped =
-    faults.length <= skippedCount && fileCount === objectCount - skippedCount;
-  if (lacksOnlySkipped) return specialFileFaults;
-  if (fileCount !== objectCount) {
-    faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
-  }
-  return [...faults, ...specialFileFaults];
+  return { faults, objectCount };
 }
 
 /** Counts regular files. Links and special files are faults: a link could expose other files. */

@@ -5,7 +5,8 @@
  * - The served version is what clients get now. The offered version is the source's newest.
  * - A point is a publication point: the directory of one CA.
  * - An interim version is served during a hold. It has the old objects, except for CAs whose
- *   manifests are about to expire.
+ *   manifests are about to expire and have been renewed, and CAs whose update removes objects that
+ *   make validators refuse the whole snapshot.
  * - The hold record (held.json) describes the held version. An acceptance is a copy of it: in
  *   accepted.json for this node, or in the barrier directory that all nodes share.
  *

@@ -115,28 +115,49 @@ async function compareSnapshots(
   { least, percent }: RemovalRule,
   lossUnit: 'payloads' | 'uris',
 ): Promise<Removal> {
-  const { before, after } = change;
-  const offeredSizeByUri = new KeyTable();
-  const { snapshot } = after.notification;
-  await eachObject(after.pathOf(snapshot), snapshot.uri, setup.stop, (uri, body) => {
-    offeredSizeByUri.set(uri, body.length);
+  const offeredSizeByUri = await readSizeByUri(setup, change.after);
+  const { counts, lostPayloads, vanishedPoints } = await estimateLoss(
+    setup,
+    change.before,
+    offeredSizeByUri,
+  );
+  const losesWholeCa = [...vanishedPoints.values()].some((point) => point.lostPayloads >= least);
+  const loss = lossUnit === 'payloads' ? lostPayloads : counts.removed;
+  // The total of payloads is unknown without parsing all objects, so the object count stands in.
+  const losesLargeShare = loss >= least && loss * 100 > counts.of * percent;
+  if (!losesWholeCa && !losesLargeShare) return { ...counts, points: [] };
+  return {
+    ...counts,
+    ...(await comparePayloads(setup, change, offeredSizeByUri, vanishedPoints, least)),
+  };
+}
+
+/** The size of each object, in characters of base64. */
+async function readSizeByUri({ stop }: Setup, files: VersionFiles): Promise<KeyTable> {
+  const sizeByUri = new KeyTable();
+  const { snapshot } = files.notification;
+  await eachObject(files.pathOf(snapshot), snapshot.uri, stop, (uri, body) => {
+    sizeByUri.set(uri, body.length);
   });
+  return sizeByUri;
+}
+
+async function estimateLoss(setup: Setup, before: VersionFiles, offeredSizeByUri: KeyTable) {
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
   const offeredObjects = offeredSizeByUri.size;
-  let totalObjects = 0;
-  let removedObjects = 0;
+  const counts = { of: 0, removed: 0 };
   let lostPayloads = 0;
   const countServedObject = (uri: string, body: Buffer) => {
     const offeredSize = offeredSizeByUri.get(uri);
     const point = points.get(pointOf(uri)) ?? emptyPoint();
-    totalObjects += 1;
+    counts.of += 1;
     point.objects += 1;
     point.hasManifest ||= isManifest(uri);
     if (offeredSize === undefined) {
       // Parsing is slow, and a loss that is already large needs no exact estimate.
       const isLossAlreadyLarge = lostPayloads > offeredObjects;
       const payloads = isLossAlreadyLarge ? 1 : countPayloads(uri, body);
-      removedObjects += 1;
+      counts.removed += 1;
       point.lostPayloads += payloads;
       lostPayloads += payloads;
     } else {
@@ -149,21 +170,10 @@ async function compareSnapshots(
   await tryReadServed(setup, () =>
     eachObject(servedPath, servedPath, setup.stop, countServedObject),
   );
-
-  const vanishedPoints = [...points].filter(
-    ([, point]) => point.hasManifest && point.keptObjects === 0,
+  const vanishedPoints = new Map(
+    [...points].filter(([, point]) => point.hasManifest && point.keptObjects === 0),
   );
-  const losesWholeCa = vanishedPoints.some(([, point]) => point.lostPayloads >= least);
-  const loss = lossUnit === 'payloads' ? lostPayloads : removedObjects;
-  // The total of payloads is unknown without parsing all objects, so the object count stands in.
-  const losesLargeShare = loss >= least && loss * 100 > totalObjects * percent;
-  const counts = { of: totalObjects, removed: removedObjects };
-  if (!losesWholeCa && !losesLargeShare) return { ...counts, points: [] };
-  const objectsByPoint = new Map(vanishedPoints.map(([uri, { objects }]) => [uri, objects]));
-  return {
-    ...counts,
-    ...(await comparePayloads(setup, change, offeredSizeByUri, objectsByPoint, least)),
-  };
+  return { counts, lostPayloads, vanishedPoints };
 }
 
 const emptyPoint = () => ({ objects: 0, keptObjects: 0, lostPayloads: 0, hasManifest: false });
@@ -199,44 +209,64 @@ async function comparePayloads(
   setup: Setup,
   { before, after }: Change,
   offeredSizeByUri: KeyTable,
-  vanishedPoints: ReadonlyMap<string, number>,
+  vanishedPoints: ReadonlyMap<string, { readonly objects: number }>,
   least: number,
 ): Promise<Pick<Removal, 'points' | 'losses'>> {
-  const offeredPayloads = new KeyTable();
-  await after.scanSnapshot(
-    payloadSink((_, payloads) => {
-      for (const key of payloads?.keys ?? []) offeredPayloads.set(key);
-    }),
-  );
-  const countedPayloads = new KeyTable();
-  const losses = new Map<string, { lost: number; of: number }>();
-  const points = new Map([...vanishedPoints.keys()].map((uri) => [uri, { lost: 0, kept: 0 }]));
-  const lossCounter = payloadSink((uri, payloads) => {
+  const offeredPayloads = await readPayloadKeys(after);
+  const { count, losses, points } = lossCounter([...vanishedPoints.keys()]);
+  const servedSink = payloadSink((uri, payloads) => {
     const what = payloads?.what ?? 'other objects';
     const isReplaced = what !== 'ROA payloads' && offeredSizeByUri.has(uri);
-    const loss = losses.get(what) ?? { lost: 0, of: 0 };
-    const point = points.get(pointOf(uri));
     // An object without readable payloads counts as one payload, which its URI identifies.
-    for (const key of payloads?.keys ?? [uri]) {
-      const isKept = isReplaced || offeredPayloads.has(key);
-      if (point) point[isKept ? 'kept' : 'lost'] += 1;
-      const isFirstOccurrence = countedPayloads.set(key);
-      if (!isFirstOccurrence) continue;
-      loss.of += 1;
-      if (!isKept) loss.lost += 1;
-    }
-    losses.set(what, loss);
+    const keys = payloads?.keys ?? [uri];
+    count(uri, what, keys, (key) => isReplaced || offeredPayloads.has(key));
   });
-  await tryReadServed(setup, () => before.scanSnapshot(lossCounter));
+  await tryReadServed(setup, () => before.scanSnapshot(servedSink));
   const lostPoints = [...points].filter(([uri, { lost, kept }]) => {
     const losesAllPayloads = lost > 0 && kept === 0;
-    const objectCount = vanishedPoints.get(uri) ?? 0;
+    const objectCount = vanishedPoints.get(uri)?.objects ?? 0;
     return losesAllPayloads && (lost >= least || objectCount >= least);
   });
   return {
     points: lostPoints.map(([uri]) => uri).toSorted(),
     losses: [...losses].map(([what, loss]): Loss => ({ what, ...loss })),
   };
+}
+
+async function readPayloadKeys(files: VersionFiles): Promise<KeyTable> {
+  const keys = new KeyTable();
+  await files.scanSnapshot(
+    payloadSink((_, payloads) => {
+      for (const key of payloads?.keys ?? []) keys.set(key);
+    }),
+  );
+  return keys;
+}
+
+/** `losses` counts distinct payloads by kind. `points` counts all those in the given points. */
+function lossCounter(pointUris: readonly string[]) {
+  const countedPayloads = new KeyTable();
+  const losses = new Map<string, { lost: number; of: number }>();
+  const points = new Map(pointUris.map((uri) => [uri, { lost: 0, kept: 0 }]));
+  const count = (
+    uri: string,
+    what: string,
+    keys: readonly string[],
+    isKept: (key: string) => boolean,
+  ): void => {
+    const loss = losses.get(what) ?? { lost: 0, of: 0 };
+    const point = points.get(pointOf(uri));
+    for (const key of keys) {
+      const outcome = isKept(key) ? 'kept' : 'lost';
+      if (point) point[outcome] += 1;
+      const isFirstOccurrence = countedPayloads.set(key);
+      if (!isFirstOccurrence) continue;
+      loss.of += 1;
+      if (outcome === 'lost') loss.lost += 1;
+    }
+    losses.set(what, loss);
+  };
+  return { count, losses, points };
 }
 
 /** Leaves out manifests and CRLs. They have other names after a CA has changed its key. */

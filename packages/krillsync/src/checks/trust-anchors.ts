@@ -78,18 +78,8 @@ export function findAnchorErrors(
  * @returns the certificate as DER, or the reason if there is none.
  */
 async function findCertificate(tal: Tal, cache: string, options: Options) {
-  const urls = tal.uris.map((uri) => new URL(uri));
-  const repositoryPaths = urls
-    .filter(({ protocol }) => protocol === 'rsync:')
-    .map(({ host, pathname }) => join(cache, host, pathname));
-  // For servers without network access: x.cer beside x.tal.
-  const pathBesideTal = `${tal.file.replace(/\.tal$/i, '')}.cer`;
-  const files = [...repositoryPaths, pathBesideTal].filter((path) => existsSync(path));
-  const httpsUrls = options.offlineValidation
-    ? []
-    : urls.filter(({ protocol }) => protocol === 'https:');
   const reasons: string[] = [];
-  for (const location of [...files, ...httpsUrls]) {
+  for (const location of certificateLocations(tal, cache, options)) {
     const name = String(location).replace(`${cache}/`, 'rsync://');
     try {
       const isFile = typeof location === 'string';
@@ -101,6 +91,20 @@ async function findCertificate(tal: Tal, cache: string, options: Options) {
   }
   const why = reasons.length > 0 ? reasons.join('; ') : tal.uris.join(', ');
   return `no certificate for the trust anchor of ${tal.file} (${why})`;
+}
+
+function certificateLocations(tal: Tal, cache: string, options: Options): (string | URL)[] {
+  const urls = tal.uris.map((uri) => new URL(uri));
+  const repositoryPaths = urls
+    .filter(({ protocol }) => protocol === 'rsync:')
+    .map(({ host, pathname }) => join(cache, host, pathname));
+  // For servers without network access: x.cer beside x.tal.
+  const pathBesideTal = `${tal.file.replace(/\.tal$/i, '')}.cer`;
+  const files = [...repositoryPaths, pathBesideTal].filter((path) => existsSync(path));
+  const httpsUrls = options.offlineValidation
+    ? []
+    : urls.filter(({ protocol }) => protocol === 'https:');
+  return [...files, ...httpsUrls];
 }
 
 async function download(url: URL, { insecure, caFile }: Options): Promise<Buffer> {
