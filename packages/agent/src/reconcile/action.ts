@@ -56,7 +56,7 @@ export type Action =
   | { readonly do: 'setAddressFamily'; readonly family: IpFamily }
   | { readonly do: 'changeToTls' }
   | { readonly do: 'trust'; readonly trust: StorageTrust }
-  /** `as` is this node's address, here and below. `renewal` identifies the key rollover. */
+  /** `as` is this node's address, here and below. `renewal` names a change of GlusterFS's keys. */
   | { readonly do: 'offerKey'; readonly as: Ip; readonly renewal: string }
   | { readonly do: 'mount' }
   | {
@@ -255,7 +255,7 @@ const handlers: {
       await removeServedFiles(local);
       await local.remove(paths.brick);
       await names.assign([]);
-      // A new key and trust list keep the former peers from connecting to glusterd.
+      // Closes glusterd to the former peers, with a new key and trust list.
       await storageTls.close();
       await store.forget();
     },

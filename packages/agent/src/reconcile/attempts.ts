@@ -2,8 +2,9 @@
  * Records which actions of the reconcile loop have failed, and when services were last started. The
  * loop uses this to skip a failing action and to rate-limit restarts. It is kept in memory only.
  *
- * Failures are kept for one round. Within a round, a failed action is skipped, so that it cannot
- * starve the others. The next round tries it again.
+ * Failures are kept for one round, which ends when the loop idles or repeats a failed action. Until
+ * then, a failed Krill block, urgent action or serving action yields to later ones (see
+ * next-action.ts). Any other action keeps its priority.
  */
 
 import type { Fault } from '@krillmanager/core';
@@ -42,7 +43,6 @@ export function newAttempts(monotonicMs: () => number) {
      */
     recordAction: (action: Action, error: string | null, fault?: Fault | null): void => {
       const what = describeAction(action);
-      // The loop idles, or repeats a failed action, only if it has nothing else left to try.
       const isRoundOver = isIdle(action) || failures.has(what);
       if (isRoundOver) failures.clear();
       if (error !== null) failures.set(what, { what, error, ...(fault && { recordFault: fault }) });

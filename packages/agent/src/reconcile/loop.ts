@@ -68,8 +68,8 @@ async function observeAndDecide(
 ) {
   const node = await observeNode(ports, store);
   recordObservation(node);
-  const paused = pausableActions.filter((name) => !ports.actions.permits(name));
-  const view = { ...node, paused, attempts: history() };
+  const pausedByOperator = pausableActions.filter((name) => !ports.actions.permits(name));
+  const view = { ...node, paused: pausedByOperator, attempts: history() };
   return { view, action: nextAction(view) };
 }
 
@@ -120,6 +120,7 @@ export async function runLoop(loop: Loop): Promise<void> {
     const jitter = 0.9 + Math.random() * 0.2;
     const pauseMs = pauseAfter(result, failures) * jitter;
     const tickDurationMs = monotonicMs() - startedAtMs;
+    // A request shortens the pause, but less so after a slow tick, to spare a busy server.
     await wakeUp.pause(pauseMs, clock, tickDurationMs);
     onProgress();
   }

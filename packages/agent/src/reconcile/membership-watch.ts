@@ -36,6 +36,9 @@ export type Standing =
   /** This node was suspended after a removal, but the cluster lists it as a member again. */
   | { readonly is: 'listed' };
 
+/** A claim has the fields of an answer, but its sender is not authenticated. */
+type Claim = Answer;
+
 const unchanged: Standing = { is: 'unchanged' };
 
 const pollEveryMs = 10_000;
@@ -64,6 +67,17 @@ interface Observation {
   readonly krillBlockedBy: string | null;
 }
 
+/** The cluster that this node belongs to, or was suspended from. Null if there is none. */
+function storedMembership({ memory, addresses }: Observation) {
+  const { cluster, nodes = [] } = memory.former ?? {
+    cluster: memory.cluster,
+    nodes: memory.settings?.nodes,
+  };
+  const self = nodes.find((ip) => addresses.includes(ip));
+  if (cluster === null || self === undefined) return null;
+  return { cluster, self, peers: nodes.filter((ip) => ip !== self) };
+}
+
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
 
 /**
@@ -89,14 +103,14 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
         () => seesVolume,
       );
     const answers: Answer[] = [];
-    const claims: Answer[] = [];
+    const claims: Claim[] = [];
     const pollPeer = async (from: Ip): Promise<void> => {
-      const answer = await membership(from);
-      if (answer === null) return;
-      if (!isUnverified(answer)) answers.push({ ...answer, from });
+      const reply = await membership(from);
+      if (reply === null) return;
+      if (!isUnverified(reply)) answers.push({ ...reply, from });
       // A peer that is still in this node's storage pool cannot have removed it, so its claim is
       // ignored.
-      else if (!(await isInPool(from))) claims.push({ ...answer.unverified, from });
+      else if (!(await isInPool(from))) claims.push({ ...reply.unverified, from });
     };
     await Promise.all(peers.map(pollPeer));
     return { answers, claims };
@@ -127,16 +141,11 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
 
   /** Call it at every observation of the node. Between polls, it returns the last result. */
   const check = async (node: Observation): Promise<Standing> => {
-    const { memory, addresses, seesVolume, krillBlockedBy } = node;
-    const { cluster, nodes = [] } = memory.former ?? {
-      cluster: memory.cluster,
-      nodes: memory.settings?.nodes,
-    };
-    const self = nodes.find((ip) => addresses.includes(ip));
+    const { memory, seesVolume, krillBlockedBy } = node;
+    const stored = storedMembership(node);
     const isSuspended = memory.former !== undefined;
     const isCertainMember = seesVolume && !isOutdated() && krillBlockedBy === null && !isSuspended;
-    const hasNoMembership = cluster === null || self === undefined;
-    if (isCertainMember || hasNoMembership) {
+    if (isCertainMember || stored === null) {
       uncertainSinceMs = null;
       standing = unchanged;
       return standing;
@@ -146,12 +155,9 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
     const isPollDue = nowMs - lastPoll.atMs >= pollEveryMs || isSuspended !== lastPoll.isSuspended;
     if (!isPollDue) return standing;
     lastPoll = { atMs: nowMs, isSuspended };
+    const { cluster, self, peers } = stored;
     const own = { cluster, self, volumeLostAgoMs: nowMs - uncertainSinceMs };
-    standing = await determineStanding(
-      own,
-      nodes.filter((ip) => ip !== self),
-      node,
-    );
+    standing = await determineStanding(own, peers, node);
     return standing;
   };
   return { check };

@@ -8,8 +8,10 @@
  * 5. Catch up, if this node serves an older serial than its peers.
  *
  * In the view, `memory` is the agent's state on the local disk, `standing` is what the peers say
- * about this node's membership, and `pool` is GlusterFS's storage pool. An action that `hasFailed`
- * is skipped until all others have had their turn.
+ * about this node's membership, and `pool` is GlusterFS's storage pool.
+ *
+ * After a failure, only the Krill block, the serving actions and the two urgent membership actions
+ * (see `nextMemberAction`) yield to later ones. Any other action keeps its priority.
  *
  * Invariant: serving never waits for the volume or the Swarm. It needs only the local disk and
  * dockerd.

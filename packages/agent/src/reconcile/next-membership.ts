@@ -9,12 +9,13 @@
  * - The join terms limit who may add this server: one master's address, a join secret, or both. The
  *   seal is the master's proof that it knows the secret.
  *
- * Invariant: a node never takes the settings of another cluster, or of a master that fails the join
- * terms.
+ * Invariant: a member never takes the settings of another cluster, and a new server never those of
+ * a master that fails the join terms. A mirror takes whatever its local directory has.
  */
 
 import {
   type ClusterRecord,
+  type ClusterSettings,
   familyOf,
   type Ip,
   type IpFamily,
@@ -28,24 +29,31 @@ import { nextSwarmJoin } from './next-swarm-join.ts';
 import type { View, VolumeView } from './view.ts';
 
 export function nextMembership(view: View): Action {
-  const { mount, volume, memory, pool } = view;
   if (view.role === 'mirror') return nextAsMirror(view);
-  const refusal = refuseForeignPool(view);
-  if (refusal !== null) return refusal;
+  return refuseForeignPool(view) ?? nextGlusterSetup(view) ?? nextMount(view) ?? nextOnVolume(view);
+}
+
+function nextGlusterSetup(view: View): Action | null {
   const family = wantedFamily(view);
   if (family !== null && family !== view.family) return { do: 'setAddressFamily', family };
   const mustFollowClusterToTls = view.storageTls?.isDue;
   if (mustFollowClusterToTls) return { do: 'changeToTls' };
   const hostsEntries = changedHostsEntries(view);
-  if (hostsEntries.length > 0) return { do: 'assignNames', nodes: hostsEntries };
+  return hostsEntries.length > 0 ? { do: 'assignNames', nodes: hostsEntries } : null;
+}
+
+function nextMount({ mount, pool }: View): Action | null {
   // A mount can answer and still keep a killed process from exiting. It is then mounted again.
   const blocksKilledProcess = mount.holds !== undefined;
-  if (!mount.mounted || !mount.answering || blocksKilledProcess) {
-    if (pool === null) return { do: 'wait', for: 'glusterd to answer' };
-    if (!pool.volumeExists) return { do: 'wait', for: 'the master to create the volume' };
-    if (!pool.volumeStarted) return { do: 'wait', for: 'the master to start the volume' };
-    return { do: 'mount' };
-  }
+  if (mount.mounted && mount.answering && !blocksKilledProcess) return null;
+  if (pool === null) return { do: 'wait', for: 'glusterd to answer' };
+  if (!pool.volumeExists) return { do: 'wait', for: 'the master to create the volume' };
+  if (!pool.volumeStarted) return { do: 'wait', for: 'the master to start the volume' };
+  return { do: 'mount' };
+}
+
+function nextOnVolume(view: View): Action {
+  const { volume, memory } = view;
   if (volume === null) return { do: 'wait', for: describeVolumeWait(view) };
   const trustAction = nextTrust(view);
   if (trustAction !== null) return trustAction;
@@ -128,7 +136,7 @@ function checkJoinTerms({ joinTerms, volume, swarm, memory }: View): Action | nu
 }
 
 function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): Action {
-  const { memory, swarm, addresses, missingImages, nowMs } = view;
+  const { memory, addresses } = view;
   if (volume.settings === null) return { do: 'wait', for: 'the master to publish the settings' };
   const self = ownAddress(volume.settings.nodes, addresses);
   // Settings without this node are not stored. If it lost power during its removal, it would
@@ -139,17 +147,34 @@ function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): 
       ? { do: 'wait', for: 'the master to list this server among the nodes' }
       : { do: 'refuse', because: 'no address of this server is in the list of nodes' };
   }
-  const { epoch } = cluster;
-  // Each `recover` raises the epoch.
+  return (
+    leaveOutdatedSwarm(view, cluster) ??
+    cacheChangedSettings(view, cluster, volume.settings) ??
+    nextSwarmStep(view, volume, self) ??
+    adoptServingStack(view, volume)
+  );
+}
+
+/** Each `recover` raises the epoch and makes a new Swarm, because the old one lost its managers. */
+function leaveOutdatedSwarm({ memory, swarm }: View, { epoch }: ClusterRecord): Action | null {
   const wasClusterRecovered = memory.cluster !== null && memory.cluster.epoch < epoch;
-  if (wasClusterRecovered) {
-    // The recovered cluster has a new Swarm. The old one lost its managers.
-    if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
-    if (swarm.state !== 'inactive') return { do: 'leaveSwarm', epoch };
-  }
-  if (differs(memory.cluster, cluster) || differs(memory.settings, volume.settings)) {
-    return { do: 'cacheSettings', cluster, settings: volume.settings };
-  }
+  if (!wasClusterRecovered) return null;
+  if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
+  return swarm.state === 'inactive' ? null : { do: 'leaveSwarm', epoch };
+}
+
+function cacheChangedSettings(
+  { memory }: View,
+  cluster: ClusterRecord,
+  settings: ClusterSettings,
+): Action | null {
+  const hasChanged = differs(memory.cluster, cluster) || differs(memory.settings, settings);
+  return hasChanged ? { do: 'cacheSettings', cluster, settings } : null;
+}
+
+/** Null once this node is in the Swarm, and the volume has its Swarm node ID. */
+function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null {
+  const { swarm, missingImages, nowMs } = view;
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   if (swarm.state === 'inactive' || swarm.state === 'error') {
     // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at
@@ -161,6 +186,10 @@ function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): 
   if (volume.member?.swarmNodeId !== swarm.nodeId) {
     return { do: 'record', member: { ip: self, swarmNodeId: swarm.nodeId } };
   }
+  return null;
+}
+
+function adoptServingStack({ memory }: View, volume: VolumeView): Action {
   if (volume.wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
   if (memory.serving?.hash !== volume.wanted.hash) return { do: 'adopt', wanted: volume.wanted };
   return { do: 'rest' };

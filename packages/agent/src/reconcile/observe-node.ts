@@ -4,7 +4,7 @@
  * files of NGINX and rsyncd.
  *
  * Invariant: observing changes nothing on the node. If the volume, glusterd or dockerd does not
- * answer, its part of the view is null, so that the loop can still repair the rest.
+ * answer, its part of the view is null or empty, so that the loop can still repair the rest.
  */
 
 import {
@@ -36,6 +36,51 @@ type NodeView = Omit<View, 'attempts'>;
 
 /** @throws Error if local state cannot be read. Its message names the part */
 export async function observeNode(ports: NodePorts, store: LocalStore): Promise<NodeView> {
+  const basics = await observeBasics(ports, store);
+  const { memory, addresses, volume } = basics;
+  const seesVolume = volume !== null;
+  const spec = specForThisNode(ports, memory, addresses);
+  const pendingJoinTerms = hasYetToJoin(basics)
+    ? withErrorContext('reading which masters may add this server', observeJoinTerms(ports, volume))
+    : null;
+  const krillBlockedBy = await ports.local.read(paths.krillBlocked);
+  // Each of these may take long while the node is busy, so none waits for another.
+  const { serving, ...details } = await allByName({
+    serving: observeServingFiles(spec, ports.local, seesVolume ? ports.volume : null),
+    hostsFileIps: withErrorContext('reading the names of the nodes', ports.names.named()),
+    joinTerms: pendingJoinTerms,
+    standing: ports.membership.check({ memory, addresses, seesVolume, krillBlockedBy }),
+    family: withErrorContext("reading glusterd's options", ports.glusterd.family()),
+    storageTls: withErrorContext(
+      "reading GlusterFS's certificates",
+      observeStorageTls(ports, memory),
+    ),
+    pool: isPoolRelevant(basics) ? orNull(observePool(ports)) : null,
+    containers: orNull(ports.containers.list()),
+    missingImages: imagesToLoad(ports.images, ports).catch(() => []),
+    lag: observeLag(ports),
+    lacksRepository: lacksRepository(ports, basics, spec),
+  });
+  return {
+    ...basics,
+    ...details,
+    nowMs: ports.clock.now(),
+    recruitedOver: ports.recruitedOver(),
+    role: ports.role,
+    krillBlockedBy,
+    imageReload: ports.imageRepair().reload,
+    files: serving.files,
+    volumeProblem: basics.volumeProblem ?? serving.volumeProblem,
+  };
+}
+
+/** The part of the view that decides what else must be observed. */
+type Basics = Pick<
+  View,
+  'memory' | 'mount' | 'swarm' | 'addresses' | 'volume' | 'volumeProblem' | 'recordFault'
+>;
+
+async function observeBasics(ports: NodePorts, store: LocalStore): Promise<Basics> {
   const memory = await withErrorContext('reading what is stored on this node', store.recall());
   const [mount, swarm] = await Promise.all([
     withErrorContext('looking at the mount', ports.mount.state()),
@@ -43,78 +88,36 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   ]);
   const addresses = ports.addresses();
   const isOutsideSwarm = swarm?.state === 'inactive' || swarm?.state === 'error';
-  const isMountUsable = mount.mounted && mount.answering;
-  const { volume, ...volumeRead } = isMountUsable
+  const volumeRead = isUsable(mount)
     ? await readVolumeRecords(ports, memory, isOutsideSwarm).then(volumeSuccess, volumeFailure)
     : volumeSuccess(null);
-  const volumeFiles = volume === null ? null : ports.volume;
-  const spec = specForThisNode(ports, memory, addresses);
-  const self = selfOf({ memory, addresses });
-  const isSwarmInactive = swarm?.state === 'inactive';
+  return { memory, mount, swarm, addresses, ...volumeRead };
+}
+
+const isUsable = (mount: View['mount']): boolean => mount.mounted && mount.answering;
+
+const hasYetToJoin = ({ memory, swarm }: Basics): boolean =>
+  memory.cluster === null || swarm?.state === 'inactive';
+
+/** A question to glusterd starts a process, so a healthy member does not ask about its pool. */
+function isPoolRelevant({ memory, addresses, mount, volume }: Basics): boolean {
   // A mount can answer the agent while a killed process hangs in it. `holds` names that process.
-  const blocksKilledProcess = mount.holds !== undefined;
-  const isVolumeHealthy = volume !== null && !blocksKilledProcess;
+  const mayNeedMount = volume === null || mount.holds !== undefined;
+  const isMember = selfOf({ memory, addresses }) !== null;
   const isLeaving = memory.left !== null;
-  const isSettledMember = isVolumeHealthy && self !== null && !isLeaving;
-  const hasYetToJoin = memory.cluster === null || isSwarmInactive;
-  const pendingJoinTerms = hasYetToJoin
-    ? withErrorContext('reading which masters may add this server', observeJoinTerms(ports, volume))
-    : null;
-  const krillBlockedBy = await ports.local.read(paths.krillBlocked);
+  return mayNeedMount || !isMember || isLeaving;
+}
+
+/** Whether Krill's RRDP files are unreadable. Checked only if the peers could supply them. */
+async function lacksRepository(
+  ports: NodePorts,
+  { mount, volume }: Basics,
+  spec: ServingSpec | null,
+): Promise<boolean> {
   const canCopyFromPeers = spec?.follower !== undefined;
-  const needsRepositoryCheck = canCopyFromPeers && volume === null;
-  // Each of these may take long while the node is busy, so none waits for another.
-  const [
-    { files, volumeProblem: servingFilesProblem },
-    hostsFileIps,
-    joinTerms,
-    standing,
-    family,
-    storageTls,
-    pool,
-    containers,
-    missingImages,
-    lag,
-    lacksRepository,
-  ] = await Promise.all([
-    observeServingFiles(spec, ports.local, volumeFiles),
-    withErrorContext('reading the names of the nodes', ports.names.named()),
-    pendingJoinTerms,
-    ports.membership.check({ memory, addresses, seesVolume: volume !== null, krillBlockedBy }),
-    withErrorContext("reading glusterd's options", ports.glusterd.family()),
-    withErrorContext("reading GlusterFS's certificates", observeStorageTls(ports, memory)),
-    // A question to glusterd starts a process, so it is asked only if the answer matters.
-    isSettledMember ? null : orNull(observePool(ports)),
-    orNull(ports.containers.list()),
-    orNull(imagesToLoad(ports.images, ports)),
-    observeLag(ports),
-    needsRepositoryCheck && (!isMountUsable || isRepositoryUnreadable(ports.volume)),
-  ]);
-  return {
-    nowMs: ports.clock.now(),
-    recruitedOver: ports.recruitedOver(),
-    memory,
-    role: ports.role,
-    addresses,
-    hostsFileIps,
-    joinTerms,
-    standing,
-    krillBlockedBy,
-    family,
-    storageTls,
-    pool,
-    mount,
-    volume,
-    swarm,
-    containers,
-    missingImages: missingImages ?? [],
-    imageReload: ports.imageRepair().reload,
-    files,
-    lag,
-    lacksRepository,
-    volumeProblem: volumeRead.volumeProblem ?? servingFilesProblem,
-    recordFault: volumeRead.recordFault,
-  };
+  if (!canCopyFromPeers || volume !== null) return false;
+  if (!isUsable(mount)) return true;
+  return isRepositoryUnreadable(ports.volume);
 }
 
 /** The specification of NGINX, rsyncd and krillsync. Null if the node has not got one yet. */
@@ -124,7 +127,9 @@ function specForThisNode(
   addresses: readonly Ip[],
 ): ServingSpec | null {
   if (memory.serving === null) return null;
-  let spec = withBackupUpstreams(memory.serving.spec, ports.withKrillPortTaken());
+  // Another program listens on Krill's port there, so NGINX tries these nodes last.
+  const nodesToAvoid = ports.withKrillPortTaken();
+  let spec = withBackupUpstreams(memory.serving.spec, nodesToAvoid);
   if (!ports.hasIpv6()) spec = withoutIpv6(spec);
   if (isDrained({ memory, addresses })) spec = drainedSpec(spec);
   return spec;
@@ -205,6 +210,12 @@ async function observePool({ pool }: NodePorts): Promise<PoolView> {
     volumeExists: volume !== null,
     volumeStarted: volume?.status === 'started',
   };
+}
+
+/** `Promise.all` for an object: each result has the name of its promise. */
+async function allByName<T extends object>(pending: T) {
+  const entries = Object.entries(pending).map(async ([name, value]) => [name, await value]);
+  return Object.fromEntries(await Promise.all(entries)) as { [Name in keyof T]: Awaited<T[Name]> };
 }
 
 const orNull = <T>(answer: Promise<T>): Promise<T | null> => answer.catch(() => null);

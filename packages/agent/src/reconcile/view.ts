@@ -105,7 +105,7 @@ export interface FailedAction {
 
 /** What the loop has tried before, for skipping failed actions and rate-limiting restarts. */
 export interface AttemptHistory {
-  /** These actions are skipped until all others have had their turn. */
+  /** The recent failures. next-action.ts says which of these actions yield to others. */
   readonly failed: readonly FailedAction[];
   /** Milliseconds since the last attempt to start or restart each service. */
   readonly startedAgoMs: Readonly<Record<string, number>>;
