@@ -9,8 +9,8 @@
  * - Heal: GlusterFS copies to a brick what it lacks.
  * - Reset: an empty directory is declared a new brick, so that it is healed from the others.
  *
- * Invariant: a brick whose directory is empty is reset, and never just restarted. GlusterFS would
- * take it for a complete replica.
+ * Invariant: a wanted brick whose directory is empty is never restarted without a reset. GlusterFS
+ * would take it for a complete replica.
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
@@ -126,31 +126,43 @@ export function planBrickRepair(observed: Observed, desired: Desired): readonly 
   // An unreadable volume cannot heal a brick, and may need even its unwanted bricks for a quorum.
   if (isVolumeUnreadable(observed)) return planRestart(volume, stoppedBricks(observed));
   const { kept: keptBricks } = diffBricks(observed.volume, observed, desired);
-  const candidates = stoppedBricks(observed).filter(({ brick }) =>
-    includesBrick(keptBricks, brick),
-  );
-  const empty = candidates.filter(isEmpty);
-  const notEmpty = candidates.filter((candidate) => !isEmpty(candidate));
+  const stopped = stoppedAmong(keptBricks, observed);
+  const notEmpty = stopped.filter((brick) => !isEmpty(brick));
+  return [
+    ...stopped.filter(isEmpty).map(({ brick }) => resetStep(volume, brick, observed)),
+    ...planRestart(volume, notEmpty),
+    ...planHealAfterReset(volume, keptBricks, observed),
+  ];
+}
 
-  // A member's old disk may be just unmounted, so the operator has to confirm its reset.
-  const memberHosts = [...(observed.contents?.members.keys() ?? [])].map(hostName);
-  const isOnMember = ({ brick }: StoppedBrick): boolean => memberHosts.includes(brick.host);
-  const steps = empty.map((stopped): Step => {
-    const step = { kind: 'volume.resetBrick', volume, brick: stopped.brick } as const;
-    return isOnMember(stopped) ? { ...step, destructive: true } : step;
-  });
+const stoppedAmong = (bricks: readonly Brick[], observed: Observed): readonly StoppedBrick[] =>
+  stoppedBricks(observed).filter(({ brick }) => includesBrick(bricks, brick));
 
-  steps.push(...planRestart(volume, notEmpty));
+const isOnMember = ({ host }: Brick, { contents }: Observed): boolean =>
+  [...(contents?.members.keys() ?? [])].map(hostName).includes(host);
 
-  // Wait for the heal of a member's brick, so that the operator does not replace the next disk too
-  // early. That wait needs all bricks to run. The brick of a new server heals in the background.
+/** A member's old disk may be just unmounted, so the operator has to confirm its reset. */
+function resetStep(volume: string, brick: Brick, observed: Observed): Step {
+  const step = { kind: 'volume.resetBrick', volume, brick } as const;
+  return isOnMember(brick, observed) ? { ...step, destructive: true } : step;
+}
+
+/**
+ * Waits for the heal of a member's brick, so that the operator does not replace the next disk too
+ * early. That wait needs all bricks to run. The brick of a new server heals in the background.
+ */
+function planHealAfterReset(
+  volume: string,
+  keptBricks: readonly Brick[],
+  observed: Observed,
+): readonly Step[] {
+  const stopped = stoppedAmong(keptBricks, observed);
+  const resetsMember = stopped.filter(isEmpty).some(({ brick }) => isOnMember(brick, observed));
   const offlineCount = keptBricks.filter((brick) => isOffline(observed, brick)).length;
-  const willAllRun = candidates.filter(isRepairable).length === offlineCount;
-  if (empty.some(isOnMember) && willAllRun) {
-    const nodes = [...observed.facts.keys()];
-    steps.push({ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes });
-  }
-  return steps;
+  const willAllRun = stopped.filter(isRepairable).length === offlineCount;
+  if (!resetsMember || !willAllRun) return [];
+  const nodes = [...observed.facts.keys()];
+  return [{ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes }];
 }
 
 /** GlusterFS can only start all stopped bricks at once, so all of them must be intact. */

@@ -9,8 +9,9 @@
  * - Problem: a reason to wait or to repair something first.
  * - Loss: an outage that cannot be avoided, because the cluster is too small.
  *
- * Invariant: if there are no problems and no losses, then the other nodes serve clients, can run
- * Krill, and keep the quorum of both the volume and the Swarm.
+ * Invariant: if a node that is not drained yet has no problems and no losses, its outage costs
+ * neither the volume nor the Swarm its quorum. Unless the services are stopped, the other nodes also
+ * serve clients and can run Krill.
  */
 
 import { subjectOf } from '../degraded/degraded-faults.ts';
@@ -116,38 +117,34 @@ function checkBricks(
     });
     return { missingNodes: [], isIndispensable: false, problems: [error] };
   }
-  const {
-    volume: { bricks },
-    online,
-    healPending,
-  } = storage;
+  const { bricks } = storage.volume;
   const otherBricks = bricks.filter(({ host }) => ipOfHost(host) !== node);
   const hasBrick = otherBricks.length < bricks.length;
   if (!hasBrick) return { missingNodes: [], isIndispensable: false, problems: [] };
-  const isUp = (brick: Brick): boolean => {
-    const ip = ipOfHost(brick.host);
-    return ip !== null && isAvailable(ip, view) && includesBrick(online, brick);
-  };
-
-  const isIndispensable = !hasQuorum(otherBricks, bricks);
-  const usableBricks = otherBricks.filter(isUp);
-  // If the quorum is lost anyway, all other bricks must at least be up.
-  const hasTooFew = isIndispensable
-    ? usableBricks.length < otherBricks.length
-    : !hasQuorum(usableBricks, bricks);
-  const missingBricks = hasTooFew
-    ? otherBricks.filter((brick) => !usableBricks.includes(brick))
-    : [];
-  // If anything is shut out here, it includes this node: `assessOutage` has refused the other case.
-  const healProblems = shutOutIn(view.status)
-    ? findHealProblemsOfOthers(node, view)
-    : findHealProblems(healPending, view);
-  const hint = 'wait until the bricks are complete: "krillmanager status" shows it';
+  const downBricks = otherBricks.filter((brick) => !isBrickUp(brick, storage.online, view));
+  const upBricks = otherBricks.filter((brick) => !downBricks.includes(brick));
   return {
-    missingNodes: missingBricks.flatMap(({ host }) => ipOfHost(host) ?? []),
-    isIndispensable,
-    problems: healProblems.map((message) => new UserError(message, { hint })),
+    // Even if the quorum is lost anyway, the bricks that are down have to return first.
+    missingNodes: hasQuorum(upBricks, bricks)
+      ? []
+      : downBricks.flatMap(({ host }) => ipOfHost(host) ?? []),
+    isIndispensable: !hasQuorum(otherBricks, bricks),
+    problems: checkHeal(node, storage.healPending, view),
   };
+}
+
+function isBrickUp(brick: Brick, online: readonly Brick[], view: DrainView): boolean {
+  const ip = ipOfHost(brick.host);
+  return ip !== null && isAvailable(ip, view) && includesBrick(online, brick);
+}
+
+function checkHeal(node: Ip, pendingFiles: number | null, view: DrainView): readonly UserError[] {
+  // If anything is shut out here, it includes this node: `assessOutage` has refused the other case.
+  const messages = shutOutIn(view.status)
+    ? findHealProblemsOfOthers(node, view)
+    : findHealProblems(pendingFiles, view);
+  const hint = 'wait until the bricks are complete: "krillmanager status" shows it';
+  return messages.map((message) => new UserError(message, { hint }));
 }
 
 /**
@@ -179,13 +176,10 @@ function findHealProblems(
 }
 
 function checkManagers(node: Ip, view: DrainView): QuorumImpact {
-  const { nodes, status, managers } = view;
+  const { nodes, status } = view;
   const isManager = (ip: Ip): boolean => status.get(ip)?.swarm === 'manager';
   if (!isManager(node)) return { missingNodes: [], isIndispensable: false };
-  const knownCount = nodes.filter(isManager).length;
-  const isAnyUnknown = nodes.some((ip) => (status.get(ip)?.swarm ?? 'down') === 'down');
-  // A node with an unknown role may be a manager, so assume at least the configured number.
-  const managerCount = isAnyUnknown ? Math.max(managers, knownCount) : knownCount;
+  const managerCount = estimateManagerCount(view);
   const otherNodes = nodes.filter((ip) => ip !== node);
   const availableManagers = otherNodes.filter((ip) => isManager(ip) && isAvailable(ip, view));
   const quorum = Math.floor(managerCount / 2) + 1;
@@ -194,6 +188,13 @@ function checkManagers(node: Ip, view: DrainView): QuorumImpact {
     return { missingNodes: [], isIndispensable };
   const isDown = (ip: Ip): boolean => !isAvailable(ip, view) || status.get(ip)?.swarm === 'down';
   return { missingNodes: otherNodes.filter(isDown), isIndispensable };
+}
+
+function estimateManagerCount({ nodes, status, managers }: DrainView): number {
+  const knownCount = nodes.filter((ip) => status.get(ip)?.swarm === 'manager').length;
+  const isAnyUnknown = nodes.some((ip) => (status.get(ip)?.swarm ?? 'down') === 'down');
+  // A node with an unknown role may be a manager, so assume at least the configured number.
+  return isAnyUnknown ? Math.max(managers, knownCount) : knownCount;
 }
 
 /** An operator may have drained a node with Docker itself. Meanwhile, no other node may go. */

@@ -31,7 +31,7 @@ export type CheckNode = (
  * it. The plan would create a new Swarm, and split the cluster.
  */
 export function checkMembership(observed: Observed, desired: Desired): readonly UserError[] {
-  const { self, swarm, facts, status, contents } = observed;
+  const { self, swarm, facts, contents } = observed;
   // If Docker does not answer, the membership is unknown, and another check reports that.
   // Docker's states: `active` is in a Swarm, `inactive` in none, and `pending` still connects.
   if (swarm.state === 'active' || facts.get(self)?.docker === null) return [];
@@ -43,16 +43,22 @@ export function checkMembership(observed: Observed, desired: Desired): readonly 
       hint: 'see whether most of the managers are up and reach each other, then run this command again',
     });
   }
+  return finding(`this server, ${self}, is not in the Docker Swarm of its cluster any more`, {
+    hint: howToRejoin(nodesInSwarm, observed),
+  });
+}
+
+function howToRejoin(
+  nodesInSwarm: readonly Ip[],
+  { self, swarm, facts, status }: Observed,
+): string {
   const isRoleUnknown = (ip: Ip): boolean => !facts.get(ip)?.docker;
   const mayBeManager = (ip: Ip): boolean =>
     isRoleUnknown(ip) || status.get(ip)?.swarm === 'manager';
-  const mayHaveManager = nodesInSwarm.some(mayBeManager);
+  if (nodesInSwarm.some(mayBeManager))
+    return 'its agent asks the other nodes to add it again: wait for that, or run the command on another manager';
   const nodesToReset = swarm.state === 'inactive' ? nodesInSwarm : [...nodesInSwarm, self];
-  return finding(`this server, ${self}, is not in the Docker Swarm of its cluster any more`, {
-    hint: mayHaveManager
-      ? 'its agent asks the other nodes to add it again: wait for that, or run the command on another manager'
-      : `no manager is left there: run "docker swarm leave --force" on ${nodesToReset.join(', ')}, then this command again`,
-  });
+  return `no manager is left there: run "docker swarm leave --force" on ${nodesToReset.join(', ')}, then this command again`;
 }
 
 /** An unreachable node is assumed to be in the Swarm, unless it is no longer configured. */
@@ -156,32 +162,29 @@ function isInOtherSwarm(ip: Ip, { swarm }: NodeFacts, observed: Observed): boole
  * configured or have our "km-" host names, and a Swarm of this server alone.
  */
 export const checkFounder: CheckNode = (ip, _facts, observed, { nodes }) => {
-  const { self, contents, peers, swarm, swarmNodes } = observed;
+  const { self, contents } = observed;
   const mayClusterExist =
     !isPoolKnown(observed) || isVolumeUnreadable(observed) || contents?.cluster;
   if (ip !== self || mayClusterExist) return [];
+  return [...checkSharedPool(observed, nodes), ...checkSharedSwarm(observed)];
+};
+
+function checkSharedPool({ self, peers }: Observed, nodes: readonly Ip[]): readonly UserError[] {
   const foreignPeers = peers
     .filter((peer) => nodeOf(peer) === null && !nodes.some((node) => isPeer(peer, node)))
     .map(({ hosts, uuid }) => hosts[0] ?? uuid);
+  if (foreignPeers.length === 0) return [];
+  return finding(`${self} shares a storage pool with ${foreignPeers.join(', ')}`, {
+    hint: 'choose another server; or, if that pool is not needed, end it with "gluster peer detach"',
+  });
+}
+
+function checkSharedSwarm({ self, swarm, swarmNodes }: Observed): readonly UserError[] {
   const foreignSwarmNodes = swarmNodes
     .filter(({ id }) => id !== swarm.nodeId)
     .map((node) => node.hostname);
-  const refuseSharing = (group: string, others: readonly string[], remedy: string) => {
-    if (others.length === 0) return [];
-    return finding(`${self} shares a ${group} with ${others.join(', ')}`, {
-      hint: `choose another server; or, ${remedy}`,
-    });
-  };
-  return [
-    ...refuseSharing(
-      'storage pool',
-      foreignPeers,
-      'if that pool is not needed, end it with "gluster peer detach"',
-    ),
-    ...refuseSharing(
-      'Docker Swarm',
-      foreignSwarmNodes,
-      'if that Swarm is not needed, run "krillmanager leave" here',
-    ),
-  ];
-};
+  if (foreignSwarmNodes.length === 0) return [];
+  return finding(`${self} shares a Docker Swarm with ${foreignSwarmNodes.join(', ')}`, {
+    hint: 'choose another server; or, if that Swarm is not needed, run "krillmanager leave" here',
+  });
+}

@@ -7,7 +7,8 @@
  * to release `from` if it fails. An order without `sha256` is a rollback to the release that each
  * server has kept.
  *
- * Invariant: all servers are checked before the first one changes, and they change one at a time.
+ * Invariant: all servers that lack the release are checked before the first one changes, and they
+ * change one at a time.
  */
 
 import type { SchemaNode } from '../config/schema-tree.ts';
@@ -41,24 +42,36 @@ export const releaseOnly = (target: WantedRelease): CommandScope => ({
     ...checkServers(observed, desired, target),
   ],
   asks: [],
-  asksAgents: true,
+  needsAllAgents: true,
 });
 
 function planRelease(observed: Observed, desired: Desired, target: WantedRelease): Plan {
-  const { file, sha256 } = target;
   const changes = planChanges(observed, desired, target);
-  const stagedArchives = observed.contents?.releases ?? [];
-  const installsArchive = file !== undefined && changes.length > 0;
-  const name = `${sha256}.tar.gz`;
-  const steps: Step[] = [];
-  if (installsArchive)
-    steps.push({ kind: 'backup.make', directory: desired.settings.backup.directory });
-  if (installsArchive && !stagedArchives.includes(name))
-    steps.push({ kind: 'release.stage', file, name });
-  if (changes.length > 0) steps.push(...planUnknownKeyRemoval(observed, target));
-  steps.push(...changes);
-  if (installsArchive || stagedArchives.length > 0) steps.push({ kind: 'release.clear' });
+  if (changes.length === 0)
+    return { version: 1, steps: hasStagedArchives(observed) ? [{ kind: 'release.clear' }] : [] };
+  const steps: Step[] = [
+    ...planBackupAndStaging(observed, desired, target),
+    ...planUnknownKeyRemoval(observed, target),
+    ...changes,
+  ];
+  if (target.file !== undefined || hasStagedArchives(observed))
+    steps.push({ kind: 'release.clear' });
   return { version: 1, steps };
+}
+
+const hasStagedArchives = ({ contents }: Observed): boolean =>
+  (contents?.releases ?? []).length > 0;
+
+function planBackupAndStaging(
+  { contents }: Observed,
+  { settings }: Desired,
+  { file, sha256 }: WantedRelease,
+): readonly Step[] {
+  if (file === undefined) return [];
+  const backup: Step = { kind: 'backup.make', directory: settings.backup.directory };
+  const name = `${sha256}.tar.gz`;
+  const isStaged = (contents?.releases ?? []).includes(name);
+  return isStaged ? [backup] : [backup, { kind: 'release.stage', file, name }];
 }
 
 /** Removes the keys that the target release does not know from the settings on the volume. */

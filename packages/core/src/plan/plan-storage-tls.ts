@@ -5,7 +5,7 @@
  * - Trust list: the certificates that GlusterFS accepts, by node, with a serial number. It is on
  *   the shared volume, and each node has a local copy. The step `trust.set` distributes a new list,
  *   and waits until the `awaited` nodes have it.
- * - Newcomer: a configured server that is in no cluster yet. It starts with TLS on.
+ * - Newcomer: another configured server that is in no cluster yet. It starts with TLS on.
  * - Switch: turning TLS on for a volume that is in use. All nodes do it together, and for good.
  * - Facts: the report of a server's agent. A server without facts is unreachable.
  * - `isMember` tests whether a server is a connected peer in the GlusterFS pool.
@@ -32,7 +32,10 @@ import type { Step } from './step.ts';
 
 const tlsOf = ({ facts }: Observed, ip: Ip) => facts.get(ip)?.storageTls;
 
-/** False if the operator has given GlusterFS other certificates. The plan then leaves TLS alone. */
+/**
+ * An agent reports no `storageTls` if the operator has given GlusterFS their own certificates, or
+ * if its release is too old. The plan then leaves TLS alone.
+ */
 const isTlsManaged = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
 
 /** GlusterFS reports the status "created" until a volume is first started. */
@@ -63,33 +66,27 @@ const currentTrustList = ({ trust, contents }: Observed) => newerTrust(trust, co
 export const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>
   nodes.filter((ip) => ip !== self && facts.get(ip)?.cluster === null);
 
-/**
- * The server is in no cluster, Swarm or pool. It may have the address of a lost node, and then
- * replaces that node's certificate. The operator confirms this in another step.
- */
-function isFreshInstall({ facts, peers }: Observed, ip: Ip): boolean {
+function belongsNowhere({ facts, peers }: Observed, ip: Ip): boolean {
   const nodeFacts = facts.get(ip);
   const isAlone = nodeFacts?.swarm.state === 'inactive' && nodeFacts.gluster?.peers.length === 0;
   return isAlone && nodeFacts.cluster === null && !isMember(peers, ip);
 }
 
 /**
- * Facts may come over plain HTTP. So a reported certificate is taken only from an unlisted server,
- * from a fresh installation, or from this server itself.
+ * Facts may come over plain HTTP, so another server's report does not replace a listed certificate.
+ * The exception is a server that belongs nowhere: it has taken the address of a lost node, which
+ * the operator confirms in another step.
  */
-function buildTrustList(observed: Observed, nodes: readonly Ip[]): NodeCertificateList {
-  const currentList = currentTrustList(observed)?.certificates ?? {};
-  const certificatesFor = (ip: Ip): readonly string[] => {
-    const listedCertificates = currentList[ip] ?? [];
-    const reportedCertificate = tlsOf(observed, ip)?.certificate ?? null;
-    if (reportedCertificate === null || listedCertificates.includes(reportedCertificate))
-      return listedCertificates;
-    const mayReplace =
-      listedCertificates.length === 0 || ip === observed.self || isFreshInstall(observed, ip);
-    return mayReplace ? [reportedCertificate] : listedCertificates;
-  };
-  return Object.fromEntries(nodes.map((ip) => [ip, certificatesFor(ip)]));
+function certificatesToTrust(observed: Observed, ip: Ip): readonly string[] {
+  const listed = currentTrustList(observed)?.certificates[ip] ?? [];
+  const reported = tlsOf(observed, ip)?.certificate ?? null;
+  if (reported === null || listed.includes(reported)) return listed;
+  const acceptsReport = listed.length === 0 || ip === observed.self || belongsNowhere(observed, ip);
+  return acceptsReport ? [reported] : listed;
 }
+
+const buildTrustList = (observed: Observed, nodes: readonly Ip[]): NodeCertificateList =>
+  Object.fromEntries(nodes.map((ip) => [ip, certificatesToTrust(observed, ip)]));
 
 export const reachableNodes = ({ facts }: Observed, nodes: readonly Ip[]): readonly Ip[] =>
   nodes.filter((ip) => facts.has(ip));
@@ -110,14 +107,14 @@ export function planTrust(observed: Observed, desired: Desired): readonly Step[]
 
 const hasTlsOff = (observed: Observed, ip: Ip): boolean => tlsOf(observed, ip)?.isOn === false;
 
-/** The servers that begin to use the volume: the newcomers, or all nodes if the volume is new. */
-const enteringNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
-  isVolumeInUse(observed) ? newcomers(observed, desired) : desired.nodes;
+const usesVolumeAlready = (observed: Observed, desired: Desired, ip: Ip): boolean =>
+  isVolumeInUse(observed) && !newcomers(observed, desired).includes(ip);
 
 /** A member without TLS on a volume with TLS is in the middle of a switch. Its agent completes it. */
 function planInterruptedSwitch(observed: Observed, desired: Desired): readonly Step[] {
-  const isEntering = (ip: Ip): boolean => enteringNodes(observed, desired).includes(ip);
-  const nodes = desired.nodes.filter((ip) => hasTlsOff(observed, ip) && !isEntering(ip));
+  const nodes = desired.nodes.filter(
+    (ip) => hasTlsOff(observed, ip) && usesVolumeAlready(observed, desired, ip),
+  );
   return nodes.length === 0 ? [] : [{ kind: 'tls.await', nodes }];
 }
 
@@ -141,7 +138,7 @@ function unprovenNewcomers(observed: Observed, desired: Desired): readonly Ip[] 
   return newcomers(observed, desired).filter((ip) => !observed.facts.get(ip)?.recruit?.proof);
 }
 
-/** Distributes the trust list, which also turns TLS on for the entering nodes. */
+/** Distributes the trust list, which also turns TLS on for nodes that do not use the volume yet. */
 function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
   const currentList = currentTrustList(observed);
   const certificates = buildTrustList(observed, nodesToTrust(observed, desired));
@@ -151,7 +148,9 @@ function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
   const isRecipientBehind = recipients.some(
     (ip) => tlsOf(observed, ip)?.serial !== currentList?.serial,
   );
-  const mustTurnTlsOn = enteringNodes(observed, desired).some((ip) => hasTlsOff(observed, ip));
+  const mustTurnTlsOn = desired.nodes.some(
+    (ip) => hasTlsOff(observed, ip) && !usesVolumeAlready(observed, desired, ip),
+  );
   if (isListChanged || isRecipientBehind || mustTurnTlsOn) {
     const unproven = unprovenNewcomers(observed, desired);
     return [{ kind: 'trust.set', certificates, awaited: recipients, unproven, isOn: true }];
@@ -161,17 +160,17 @@ function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
 
 /** A server has to turn TLS off before it founds or joins a cluster without TLS. */
 function planTlsOff(observed: Observed, desired: Desired): readonly Step[] {
-  const newNodes = newcomers(observed, desired);
-  const joiningNodes = isVolumeInUse(observed) ? newNodes : [desired.self, ...newNodes];
-  const nodes = joiningNodes.filter((ip) => tlsOf(observed, ip)?.isOn);
+  const founder = isVolumeInUse(observed) ? [] : [desired.self];
+  const nodes = [...founder, ...newcomers(observed, desired)].filter(
+    (ip) => tlsOf(observed, ip)?.isOn,
+  );
   return nodes.length === 0 ? [] : [{ kind: 'tls.waive', nodes }];
 }
 
 /** Takes the removed nodes off the trust list. It must come after they have left. */
 export function planTrustRevocation(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
-  const departingNodes = liveLeavingNodes(observed, desired);
-  if (departingNodes.length === 0 || !usesTls(observed, desired)) return [];
+  if (liveLeavingNodes(observed, desired).length === 0 || !usesTls(observed, desired)) return [];
   const awaitedNodes = reachableNodes(observed, nodes).filter((ip) => ip !== self);
   const certificates = buildTrustList(observed, nodes);
   return [{ kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: true }];

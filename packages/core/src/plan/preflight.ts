@@ -11,6 +11,7 @@ import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluste
 import { hostName, ipOfHost } from '../model/ip.ts';
 import { swarmLocked } from '../model/server-checks.ts';
 import { finding, UserError } from '../model/user-error.ts';
+import type { VolumeState } from '../ports/storage-pool.ts';
 import { diffBricks, isArbiter, replacements } from './bricks.ts';
 import {
   checkClones,
@@ -110,28 +111,31 @@ const checkSettings: Check = (observed, { settings }) =>
     ? []
     : checkPermanent(observed.contents, settings);
 
-/**
- * GlusterFS cannot turn a data brick into an arbiter, or back. So a volume cannot gain or lose its
- * arbiter. If it has one, a brick may go only if it is lost and a new one of the same role replaces
- * it.
- */
+/** GlusterFS cannot change the role of a brick, so `storage.arbiter` stays set or unset. */
 function checkArbiter(observed: Observed, desired: Desired): UserError[] {
   const { volume: currentVolume } = observed;
-  const { nodes, volume: desiredVolume } = desired;
   if (currentVolume === null) return [];
   const hasArbiter = currentVolume.arbiter === true;
-  if (hasArbiter !== (desiredVolume.arbiter === true)) {
+  if (hasArbiter !== (desired.volume.arbiter === true)) {
     const [volumeText, settingText] = hasArbiter ? ['has an', 'is not set'] : ['has no', 'is set'];
     return finding(`the volume ${volumeText} arbiter, but storage.arbiter ${settingText}`, {
       hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
     });
   }
-  if (!hasArbiter) return [];
+  return hasArbiter ? checkBrickRolesKept(currentVolume, observed, desired) : [];
+}
+
+/** With an arbiter, a brick may go only if it is lost and a new one of the same role replaces it. */
+function checkBrickRolesKept(
+  currentVolume: VolumeState,
+  observed: Observed,
+  desired: Desired,
+): UserError[] {
   const sameRoleReplacements = replacements(diffBricks(currentVolume, observed, desired)).filter(
-    (pair) => isArbiter(currentVolume, pair.lost) === isArbiter(desiredVolume, pair.brick),
+    (pair) => isArbiter(currentVolume, pair.lost) === isArbiter(desired.volume, pair.brick),
   );
   const allowedHosts = [
-    ...nodes.map(hostName),
+    ...desired.nodes.map(hostName),
     ...sameRoleReplacements.map(({ lost }) => lost.host),
   ];
   const removedBricks = currentVolume.bricks.filter(({ host }) => !allowedHosts.includes(host));

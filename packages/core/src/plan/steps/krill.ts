@@ -26,7 +26,7 @@ import type { ServiceState } from '../../ports/swarm.ts';
 import { readRecord } from '../../records/read-record.ts';
 import { krillStateSchema } from '../../records/stored-records.ts';
 import type { SingletonSpec } from '../../services/container-spec.ts';
-import type { Handlers } from '../step.ts';
+import type { Handlers, StepContext } from '../step.ts';
 import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
 import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
 
@@ -95,52 +95,59 @@ export const krillHandlers: Handlers<KrillStep> = {
   },
   'krill.await': {
     describe: ({ mode }) => `wait for Krill (mode ${mode}) to be initialised and to run`,
-    apply: async (_step, { ports, desired: { nodes }, progress }) => {
-      const initWatch = watchKrill(ports, nodes);
-      const isInitialised = async (): Promise<boolean> => {
-        if ((await readKrillState(ports)) === 'initialised') return true;
-        progress(
-          initWatch.startupProgress() ?? (await krillService(ports))?.lastError ?? undefined,
-        );
-        // This throws if Krill is refused or keeps crashing.
-        await initWatch.poll();
-        return false;
-      };
-      await until(isInitialised, {
-        clock: ports.clock,
-        progress: initWatch.startupProgress,
-        timeoutMs: timeoutsMs.krillInitialised,
-        what: 'Krill to be initialised',
-        hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
-      });
-      progress('initialised');
-      const startWatch = watchKrill(ports, nodes);
-      const isRunning = async (): Promise<boolean> => {
-        const isKrillUp = await startWatch.poll();
-        progress(startWatch.startupProgress());
-        return isKrillUp && (await krillService(ports))?.running === 1;
-      };
-      await until(isRunning, {
-        clock: ports.clock,
-        progress: startWatch.startupProgress,
-        timeoutMs: timeoutsMs.krillRunning,
-        what: 'Krill to run and to answer',
-        hint: 'see "docker service ps krillmanager-krill --no-trunc"',
-      }).catch((error: unknown) => {
-        // On `KrillDoesNotStart`, the command rolls back to Krill's former settings or data.
-        const isTimeout = error instanceof UserError && error.exitCode === exitCodes.notConverged;
-        throw isTimeout
-          ? new KrillDoesNotStart(error.message, {
-              hint: String(error.hint),
-              exitCode: exitCodes.notConverged,
-            })
-          : error;
-      });
+    apply: async (_step, context) => {
+      await awaitInitialised(context);
+      context.progress('initialised');
+      await awaitRunning(context).catch(rethrowTimeoutAsFailedStart);
       // Krill works with the new settings, so the fallback to the former ones is no longer needed.
-      await ports.files.remove(onVolume.krillFormer);
+      await context.ports.files.remove(onVolume.krillFormer);
     },
   },
 };
+
+function awaitInitialised({ ports, desired, progress }: StepContext): Promise<void> {
+  const watch = watchKrill(ports, desired.nodes);
+  const isInitialised = async (): Promise<boolean> => {
+    if ((await readKrillState(ports)) === 'initialised') return true;
+    progress(watch.startupProgress() ?? (await krillService(ports))?.lastError ?? undefined);
+    // This throws if Krill is refused or keeps crashing.
+    await watch.poll();
+    return false;
+  };
+  return until(isInitialised, {
+    clock: ports.clock,
+    progress: watch.startupProgress,
+    timeoutMs: timeoutsMs.krillInitialised,
+    what: 'Krill to be initialised',
+    hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
+  });
+}
+
+function awaitRunning({ ports, desired, progress }: StepContext): Promise<void> {
+  const watch = watchKrill(ports, desired.nodes);
+  const isRunning = async (): Promise<boolean> => {
+    const isKrillUp = await watch.poll();
+    progress(watch.startupProgress());
+    return isKrillUp && (await krillService(ports))?.running === 1;
+  };
+  return until(isRunning, {
+    clock: ports.clock,
+    progress: watch.startupProgress,
+    timeoutMs: timeoutsMs.krillRunning,
+    what: 'Krill to run and to answer',
+    hint: 'see "docker service ps krillmanager-krill --no-trunc"',
+  });
+}
+
+/** On `KrillDoesNotStart`, the command rolls back to Krill's former settings or data. */
+function rethrowTimeoutAsFailedStart(error: unknown): never {
+  const isTimeout = error instanceof UserError && error.exitCode === exitCodes.notConverged;
+  if (!isTimeout) throw error;
+  throw new KrillDoesNotStart(error.message, {
+    hint: String(error.hint),
+    exitCode: exitCodes.notConverged,
+  });
+}
 
 /** What `krill.prepare` makes. A Krill that never ran has nothing else. */
 const preparedEntries: readonly string[] = ['repo', 'ssl', '.locks'];

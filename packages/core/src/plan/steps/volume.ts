@@ -10,8 +10,9 @@
  * `until` polls a condition. With `failing: progress`, an error means "not yet", and its message is
  * shown to the operator.
  *
- * Invariant: `volume.heal` succeeds only when the clients are connected to every brick, all bricks
- * run, and nothing is left to heal. Plans rely on that before they remove a running brick.
+ * Invariant: `volume.heal` succeeds only when the clients of its nodes are connected to every
+ * brick, the expected number of bricks run, and nothing is left to heal. Plans rely on that before
+ * they remove a running brick.
  */
 
 import { acceptFromOutsider } from '../../execute/enrolment-facts.ts';
@@ -214,21 +215,14 @@ async function admitToFirewalls(
 async function awaitClientsConnected(
   volume: string,
   nodes: readonly Ip[],
-  { ports: { pool, agents, files, clock }, progress }: StepContext,
+  { ports, progress }: StepContext,
 ): Promise<void> {
-  // A new server has no certificate yet, so its unauthenticated status is accepted. That risks no
-  // data, because it does not write to the volume.
-  const fetchStatus = async (ip: Ip): Promise<NodeStatus | null> => {
-    const status = await agents.status(ip);
-    if (status !== null) return status;
-    const isNewServer = (await files.read(onVolume.member(ip))) === null;
-    return isNewServer ? acceptFromOutsider(await agents.plainStatus(ip)) : null;
-  };
+  const { pool, clock } = ports;
   const areConnected = async (): Promise<boolean> => {
     const bricks = ((await pool.volume(volume))?.bricks ?? []).map(formatBrick);
     if (bricks.length === 0) throw new Error(`glusterd lists no bricks of volume ${volume}`);
     const problems = await Promise.all(
-      nodes.map(async (ip) => findConnectionProblem(ip, await fetchStatus(ip), bricks)),
+      nodes.map(async (ip) => findConnectionProblem(ip, await fetchStatus(ip, ports), bricks)),
     );
     const [firstProblem] = problems.filter((problem) => problem !== null);
     if (firstProblem !== undefined) throw new Error(firstProblem);
@@ -242,6 +236,20 @@ async function awaitClientsConnected(
     hint: `no brick was removed; run this command again. If a node still uses too few bricks, kill the process "glusterfs" that serves ${paths.volume} there: its agent mounts the volume again`,
     failing: progress,
   });
+}
+
+/**
+ * A new server has no certificate yet, so its unauthenticated status is accepted. That risks no
+ * data, because it does not write to the volume.
+ */
+async function fetchStatus(
+  ip: Ip,
+  { agents, files }: StepContext['ports'],
+): Promise<NodeStatus | null> {
+  const status = await agents.status(ip);
+  if (status !== null) return status;
+  const isNewServer = (await files.read(onVolume.member(ip))) === null;
+  return isNewServer ? acceptFromOutsider(await agents.plainStatus(ip)) : null;
 }
 
 /** Returns null if the node's client is connected to all bricks, or if the node has no mount. */
