@@ -113,7 +113,7 @@ const silentMs = 2000;
 async function lookAt(
   { machine, say }: Context,
   { self, nodes, settings, joinSecret }: Desired,
-  { lost, finishes, asksAgents }: CommandScope,
+  { lost, observesFinish, needsAllAgents }: CommandScope,
 ): Promise<Observed> {
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) say('looking at the servers …');
@@ -126,8 +126,8 @@ async function lookAt(
       nodes,
       ...(joinSecret && { joinSecret }),
       ...(lost && { lost }),
-      ...(finishes && { finishes }),
-      ...(asksAgents && { asksAgents }),
+      ...(observesFinish && { observesFinish }),
+      ...(needsAllAgents && { needsAllAgents }),
       ownFacts: () => machine.facts(settings.release),
     });
   } finally {

@@ -42,18 +42,12 @@ export async function awaitPublished(
   { files, krillData, clock }: Pick<Ports, 'files' | 'krillData' | 'clock'>,
   progress: Progress,
 ): Promise<RepositoryVersion> {
-  let awaitedTasks: readonly string[] = [];
-  let rounds = 0;
+  let round: Round = { number: 0, awaitedTasks: [] };
   let version: RepositoryVersion | undefined;
   const isPublished = async (): Promise<boolean> => {
     const queuedTasks = new Set(await krillData.publishingTasks(clock.now()));
-    awaitedTasks = awaitedTasks.filter((name) => queuedTasks.has(name));
-    const isRoundOver = awaitedTasks.length === 0;
-    if (isRoundOver && queuedTasks.size > 0 && rounds < maxRounds) {
-      awaitedTasks = [...queuedTasks];
-      rounds += 1;
-    }
-    if (awaitedTasks.length > 0) {
+    round = advanceRound(round, queuedTasks);
+    if (round.awaitedTasks.length > 0) {
       progress('waiting until Krill has published its changes …');
       return false;
     }
@@ -67,11 +61,24 @@ export async function awaitPublished(
     what: 'Krill to publish its changes',
     hint: 'see "krillmanager status" and "krillmanager logs krill"',
     // This value is not shown. Each change of it restarts the timeout.
-    progress: () => `${rounds} ${awaitedTasks.length}`,
+    progress: () => `${round.number} ${round.awaitedTasks.length}`,
     // Errors are shown and retried, because the volume may be slow while Krill publishes much.
     failing: progress,
   });
   return version as RepositoryVersion;
+}
+
+interface Round {
+  readonly number: number;
+  readonly awaitedTasks: readonly string[];
+}
+
+function advanceRound({ number, awaitedTasks }: Round, queuedTasks: ReadonlySet<string>): Round {
+  const stillQueued = awaitedTasks.filter((name) => queuedTasks.has(name));
+  const startsNextRound = stillQueued.length === 0 && queuedTasks.size > 0 && number < maxRounds;
+  return startsNextRound
+    ? { number: number + 1, awaitedTasks: [...queuedTasks] }
+    : { number, awaitedTasks: stillQueued };
 }
 
 const notificationPath = `${onVolume.krillData}/repo/rrdp/notification.xml`;

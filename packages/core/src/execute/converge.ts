@@ -69,7 +69,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
     stepCount += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);
     observed = requireDaemons(await observe(), scope);
-    if (scope.asksAgents) requireAgents(observed, desired);
+    if (scope.needsAllAgents) requireAgents(observed, desired);
     // The earlier check could not see the contents of the volume.
     if (wasUnreadable) check(observed);
     plan = withoutRepeatedAcmeOrder(scope.plan(observed, desired), executedChanges);

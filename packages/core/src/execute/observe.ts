@@ -10,10 +10,10 @@
  * - Leaving node: a node that is recorded or in the storage pool, but no longer configured.
  * - Recovery: a run of `krillmanager recover`, after servers were lost for good.
  *
- * Invariant: what cannot be read is marked as unknown, so that no plan takes it for missing. A
- * local daemon that does not answer is null in this server's facts, an unreadable volume has null
- * contents, and an unreachable node has no facts. Unauthenticated facts are accepted only from
- * servers that are outside this cluster.
+ * Invariant: what cannot be read is marked as unknown, or else `observe` throws. So no plan takes
+ * it for missing. A local daemon that does not answer is null in this server's facts, a volume that
+ * is silent or lacks its quorum has null contents, and an unreachable node has no facts.
+ * Unauthenticated facts are accepted only from servers that are outside this cluster.
  */
 
 import { answersOf } from '../model/answers-of.ts';
@@ -42,12 +42,12 @@ export interface Observation {
   /** The configured nodes. */
   readonly nodes: readonly Ip[];
   readonly joinSecret?: Secret;
-  /** Set only in a recovery. Neither these servers nor a leader of the Swarm are waited for. */
+  /** Set only in a recovery. These servers get no extra time, and no Swarm leader is awaited. */
   readonly lost?: readonly Ip[];
   /** Also observe what the last steps of `init` need. */
-  readonly finishes?: true;
+  readonly observesFinish?: true;
   /** Retry until the agent of each configured node answers, or the timeout passes. */
-  readonly asksAgents?: true;
+  readonly needsAllAgents?: true;
   /** This machine's facts, read without its agent. */
   readonly ownFacts: () => Promise<NodeFacts>;
 }
@@ -55,112 +55,166 @@ export interface Observation {
 /** Docker does not answer for about 20 s on a manager that has just lost its quorum. */
 const leaderlessTimeoutMs = 30_000;
 
+export async function observe(observation: Observation): Promise<Observed> {
+  const { ports, self, observesFinish } = observation;
+  const local = await observeLocally(observation);
+  const nodeGroups = groupNodes(local, observation);
+  const answers = await askCluster(nodeGroups, local, observation);
+  // Read after the agents' facts, or a node that joins in between seems to belong to another Swarm.
+  const { swarm, swarmNodes } = await observeSwarm(local, observation);
+  const genuine = dropWrongServers(answers, nodeGroups, { contents: local.contents, swarmNodes });
+  return {
+    self,
+    nowMs: ports.clock.now(),
+    facts: new Map([
+      [self, local.facts],
+      ...genuine.replies.map(({ ip, facts }) => [ip, facts] as const),
+    ]),
+    skewMs: new Map(genuine.replies.map(({ ip, skewMs }) => [ip, skewMs])),
+    status: genuine.status,
+    wrongSecret: genuine.replies
+      .filter(({ facts }) => !matchesJoinSecret(facts, observation.joinSecret, ports))
+      .map(({ ip }) => ip),
+    agentEnabled: local.agentEnabled,
+    named: local.namedNodes,
+    swarm,
+    swarmNodes,
+    services: answers.services,
+    // The TLS certificates that this server's GlusterFS accepts.
+    trust: await ports.storageTls.trust(),
+    peers: local.peers,
+    volume: local.volume,
+    online: answers.onlineBricks,
+    mounted: local.mounted,
+    contents: local.contents,
+    ...(observesFinish && local.contents && { finish: await observeFinish(ports) }),
+  };
+}
+
+const isRecovery = ({ lost }: Observation): boolean => lost !== undefined;
+
+type LocalState = Awaited<ReturnType<typeof observeLocally>>;
+
 /** Reads what this server knows without asking other agents. */
-async function observeLocally({ ports, nodes, lost, ownFacts: readOwnFacts }: Observation) {
-  const { swarm, pool, units, names } = ports;
-  const isRecovery = lost !== undefined;
+async function observeLocally(observation: Observation) {
+  const { swarm, pool, units, names } = observation.ports;
   // If Docker or glusterd is down, the other findings are still reported in the same run.
-  const [swarmMembership, glusterState, volumeState, ownFacts, agentEnabled, namedNodes] =
-    await Promise.all([
-      swarm.membership(isRecovery ? leaderlessTimeoutMs : undefined).catch(() => null),
+  const [membership, poolState, mountState, ownFacts, agentEnabled, namedNodes] = await Promise.all(
+    [
+      swarm.membership(isRecovery(observation) ? leaderlessTimeoutMs : undefined).catch(() => null),
       Promise.all([pool.peers(), pool.volume(volumeName)]).catch(() => null),
-      // The volume counts as not mounted if a read fails during a recovery, or for lack of quorum.
-      // An incomplete brick may leave single files without a quorum.
-      readVolumeIfMounted(ports, nodes).catch((error: unknown) => {
-        if (isRecovery || lacksQuorum(error)) return { mounted: false, contents: null };
-        throw error;
-      }),
-      readOwnFacts(),
+      readVolumeIfMounted(observation),
+      observation.ownFacts(),
       units.isActive(agentUnit),
       names.named(),
-    ]);
-  const initialMembership = swarmMembership ?? unknownMembership;
-  const [peers, volume] = glusterState ?? [[], null];
+    ],
+  );
+  const [peers, volume] = poolState ?? [[], null];
   // A daemon that failed a query above counts as down, even if it answered for `ownFacts`.
   // Otherwise the plan would take the empty defaults for its real state.
   const facts: NodeFacts = {
     ...ownFacts,
-    ...(swarmMembership === null && { docker: null }),
-    ...(glusterState === null && { gluster: null }),
+    ...(membership === null && { docker: null }),
+    ...(poolState === null && { gluster: null }),
   };
-  return { facts, initialMembership, peers, volume, volumeState, agentEnabled, namedNodes };
-}
-
-export async function observe(observation: Observation): Promise<Observed> {
-  const { ports, self, nodes, joinSecret, lost } = observation;
-  const { swarm, clock } = ports;
-  const { facts, initialMembership, peers, volume, volumeState, agentEnabled, namedNodes } =
-    await observeLocally(observation);
-
-  const isRecovery = lost !== undefined;
-  const hadLeader = initialMembership.problem === null;
-  const isManager = initialMembership.state === 'active' && initialMembership.manager;
-  // Queries wait for a Swarm leader. During a recovery, there may never be one.
-  const canQuerySwarm = isManager && (hadLeader || !isRecovery);
-
-  const recordedNodes = listRecordedNodes(volumeState.contents);
-  const leaving = leavingNodes({ contents: volumeState.contents, peers }, { nodes });
-  const allNodes = [...new Set([...nodes, ...recordedNodes, ...leaving])];
-  const otherNodes = allNodes.filter((ip) => ip !== self);
-  const clusterId = (volumeState.contents?.cluster ?? facts.cluster)?.id;
-  const statusRequests = answersOf(allNodes, (ip) => fetchStatus(ip, observation));
-  // Wait for slow agents before fetching the facts. Otherwise such a node would have a status but
-  // no facts, and the checks of its facts would be skipped.
-  if (observation.asksAgents) await statusRequests;
-  const survivingLeavers = leaving.filter((ip) => !lost?.includes(ip));
-  // The removal of a node is refused if the running bricks are unknown, so it is worth retrying.
-  const brickAttempts = leaving.length > 0 && !isRecovery ? 3 : 1;
-  const [replies, status, runningBricks, services] = await Promise.all([
-    fetchPeerFacts(otherNodes, { recordedNodes, leaving: survivingLeavers }, clusterId, ports),
-    statusRequests,
-    fetchOnlineBricks(volume, ports, brickAttempts),
-    canQuerySwarm ? swarm.services().catch(explainSwarmFailure(initialMembership)) : [],
-  ]);
-
-  // If another server has taken over a leaving node's address, it must not be evicted in its place.
-  const reusedAddresses = leaving.filter((ip) =>
-    isAddressReused(ip, replies, { nodes, recordedNodes }),
-  );
-  // Read after the facts, or a node that joins in between seems to belong to another Swarm.
-  const swarmNodes = canQuerySwarm ? await swarm.nodes() : [];
-  // An impostor claims, unauthenticated, the address of a member that the Swarm still sees.
-  const validReplies = replies.filter(
-    (reply) =>
-      !reusedAddresses.includes(reply.ip) &&
-      !isImpostor(reply, { contents: volumeState.contents, swarmNodes }),
-  );
-  // Listing the nodes waits for a leader. Once there is one, the first membership is outdated.
-  const hasGainedLeader = canQuerySwarm && !hadLeader;
-  const membership = hasGainedLeader ? await swarm.membership() : initialMembership;
   return {
-    self,
-    nowMs: clock.now(),
-    facts: new Map([
-      [self, facts],
-      ...validReplies.map((reply) => [reply.ip, reply.facts] as const),
-    ]),
-    skewMs: new Map(validReplies.map(({ ip, skewMs }) => [ip, skewMs])),
-    status: new Map([...status].filter(([ip]) => !reusedAddresses.includes(ip))),
-    wrongSecret: validReplies
-      .filter((reply) => !matchesJoinSecret(reply.facts, joinSecret, ports))
-      .map(({ ip }) => ip),
-    agentEnabled,
-    named: namedNodes,
-    swarm: membership,
-    swarmNodes,
-    services,
-    // The TLS certificates that this server's GlusterFS accepts.
-    trust: await ports.storageTls.trust(),
+    facts,
+    membership: membership ?? unknownMembership,
     peers,
     volume,
-    online: runningBricks,
-    ...volumeState,
-    ...(observation.finishes && volumeState.contents && { finish: await observeFinish(ports) }),
+    ...mountState,
+    agentEnabled,
+    namedNodes,
   };
 }
 
-async function fetchStatus(ip: Ip, { ports: { agents, clock }, nodes, asksAgents }: Observation) {
-  const isRequired = asksAgents && nodes.includes(ip);
+type NodeGroups = Record<'configured' | 'recorded' | 'leaving' | 'all', readonly Ip[]>;
+
+function groupNodes({ contents, peers }: LocalState, { nodes }: Observation): NodeGroups {
+  const recorded = listRecordedNodes(contents);
+  const leaving = leavingNodes({ contents, peers }, { nodes });
+  const all = [...new Set([...nodes, ...recorded, ...leaving])];
+  return { configured: nodes, recorded, leaving, all };
+}
+
+type ClusterAnswers = Awaited<ReturnType<typeof askCluster>>;
+
+async function askCluster(nodeGroups: NodeGroups, local: LocalState, observation: Observation) {
+  const { ports } = observation;
+  const statusRequests = answersOf(nodeGroups.all, (ip) => fetchStatus(ip, observation));
+  // Wait for slow agents before fetching the facts. Otherwise such a node would have a status but
+  // no facts, and the checks of its facts would be skipped.
+  if (observation.needsAllAgents) await statusRequests;
+  // The removal of a node is refused if the running bricks are unknown, so it is worth retrying.
+  const brickAttempts = nodeGroups.leaving.length > 0 && !isRecovery(observation) ? 3 : 1;
+  const [replies, status, onlineBricks, services] = await Promise.all([
+    askOthersForFacts(nodeGroups, local, observation),
+    statusRequests,
+    fetchOnlineBricks(local.volume, ports, brickAttempts),
+    canQuerySwarm(local.membership, observation)
+      ? ports.swarm.services().catch(explainSwarmFailure(local.membership))
+      : [],
+  ]);
+  return { replies, status, onlineBricks, services };
+}
+
+function askOthersForFacts(
+  { all, recorded, leaving }: NodeGroups,
+  local: LocalState,
+  { self, lost, ports }: Observation,
+) {
+  const otherNodes = all.filter((ip) => ip !== self);
+  // A leaving node gets extra time to answer. That would be wasted on a lost server.
+  const worthAwaiting = leaving.filter((ip) => !lost?.includes(ip));
+  const clusterId = (local.contents?.cluster ?? local.facts.cluster)?.id;
+  return fetchPeerFacts(
+    otherNodes,
+    { recordedNodes: recorded, leaving: worthAwaiting },
+    clusterId,
+    ports,
+  );
+}
+
+const hasLeader = ({ problem }: SwarmMembership): boolean => problem === null;
+
+/** Queries wait for a Swarm leader. During a recovery, there may never be one. */
+function canQuerySwarm(membership: SwarmMembership, observation: Observation): boolean {
+  const isManager = membership.state === 'active' && membership.manager;
+  return isManager && (hasLeader(membership) || !isRecovery(observation));
+}
+
+async function observeSwarm(
+  { membership }: LocalState,
+  observation: Observation,
+): Promise<Pick<Observed, 'swarm' | 'swarmNodes'>> {
+  if (!canQuerySwarm(membership, observation)) return { swarm: membership, swarmNodes: [] };
+  const { ports } = observation;
+  const swarmNodes = await ports.swarm.nodes();
+  // That query has waited for a leader, so a membership without one is outdated.
+  return { swarm: hasLeader(membership) ? membership : await ports.swarm.membership(), swarmNodes };
+}
+
+function dropWrongServers(
+  { replies, status }: ClusterAnswers,
+  { configured, recorded, leaving }: NodeGroups,
+  knownMembers: Pick<Observed, 'contents' | 'swarmNodes'>,
+) {
+  // If another server has taken over a leaving node's address, it must not be evicted in its place.
+  const isReused = (ip: Ip): boolean =>
+    leaving.includes(ip) &&
+    isAddressReused(ip, replies, { nodes: configured, recordedNodes: recorded });
+  return {
+    // An impostor claims, unauthenticated, the address of a member that the Swarm still sees.
+    replies: replies.filter((reply) => !isReused(reply.ip) && !isImpostor(reply, knownMembers)),
+    status: new Map([...status].filter(([ip]) => !isReused(ip))),
+  };
+}
+
+async function fetchStatus(
+  ip: Ip,
+  { ports: { agents, clock }, nodes, needsAllAgents }: Observation,
+) {
+  const isRequired = needsAllAgents && nodes.includes(ip);
   const deadline = clock.now() + timeoutsMs.agentAnswer;
   for (;;) {
     const status = await agents.status(ip);
@@ -206,15 +260,19 @@ const explainSwarmFailure =
 const unknownMembership: SwarmMembership = { ...inNoSwarm, problem: 'Docker does not answer' };
 
 async function readVolumeIfMounted(
-  ports: Ports,
-  nodes: readonly Ip[],
+  observation: Observation,
 ): Promise<Pick<Observed, 'mounted' | 'contents'>> {
-  const { mounted, answering } = await ports.mount.state();
-  const isReadable = mounted && answering;
-  return {
-    mounted: isReadable,
-    contents: isReadable ? await readVolumeContents(ports, nodes) : null,
-  };
+  const { ports, nodes } = observation;
+  const notMounted = { mounted: false, contents: null };
+  try {
+    const { mounted, answering } = await ports.mount.state();
+    if (!mounted || !answering) return notMounted;
+    return { mounted: true, contents: await readVolumeContents(ports, nodes) };
+  } catch (error) {
+    // An incomplete brick may leave single files without a quorum.
+    if (isRecovery(observation) || lacksQuorum(error)) return notMounted;
+    throw error;
+  }
 }
 
 /** The nodes that the volume lists, whether they are still configured or not. */

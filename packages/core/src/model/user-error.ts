@@ -43,7 +43,7 @@ export const usageError = (message: string, hint: string, cause?: unknown): User
 export const notAMember = (hint = 'run "krillmanager init" first'): UserError =>
   new UserError('this server is not a member of a cluster', { hint });
 
-/** A check that fails returns its findings. This is one of them. */
+/** A check returns a list of findings. This makes such a list with a single entry. */
 export const finding = (message: string, details: UserErrorDetails): UserError[] => [
   new UserError(message, details),
 ];

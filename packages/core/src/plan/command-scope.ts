@@ -29,14 +29,14 @@ export interface CommandScope {
   /** The daemons of this server that must answer. Without them the plan would be wrong. */
   readonly asks: readonly ('docker' | 'gluster')[];
   /** The agents of all nodes must answer, too. */
-  readonly asksAgents?: true;
+  readonly needsAllAgents?: true;
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
   /**
    * The plan includes the last steps of `init`, such as saving the configuration file. Their inputs
    * (`Observed.finish`) are collected only if this is set.
    */
-  readonly finishes?: true;
+  readonly observesFinish?: true;
 }
 
 /** The scope of `init`, which may change any part of the cluster. */
@@ -158,25 +158,37 @@ function planDrainChange(
   node: Ip,
   mayReadmit: boolean,
 ): Plan {
-  const shouldBeDrained = desired.settings.drained?.includes(node) === true;
-  const steps = [...planSettings(observed, desired)];
-  if (mayReadmit && shutOutIn(observed.status)?.nodes.includes(node)) {
-    steps.push({ kind: 'node.readmit', node });
-  }
-  // A node that is off or stays shut out is not waited for. It reads the settings when it is back.
+  const needsReadmission = mayReadmit && shutOutIn(observed.status)?.nodes.includes(node);
+  const staysShutOut = !mayReadmit && isShutOut(node, observed.status);
+  return {
+    version: 1,
+    steps: [
+      ...planSettings(observed, desired),
+      ...(needsReadmission ? [{ kind: 'node.readmit', node } as const] : []),
+      ...(staysShutOut ? [] : planDrainWait(observed, desired, node)),
+      ...planKrillPlacement(observed, desired, node),
+    ],
+  };
+}
+
+const shouldBeDrained = (node: Ip, { settings }: Desired): boolean =>
+  settings.drained?.includes(node) === true;
+
+function planDrainWait(observed: Observed, desired: Desired, node: Ip): readonly Step[] {
   const status = observed.status.get(node);
-  const staysShutOut = isShutOut(node, observed.status) && !mayReadmit;
-  const canApplyNow = status !== undefined && !staysShutOut;
-  const isDrained = status?.drained ?? false;
-  if (canApplyNow && isDrained !== shouldBeDrained) {
-    steps.push({ kind: shouldBeDrained ? 'node.drain' : 'node.undrain', node });
-  }
-  // A Swarm label decides whether Krill may run on a node.
-  const labelSteps = shouldBeDrained
+  // A node that is off is not waited for. It reads the settings when it is back.
+  if (status === undefined) return [];
+  const isDrained = status.drained ?? false;
+  if (isDrained === shouldBeDrained(node, desired)) return [];
+  return [{ kind: isDrained ? 'node.undrain' : 'node.drain', node }];
+}
+
+/** A Swarm label decides whether Krill may run on a node. */
+function planKrillPlacement(observed: Observed, desired: Desired, node: Ip): readonly Step[] {
+  const steps = shouldBeDrained(node, desired)
     ? planKrillEvacuation(observed, desired)
     : planLabels(observed, desired);
-  steps.push(...labelSteps.filter((step) => 'node' in step && step.node === node));
-  return { version: 1, steps };
+  return steps.filter((step) => 'node' in step && step.node === node);
 }
 
 /** Another node's agent, Docker or volume is down. */

@@ -16,7 +16,7 @@ import type { Step } from './step.ts';
  */
 export const withFinish = (scope: CommandScope): CommandScope => ({
   ...scope,
-  finishes: true,
+  observesFinish: true,
   plan: (observed, desired) => {
     const { version, steps } = scope.plan(observed, desired);
     const finalSteps = isVolumeUnreadable(observed)

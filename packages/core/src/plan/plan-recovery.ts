@@ -95,13 +95,22 @@ function planVolumeRecovery(observed: Observed, desired: Desired): readonly Step
 function checkRecovery(
   observed: Observed,
   desired: Desired,
-  { lost, isLastCopy = false }: Recovery,
+  request: Recovery,
 ): readonly UserError[] {
-  const { self, facts, volume } = observed;
-  const returnedNodes = lost.filter((ip) => facts.has(ip));
+  const returnedNodes = request.lost.filter((ip) => observed.facts.has(ip));
   if (returnedNodes.length > 0) {
     return finding(`${returnedNodes.join(', ')} answers again`, { hint: notLostHint });
   }
+  const brickErrors = checkOwnBrick(observed, desired, request);
+  return brickErrors.length > 0 ? brickErrors : checkSurvivors(observed, desired);
+}
+
+function checkOwnBrick(
+  observed: Observed,
+  desired: Desired,
+  { lost, isLastCopy = false }: Recovery,
+): readonly UserError[] {
+  const { self, volume } = observed;
   // An arbiter, which is the last brick, has no data.
   const dataBricks = volume?.arbiter ? volume.bricks.slice(0, -1) : volume?.bricks;
   const nodesWithData = nodesOfBricks(dataBricks ?? []).filter((ip) => desired.nodes.includes(ip));
@@ -126,8 +135,12 @@ function checkRecovery(
       hint: `run the command on ${eligibleNodes.join(' or ')}`,
     });
   }
+  return [];
+}
+
+function checkSurvivors(observed: Observed, desired: Desired): readonly UserError[] {
   return desired.nodes.flatMap((ip) => {
-    const nodeFacts = facts.get(ip);
+    const nodeFacts = observed.facts.get(ip);
     if (nodeFacts === undefined) return [];
     return [checkRelease, checkDaemons, checkGlusterVersion].flatMap((check) =>
       check(ip, nodeFacts, observed, desired),

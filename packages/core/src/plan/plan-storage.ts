@@ -8,8 +8,8 @@
  * - Surplus brick: one that is no longer wanted, but still runs.
  * - Facts: the report of a server's agent. A server without facts is unreachable.
  *
- * Invariant: a surplus brick is removed only after all bricks are healed. No brick is added or
- * removed while the volume is unreadable, because its records say which nodes leave.
+ * Invariant: a surplus brick is removed only after all bricks are healed. `planStorage` adds and
+ * removes no brick while the volume is unreadable, because its records say which nodes leave.
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
@@ -66,26 +66,37 @@ function planBricks(
   // Each pair uses up one added and one lost brick. The rest is plainly added, or removed.
   const extraBricks = diff.added.slice(replacementPairs.length);
   const lostBricks = diff.lost.slice(replacementPairs.length);
-  const { surplus: surplusBricks } = diff;
   const remainingCount = currentVolume.bricks.length - lostBricks.length;
   const peakCount = remainingCount + extraBricks.length;
-  const awaitHeal = (bricks: number): Step => {
-    return { kind: 'volume.heal', volume, bricks, nodes: [...observed.facts.keys()] };
-  };
   return [
     ...replacementPairs.map((pair): Step => ({ kind: 'volume.replaceBrick', volume, ...pair })),
     ...planBrickRemoval(volume, lostBricks, currentVolume.bricks.length, desired),
     ...planBrickRepair(observed, desired),
-    ...extraBricks.flatMap((brick, index): readonly Step[] => {
-      const brickCount = remainingCount + index;
-      const addStep = { kind: 'volume.addBrick', volume, brick, replica: brickCount + 1 } as const;
-      // The second brick must be healed before the third is added. One complete brick of three is
-      // no quorum, so Krill could neither read nor write.
-      return brickCount === 2 ? [awaitHeal(brickCount), addStep] : [addStep];
-    }),
-    ...(extraBricks.length + surplusBricks.length > 0 ? [awaitHeal(peakCount)] : []),
-    ...planBrickRemoval(volume, surplusBricks, peakCount, desired),
+    ...planBrickAddition(volume, extraBricks, remainingCount, observed),
+    ...(extraBricks.length + diff.surplus.length > 0
+      ? [awaitHeal(volume, peakCount, observed)]
+      : []),
+    ...planBrickRemoval(volume, diff.surplus, peakCount, desired),
   ];
+}
+
+function planBrickAddition(
+  volume: string,
+  bricks: readonly Brick[],
+  brickCount: number,
+  observed: Observed,
+): readonly Step[] {
+  return bricks.flatMap((brick, index): readonly Step[] => {
+    const replica = brickCount + index + 1;
+    const addStep = { kind: 'volume.addBrick', volume, brick, replica } as const;
+    // The second brick must be healed before the third is added. One complete brick of three is no
+    // quorum, so Krill could neither read nor write.
+    return replica === 3 ? [awaitHeal(volume, 2, observed), addStep] : [addStep];
+  });
+}
+
+function awaitHeal(volume: string, brickCount: number, { facts }: Observed): Step {
+  return { kind: 'volume.heal', volume, bricks: brickCount, nodes: [...facts.keys()] };
 }
 
 /**

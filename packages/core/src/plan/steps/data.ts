@@ -75,20 +75,7 @@ export const dataHandlers: Handlers<DataStep> = {
   },
   'data.stage': {
     describe: () => "copy the data to the volume, beside Krill's own",
-    apply: async ({ id, from }, { ports: { krillData, files, clock }, desired, progress }) => {
-      const stagedAtMs = clock.now();
-      let reportedAtMs = stagedAtMs;
-      const times = { nowMs: stagedAtMs, issuedBeforeMs: manifestRenewalMs(desired.settings) };
-      // The copy gets a new RRDP session and higher manifest numbers. Otherwise relying parties
-      // would refuse it as older than what they have. `times` schedules the manifests' renewal.
-      await krillData.stage(from, times, (copiedCount, totalCount, phase) => {
-        if (phase) return progress(`${phase} ${totalCount} files in the bricks`);
-        if (clock.now() - reportedAtMs < 2000) return;
-        reportedAtMs = clock.now();
-        progress(`${copiedCount} of ${totalCount} files`);
-      });
-      await writeRestoreRecord(files, { id, done: 'data.stage', stagedAtMs, before: null });
-    },
+    apply: ({ id, from }, context) => stageData(id, from, context),
   },
   'data.replace': {
     describe: () => 'stop Krill and replace its data; the present data stays on the volume',
@@ -103,6 +90,8 @@ export const dataHandlers: Handlers<DataStep> = {
       await recordCompletion(files, id, 'session.await');
     },
   },
+  // A parent may know a newer key of our CA than the backup has. When the CA leaves and rejoins,
+  // the parent revokes the CA's certificates.
   'parents.rejoin': {
     describe: () =>
       'if a parent has a newer key, leave it and join it again; it revokes its certificates',
@@ -122,6 +111,35 @@ export const dataHandlers: Handlers<DataStep> = {
     apply: ({ id }, context) => rollBackData(id, context),
   },
 };
+
+/**
+ * The copy gets a new RRDP session and higher manifest numbers. Otherwise relying parties would
+ * refuse it as older than what they have.
+ */
+async function stageData(id: string, from: UnpackedData, context: StepContext): Promise<void> {
+  const { krillData, files, clock } = context.ports;
+  const stagedAtMs = clock.now();
+  const schedule = renewalSchedule(stagedAtMs, context.desired);
+  await krillData.stage(from, schedule, stagingReporter(stagedAtMs, context));
+  await writeRestoreRecord(files, { id, done: 'data.stage', stagedAtMs, before: null });
+}
+
+/** `issuedBeforeMs` is a duration: Krill renews a manifest this long before it expires. */
+const renewalSchedule = (nowMs: number, { settings }: StepContext['desired']) => ({
+  nowMs,
+  issuedBeforeMs: manifestRenewalMs(settings),
+});
+
+/** Besides copying, the staging may compare files with Krill's own, and link the equal ones. */
+function stagingReporter(startedAtMs: number, { ports: { clock }, progress }: StepContext) {
+  let reportedAtMs = startedAtMs;
+  return (copiedCount: number, totalCount: number, phase?: 'comparing' | 'linking') => {
+    if (phase) return progress(`${phase} ${totalCount} files in the bricks`);
+    if (clock.now() - reportedAtMs < 2000) return;
+    reportedAtMs = clock.now();
+    progress(`${copiedCount} of ${totalCount} files`);
+  };
+}
 
 /**
  * This is a single step, because it holds Krill's locks throughout. Later steps start Krill again.
@@ -171,9 +189,8 @@ async function rollBackData(id: string, { ports, desired, progress }: StepContex
   try {
     // The restored Krill may have published before it crashed. Relying parties would then refuse
     // the lower manifest numbers of the former data, so these are raised.
-    const times = { nowMs: clock.now(), issuedBeforeMs: manifestRenewalMs(desired.settings) };
     await krillData
-      .raiseFormer(record.before, times)
+      .raiseFormer(record.before, renewalSchedule(clock.now(), desired))
       .catch((error: unknown) =>
         progress(`its manifest numbers are not raised: ${messageOf(error)}`),
       );

@@ -118,6 +118,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
     describe: ({ node, silent }) =>
       `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : 'it does not answer'}` : ''}`,
     ask: askRemoval,
+    // `detach` always uses force, so `silent` changes only what the operator is told.
     apply: ({ host }, { ports: { pool } }) => pool.detach(host),
   },
   'member.forget': {

@@ -17,7 +17,7 @@ import { checkDrainSafety } from '../check-drain-safety.ts';
 import type { Handlers, StepContext } from '../step.ts';
 
 export type ReleaseStep = Readonly<
-  /** `file` is the archive's local path, and `name` its path on the volume. */
+  /** `file` is the archive's local path, and `name` its file name in `onVolume.releases`. */
   | { kind: 'release.stage'; file: string; name: string }
   | { kind: 'release.change'; node: Ip; order: ReleaseOrder }
   | { kind: 'release.clear' }
@@ -46,9 +46,9 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
       `install release ${to} on ${node}, in place of ${from}`,
     apply: async ({ node, order }, context) => {
       const { files } = context.ports;
-      // A rollback does not wait for the other nodes to be healthy, because their failure may be
-      // its reason.
+      // A rollback brings no archive, and so no hash.
       const isRollback = order.sha256 === null;
+      // It does not wait for the other nodes to be healthy: their failure may be its reason.
       if (!isRollback) await awaitDrainSafety(node, context);
       await files.write(onVolume.releaseOrder(node), JSON.stringify(order), rootOnly);
       await awaitRelease(node, order, context);

@@ -14,6 +14,7 @@
 
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
+import { answersOf } from '../../model/answers-of.ts';
 import { count } from '../../model/count.ts';
 import type { Ip } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
@@ -76,26 +77,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
   },
   'tls.waive': {
     describe: ({ nodes }) => `let GlusterFS on ${nodes.join(', ')} work without TLS`,
-    apply: async ({ nodes }, context) => {
-      const { ports, desired } = context;
-      const { self } = desired;
-      if (nodes.includes(self)) await ports.storageTls.turn(false);
-      const requestTlsOff = async (ip: Ip): Promise<NodeFacts | null> => {
-        const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
-        if (certificate == null) return null;
-        // The request has the form of a trust list with `tls: false`, which names both servers.
-        const certificates = { [self]: [], [ip]: [certificate] };
-        return sendTrust(ip, { serial: 0, tls: false, certificates }, context);
-      };
-      const otherNodes = nodes.filter((ip) => ip !== self);
-      await awaitTlsState(
-        otherNodes,
-        'to work without TLS',
-        requestTlsOff,
-        ({ isOn }) => !isOn,
-        context,
-      );
-    },
+    apply: ({ nodes }, context) => turnTlsOff(nodes, context),
   },
   'tls.switch': {
     describe: () =>
@@ -127,6 +109,26 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
     apply: ({ nodes }, context) => rollOverKeys(nodes, context),
   },
 };
+
+async function turnTlsOff(nodes: readonly Ip[], context: StepContext): Promise<void> {
+  const { self } = context.desired;
+  if (nodes.includes(self)) await context.ports.storageTls.turn(false);
+  const otherNodes = nodes.filter((ip) => ip !== self);
+  await awaitTlsState(otherNodes, context, {
+    what: 'to work without TLS',
+    poll: (ip) => requestTlsOff(ip, context),
+    isDone: ({ isOn }) => !isOn,
+  });
+}
+
+/** The request has the form of a trust list with `tls: false`, which names both servers. */
+async function requestTlsOff(ip: Ip, context: StepContext): Promise<NodeFacts | null> {
+  const { ports, desired } = context;
+  const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
+  if (certificate == null) return null;
+  const certificates = { [desired.self]: [], [ip]: [certificate] };
+  return sendTrust(ip, { serial: 0, tls: false, certificates }, context);
+}
 
 /** Each phase waits until all nodes have its list. A node uses the first key of its own entry. */
 async function rollOverKeys(nodes: readonly Ip[], context: StepContext): Promise<void> {
@@ -178,13 +180,11 @@ async function distributeTrust(
     const isNewServer = facts?.cluster === null;
     return isNewServer ? sendTrust(ip, trust, context) : facts;
   };
-  await awaitTlsState(
-    awaitedNodes,
-    'to take the list of keys',
-    deliver,
-    (tls) => tls.serial === serial,
-    context,
-  );
+  await awaitTlsState(awaitedNodes, context, {
+    what: 'to take the list of keys',
+    poll: deliver,
+    isDone: (tls) => tls.serial === serial,
+  });
 }
 
 /**
@@ -200,20 +200,24 @@ async function sendTrust(
   return (await ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) }))?.unverified ?? null;
 }
 
+interface TlsWait {
+  readonly what: string;
+  readonly poll: (ip: Ip) => Promise<NodeFacts | null>;
+  readonly isDone: (tls: StorageTlsFacts) => boolean;
+  readonly timeoutMs?: number;
+}
+
 /** Polls each node until its TLS state `isDone`. An error in a poll is only shown as progress. */
 async function awaitTlsState(
   nodes: readonly Ip[],
-  what: string,
-  fetchFacts: (ip: Ip) => Promise<NodeFacts | null>,
-  isDone: (tls: StorageTlsFacts) => boolean,
   { ports: { clock }, progress }: StepContext,
-  timeoutMs: number = timeoutsMs.trust,
+  { what, poll, isDone, timeoutMs = timeoutsMs.trust }: TlsWait,
 ): Promise<void> {
   let pendingNodes = nodes;
   const areDone = async (): Promise<boolean> => {
-    const facts = await Promise.all(pendingNodes.map(fetchFacts));
-    pendingNodes = pendingNodes.filter((_ip, index) => {
-      const { gluster, storageTls } = facts[index] ?? {};
+    const factsByNode = await answersOf(pendingNodes, poll);
+    pendingNodes = pendingNodes.filter((ip) => {
+      const { gluster, storageTls } = factsByNode.get(ip) ?? {};
       const isGlusterdUp = Boolean(gluster);
       const hasFinished = isGlusterdUp && storageTls && isDone(storageTls);
       return !hasFinished;
@@ -251,30 +255,30 @@ async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext):
 }
 
 async function awaitSwitch(nodes: readonly Ip[], context: StepContext): Promise<void> {
-  const { agents, mount, files, clock } = context.ports;
+  const { agents, mount } = context.ports;
   // Unmounting releases this command's lock on the volume. The remount would lose it anyway.
   if (nodes.includes(context.desired.self)) await mount.unmount();
-  const { tlsSwitch: timeoutMs } = timeoutsMs;
-  const fetchFacts = (ip: Ip) => agents.facts(ip);
-  await awaitTlsState(
-    nodes,
-    'to change to TLS',
-    fetchFacts,
-    ({ isOn }) => isOn,
-    context,
-    timeoutMs,
-  );
+  await awaitTlsState(nodes, context, {
+    what: 'to change to TLS',
+    poll: (ip) => agents.facts(ip),
+    isDone: ({ isOn }) => isOn,
+    timeoutMs: timeoutsMs.tlsSwitch,
+  });
+  await remountVolume(context);
+}
+
+async function remountVolume({ ports: { mount, files, clock }, progress }: StepContext) {
   const isBack = async (): Promise<boolean> => {
     await mount.mount(volumeName);
     return (await files.read(onVolume.cluster)) !== null;
   };
   await until(isBack, {
     clock,
-    timeoutMs,
+    timeoutMs: timeoutsMs.tlsSwitch,
     everyMs: 1000,
     what: 'the volume to answer over TLS',
     hint: 'see "krillmanager status", then run this command again',
-    failing: context.progress,
+    failing: progress,
   });
 }
 
