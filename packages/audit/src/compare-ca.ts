@@ -46,6 +46,7 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   const relevantKeys = findings.some(({ state }) => state === 'unchecked') ? ca.keys : currentKeys;
   return {
     handle: ca.handle,
+    // The top-level counts and reasons are about ROAs. Other payloads have a field each.
     ...roaSummary,
     reasons: reasons.map(({ payloads, ...cause }) => ({ ...cause, roas: payloads })),
     aspas: summarise(aspas, configured),
@@ -91,9 +92,9 @@ function summarise(
  * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill
  * contact the CA's parents.
  *
- * The answer is false if any of Krill's keys lacks a published certificate. Krill's data may then
- * predate a key rollover. It contacts all parents at once, and would revoke the newer key, which it
- * does not know and which may be the only certified one.
+ * The answer is false if any of Krill's keys lacks a published certificate. That happens when Krill's
+ * data is from before a key rollover: the parent has then certified a key that Krill does not know.
+ * At the next contact, Krill would have that key revoked, and it may be the CA's only certified one.
  */
 function hasParentChangedResources(
   { keys }: Ca,

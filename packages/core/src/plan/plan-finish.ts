@@ -26,28 +26,32 @@ export const withFinish = (scope: CommandScope): CommandScope => ({
   },
 });
 
-/**
- * `finish` is the observed state that these steps depend on. `configuration` is the text of the
- * file that the command applies, if it applies one.
- */
 function planFinish(
   earlierSteps: readonly Step[],
   { finish }: Observed,
-  { settings, configuration, replaces: replacedSettings }: Desired,
+  desired: Desired,
 ): readonly Step[] {
-  const isFileStored =
-    configuration === undefined || configuration.reveal() === finish?.configuration?.reveal();
-  // The volume also has a history of the settings that `edit` has replaced. It is used to recognise
-  // outdated configuration files on other servers. `nextReplaced` is null if it needs no update.
-  const isHistoryCurrent =
-    nextReplaced(finish?.replaced ?? [], replacedSettings ?? null, servicesOf(settings)) === null;
+  const { settings } = desired;
   const isAcmeDue =
     finish?.isAcmeDue ||
     earlierSteps.some(({ kind }) => kind === 'acme.prepare' || kind === 'certificate.issue');
   const shouldOrder = isAcmeDue && settings.tls.mode === 'acme' && !settings.stopped;
   return [
     ...(finish?.isRecovering ? [{ kind: 'recovery.end' } as const] : []),
-    ...(isFileStored && isHistoryCurrent ? [] : [{ kind: 'configuration.keep' } as const]),
+    ...(isConfigurationStored(finish, desired) ? [] : [{ kind: 'configuration.keep' } as const]),
     ...(shouldOrder ? [{ kind: 'acme.order' } as const] : []),
   ];
+}
+
+/**
+ * The volume stores the applied configuration file, and a history of the settings that `edit` has
+ * replaced. By that history, `init` recognises an outdated file on another server.
+ */
+function isConfigurationStored(stored: Observed['finish'], desired: Desired): boolean {
+  const { configuration: fileToApply, replaces: settingsBeforeEdit = null, settings } = desired;
+  const isFileCurrent =
+    fileToApply === undefined || fileToApply.reveal() === stored?.configuration?.reveal();
+  const history = stored?.replaced ?? [];
+  const historyUpdate = nextReplaced(history, settingsBeforeEdit, servicesOf(settings));
+  return isFileCurrent && historyUpdate === null;
 }
