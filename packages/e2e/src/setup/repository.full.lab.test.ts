@@ -88,14 +88,16 @@ const awaitStatus = (node: LabHost, pattern: RegExp) =>
   );
 
 async function awaitProbes(): Promise<void> {
-  const run = async (command: string) => JSON.parse(await lab.sh('h2', `krillmanager ${command}`));
   await eventually(
-    () => run('probe-self'),
+    async () => JSON.parse(await lab.sh('h2', 'krillmanager probe-self')),
     ({ problem }) => problem === null,
     timeoutMs,
   );
+  // In the lab, the names point only to the host that asks. `probe` expects all nodes in the DNS.
+  const probe = `printf '%s rrdp.lab rsync.lab\\n' ${nodes.map((node) => cluster.ip(node)).join(' ')} >/tmp/hosts
+    unshare --mount sh -c 'mount --bind /tmp/hosts /etc/hosts; krillmanager probe --json'`;
   await eventually(
-    () => run('probe --json'),
+    async () => JSON.parse(await lab.sh('h2', probe)),
     ({ ok }) => ok,
     timeoutMs,
   );
