@@ -40,15 +40,17 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   const { memory, addresses, volume } = basics;
   const seesVolume = volume !== null;
   const spec = specForThisNode(ports, memory, addresses);
-  const pendingJoinTerms = hasYetToJoin(basics)
-    ? withErrorContext('reading which masters may add this server', observeJoinTerms(ports, volume))
-    : null;
   const krillBlockedBy = await ports.local.read(paths.krillBlocked);
   // Each of these may take long while the node is busy, so none waits for another.
   const { serving, ...details } = await allByName({
     serving: observeServingFiles(spec, ports.local, seesVolume ? ports.volume : null),
     hostsFileIps: withErrorContext('reading the names of the nodes', ports.names.named()),
-    joinTerms: pendingJoinTerms,
+    joinTerms: hasYetToJoin(basics)
+      ? withErrorContext(
+          'reading which masters may add this server',
+          observeJoinTerms(ports, volume),
+        )
+      : null,
     standing: ports.membership.check({ memory, addresses, seesVolume, krillBlockedBy }),
     family: withErrorContext("reading glusterd's options", ports.glusterd.family()),
     storageTls: withErrorContext(

@@ -42,7 +42,7 @@ export interface Observation {
   /** The configured nodes. */
   readonly nodes: readonly Ip[];
   readonly joinSecret?: Secret;
-  /** Set only in a recovery. These servers get no extra time, and no Swarm leader is awaited. */
+  /** Set only in a recovery. They do not get a leaving node's longer timeout, and no Swarm leader is awaited. */
   readonly lost?: readonly Ip[];
   /** Also observe what the last steps of `init` need. */
   readonly observesFinish?: true;
