@@ -54,8 +54,9 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     (await readRecord(files, onVolume.audit, auditSchema).catch(() => null)) ?? noAudit;
   // The validator runs in a container, so `process.cpuUsage` does not include it.
   let validatorMs = 0;
-  // Files that were cached before the cutoff are fetched again. The record passes it on to later
-  // audits on any node. It is capped at the present, in case a clock was ahead.
+  // Files that were cached before the cutoff are fetched again. A manual audit sets it to now. A
+  // scheduled one inherits it from the last audit on any node, which saved it as `fetchedAtMs`.
+  // That value is capped at the present, in case a clock was ahead.
   const previousCutoffMs = Math.min(previousRecord.fetchedAtMs ?? 0, triedAtMs);
   let cacheCutoffMs = isScheduled ? previousCutoffMs : triedAtMs;
   const saveRecord = (change: Partial<AuditRecord>): Promise<void> => {
@@ -83,6 +84,7 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       progress: (done: number, total: number) => reportProgress(`${done} of ${total} CAs are read`),
     };
     const runPass = async () => {
+      // Whatever the cutoff, a cache that is older than `auditEveryMs` is not used.
       const cachedSinceMs = Math.max(cacheCutoffMs, clock.now() - auditEveryMs);
       const result = await machine.auditCas(settings, { ...options, cachedSinceMs });
       validatorMs += result.validatorMs;

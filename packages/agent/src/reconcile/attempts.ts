@@ -3,8 +3,8 @@
  * loop uses this to skip a failing action and to rate-limit restarts. It is kept in memory only.
  *
  * Failures are kept for one round, which ends when the loop idles or repeats a failed action. Until
- * then, a failed Krill block, urgent action or serving action yields to later ones (see
- * next-action.ts). Any other action keeps its priority.
+ * then, `hasFailed` is true for them. The loop skips only some kinds of failed action, such as the
+ * start of a container, so that less urgent actions get their turn.
  */
 
 import type { Fault } from '@krillmanager/core';

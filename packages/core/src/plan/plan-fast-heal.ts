@@ -4,8 +4,9 @@
  * With granular heal, clients record which names of a directory an absent brick misses, and a heal
  * visits only those. Without it, a heal visits a CA's whole history.
  *
- * Invariant: granular heal is enabled only while all nodes are up and nothing is left to heal. A change
- * that a brick missed before has no such record, so no heal would bring it.
+ * Invariant: granular heal is enabled only while all nodes are up and nothing is left to heal. A
+ * change that a brick missed before has no such record, so no heal would bring it. This planner
+ * checks the nodes, and the step `volume.enableGranularHeal` waits for the heal when it runs.
  */
 import { healsFast } from '../config/changed-defaults.ts';
 import type { Desired, Observed } from '../model/cluster.ts';
@@ -20,9 +21,10 @@ export function planFastHeal(observed: Observed, desired: Desired): readonly Ste
   const { nodes, settings } = desired;
   const { name: volume, replica } = desired.volume;
   if (currentVolume?.status !== 'started' || replica === 1 || !healsFast(settings)) return [];
-  const isNodeDown = nodes.some(
-    (ip) => !facts.has(ip) || (isPooled(peers, ip) && !isMember(peers, ip)),
-  );
+  const isNodeDown = nodes.some((ip) => {
+    const isDisconnectedPeer = isPooled(peers, ip) && !isMember(peers, ip);
+    return !facts.has(ip) || isDisconnectedPeer;
+  });
   if (isNodeDown || shutOutIn(status)) return [];
   const isMissing = (key: string): boolean => !(key in currentVolume.options);
   const options = Object.entries(healOptions).filter(([key]) => isMissing(key));
