@@ -1,6 +1,6 @@
 /**
  * A node lags if it serves an older RRDP serial than its peers. This file collects what decides
- * about the remedy: a restart of krillsync, which copies the repository, or a remount of the volume.
+ * about the remedy: a restart of krillsync, which copies the repository, or a volume remount.
  */
 
 import { join } from 'node:path';
@@ -9,7 +9,10 @@ import { readHeldUpdate, readReport } from '@krillmanager/host';
 import type { NodePorts } from './node-ports.ts';
 import type { LagView } from './view.ts';
 
-/** krillsync checks its source every second, but not while it processes an update. */
+/**
+ * krillsync checks its source every second, but not while it processes an update. So a longer pause
+ * than this, without an error, counts as syncing. The remedy then waits longer.
+ */
 const syncingAfterMs = 10_000;
 
 /**

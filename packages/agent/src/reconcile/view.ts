@@ -74,7 +74,7 @@ export interface JoinTermsView {
 
 /** What decides whether a lagging node restarts krillsync or remounts the volume. */
 export interface LagView extends Lag {
-  /** krillsync has been reading for a while without an error. */
+  /** krillsync seems busy with an update: it has no error, but has paused checking its source. */
   readonly isSyncing: boolean;
   readonly runsKrill: boolean;
 }

@@ -4,7 +4,8 @@
  *
  * `self` is the server that runs the command. `facts` has the report of each agent that answers;
  * `docker` or `gluster` is null there if that daemon is down. `contents` has the cluster's records
- * on the shared volume, and is null if they cannot be read.
+ * on the shared volume, and is null if they cannot be read. `volume` is that volume's definition
+ * in the local glusterd.
  *
  * Invariant: `init` never takes over a server that belongs elsewhere, and never starts a second
  * Swarm beside that of its cluster. If a local daemon is down, no server is called foreign for that
@@ -130,9 +131,12 @@ export const checkForeignMembership: CheckNode = (ip, facts, observed) => {
 
 function isInOtherCluster({ cluster }: NodeFacts, observed: Observed): boolean {
   const { mounted, volume, contents } = observed;
-  // Our cluster's id is on the volume. It is unknown while a volume may exist but is not mounted.
-  const canCompare = mounted || (isPoolKnown(observed) && volume === null);
-  return canCompare && cluster != null && cluster.id !== contents?.cluster?.id;
+  // If our pool has no volume, we have no cluster id yet, so any id that a server has is foreign.
+  const hasNoVolumeYet = isPoolKnown(observed) && volume === null;
+  // Otherwise our id is on the volume, and unknown until that is mounted.
+  const canDecide = hasNoVolumeYet || mounted;
+  const ownClusterId = contents?.cluster?.id;
+  return canDecide && cluster != null && cluster.id !== ownClusterId;
 }
 
 function isInOtherPool(ip: Ip, { gluster }: NodeFacts, observed: Observed): boolean {
@@ -171,7 +175,11 @@ export const checkFounder: CheckNode = (ip, _facts, observed, { nodes }) => {
 
 function checkSharedPool({ self, peers }: Observed, nodes: readonly Ip[]): readonly UserError[] {
   const foreignPeers = peers
-    .filter((peer) => nodeOf(peer) === null && !nodes.some((node) => isPeer(peer, node)))
+    .filter((peer) => {
+      const hasOurHostName = nodeOf(peer) !== null;
+      const isConfigured = nodes.some((node) => isPeer(peer, node));
+      return !hasOurHostName && !isConfigured;
+    })
     .map(({ hosts, uuid }) => hosts[0] ?? uuid);
   if (foreignPeers.length === 0) return [];
   return finding(`${self} shares a storage pool with ${foreignPeers.join(', ')}`, {

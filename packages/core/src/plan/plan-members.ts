@@ -6,7 +6,8 @@
  * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`. The value
  *   `leads` keeps it off the Swarm's leader.
  * - Leaving node: a node that the cluster still knows, but that is no longer configured.
- * - Drained node: a member that the operator has taken out of service, but not removed.
+ * - Drained node: a member that the operator has taken out of service, but not removed. It is in
+ *   `settings.drained`. This is not Swarm's availability "drain", which `planMembers` undoes.
  * - Evicted node: a leaving node whose agent has been ordered to leave.
  * - Brick: a node's replica of the GlusterFS volume.
  *

@@ -8,7 +8,6 @@
  * - Newcomer: another configured server that is in no cluster yet. It starts with TLS on.
  * - Switch: turning TLS on for a volume that is in use. All nodes do it together, and for good.
  * - Facts: the report of a server's agent. A server without facts is unreachable.
- * - `isMember` tests whether a server is a connected peer in the GlusterFS pool.
  *
  * Invariant: a node is on the trust list before it joins, and stays there until it has left or is
  * down and being removed. While TLS is on, a certificate that another member reports never replaces
@@ -23,7 +22,7 @@ import {
   newerTrust,
   tlsOptions,
 } from '../model/storage-trust.ts';
-import { isMember } from '../ports/storage-pool.ts';
+import { isMember as isConnectedPeer } from '../ports/storage-pool.ts';
 import { canonicalJson } from '../services/container-spec.ts';
 import { krillSpec } from '../services/krill.ts';
 import { clusterOf } from './plan-krill.ts';
@@ -69,7 +68,7 @@ export const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readon
 function belongsNowhere({ facts, peers }: Observed, ip: Ip): boolean {
   const nodeFacts = facts.get(ip);
   const isAlone = nodeFacts?.swarm.state === 'inactive' && nodeFacts.gluster?.peers.length === 0;
-  return isAlone && nodeFacts.cluster === null && !isMember(peers, ip);
+  return isAlone && nodeFacts.cluster === null && !isConnectedPeer(peers, ip);
 }
 
 /**
@@ -96,10 +95,10 @@ export const reachableNodes = ({ facts }: Observed, nodes: readonly Ip[]): reado
  */
 const liveLeavingNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
   leavingNodes(observed, desired).filter(
-    (ip) => observed.facts.has(ip) || isMember(observed.peers, ip),
+    (ip) => observed.facts.has(ip) || isConnectedPeer(observed.peers, ip),
   );
 
-/** Plans the steps after which the GlusterFS daemons of all nodes, old and new, accept each other. */
+/** The steps after which the GlusterFS daemons of all nodes, old and new, accept each other. */
 export function planTrust(observed: Observed, desired: Desired): readonly Step[] {
   if (!usesTls(observed, desired)) return planTlsOff(observed, desired);
   return [...planInterruptedSwitch(observed, desired), ...planTrustList(observed, desired)];
@@ -110,7 +109,7 @@ const hasTlsOff = (observed: Observed, ip: Ip): boolean => tlsOf(observed, ip)?.
 const usesVolumeAlready = (observed: Observed, desired: Desired, ip: Ip): boolean =>
   isVolumeInUse(observed) && !newcomers(observed, desired).includes(ip);
 
-/** A member without TLS on a volume with TLS is in the middle of a switch. Its agent completes it. */
+/** A member without TLS on a volume with TLS is still switching. Its agent completes that. */
 function planInterruptedSwitch(observed: Observed, desired: Desired): readonly Step[] {
   const nodes = desired.nodes.filter(
     (ip) => hasTlsOff(observed, ip) && usesVolumeAlready(observed, desired, ip),

@@ -125,7 +125,7 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
   return hasArbiter ? checkBrickRolesKept(currentVolume, observed, desired) : [];
 }
 
-/** With an arbiter, a brick may go only if it is lost and a new one of the same role replaces it. */
+/** With an arbiter, a brick may go only if it is lost and a new one of its role replaces it. */
 function checkBrickRolesKept(
   currentVolume: VolumeState,
   observed: Observed,
@@ -147,7 +147,7 @@ function checkBrickRolesKept(
   );
 }
 
-/** Docker tells a worker or a locked manager nothing about its Swarm, so any plan there would be wrong. */
+/** Docker tells a worker or a locked manager nothing about its Swarm, so neither can plan. */
 export function checkManager({ self, swarm }: Observed): UserError[] {
   if (swarm.state === 'locked') {
     const { what, todo } = swarmLocked(self);

@@ -8,7 +8,7 @@
  * - With it, the CAs that cannot wait are released: an interim version has their offered objects,
  *   and the served objects of all others. A "point" is the publication point of one CA.
  *
- * A rule without a margin holds until the update is accepted.
+ * A rule without a margin holds until the update is accepted. `passesRenewals` requires a margin.
  */
 
 import { refuse } from '../krillsync-error.ts';
@@ -113,6 +113,7 @@ async function holdExceptRenewals(
   change: Change,
   { since: heldSince, interim: lastInterim }: HeldVersion,
 ): Promise<HoldDecision | undefined> {
+  // The default only satisfies the type: the command line refuses this mode without a margin.
   const { marginSeconds: margin = 0 } = rule;
   const served = change.before.notification;
   const snapshots = [snapshotPathOf(change.before), snapshotPathOf(change.after)] as const;

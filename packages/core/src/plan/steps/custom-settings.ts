@@ -4,7 +4,7 @@
  *
  * A trial (`*.try`) runs the program with the new settings in a throw-away container. If it fails,
  * the plan stops, and the running services are untouched. For Krill, the settings go to the node's
- * agent in a trial order on the volume. The order has secrets, so it is always removed afterwards.
+ * agent in a file on the volume, `trialOrder`. It has secrets, so it is always removed afterwards.
  *
  * With an HSM, the first node's trial may create a key, which is noted in `trialSigners`. The other
  * nodes must find that key. This proves that Krill could still sign after a failover.
