@@ -1,7 +1,10 @@
 /**
- * Nodes hold back an update that removes many ROAs, but an agent publishes it when the hold's
- * deadline passes. That must not happen while `restore` is undoing the removal. So `restore` keeps
- * renewing a lease, a timestamp on the shared volume, which postpones the deadline.
+ * Nodes hold back an update that removes many ROAs, but an agent publishes it once new or repaired
+ * payloads have waited behind it for `hold.maxDelayMinutes`. While `restore` is undoing the
+ * removal, it postpones that deadline by renewing a lease: a timestamp on the shared volume.
+ *
+ * The lease postpones nothing else. The update is still published if most other nodes serve it, if
+ * a review finds it harmless, or if krillsync ends the hold because served manifests expire soon.
  *
  * The cluster's command lock cannot serve for this: `restore` tests its backup for minutes before
  * it locks.
@@ -38,7 +41,8 @@ export async function withRestoreLease<T>(
 }
 
 /**
- * When the lease expires, or 0 if there is none. A lease that is dated in the future is ignored.
+ * When the lease expires, or 0 if there is none. A lease is ignored if it is unreadable, or dated
+ * more than `maxClockSkewMs` ahead.
  */
 export async function readLeaseEndMs({ files, clock }: LeasePorts): Promise<number> {
   const lease = await readRecord(files, onVolume.restoring, leaseSchema).catch(() => null);

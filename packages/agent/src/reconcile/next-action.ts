@@ -3,15 +3,16 @@
  * order of priority:
  * 1. Leave, if the cluster has removed this node.
  * 2. Block Krill while a peer doubts this node's membership, and unblock it afterwards.
- * 3. Serving: keep NGINX, rsyncd and krillsync running.
- * 4. Membership: mount the shared volume, cache its settings, and join the Swarm.
- * 5. Catch up, if this node serves an older serial than its peers.
+ * 3. Urgent membership actions: adopt a new serving specification, or switch GlusterFS to TLS.
+ * 4. Serving: keep NGINX, rsyncd and krillsync running.
+ * 5. Other membership actions: mount the shared volume, cache its settings, and join the Swarm.
+ * 6. Catch up, if this node serves an older serial than its peers.
  *
  * In the view, `memory` is the agent's state on the local disk, `standing` is what the peers say
  * about this node's membership, and `pool` is GlusterFS's storage pool.
  *
- * After a failure, only the Krill block, the serving actions and the two urgent membership actions
- * (see `nextMemberAction`) yield to later ones. Any other action keeps its priority.
+ * An action of 2 or 4 that has recently failed is skipped, and one of 3 drops to priority 5. Any
+ * other action keeps its priority after a failure.
  *
  * Invariant: serving never waits for the volume or the Swarm. It needs only the local disk and
  * dockerd.

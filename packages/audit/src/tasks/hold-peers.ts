@@ -29,7 +29,7 @@ export function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Ans
 /**
  * Candidates hold the update, can read the volume (they report `copies`), and run this node's
  * release. The one that serves the highest serial wins, and the order of `nodes` breaks a tie. The
- * task scheduler cannot elect this node, because it does not know serials.
+ * task scheduler cannot elect the decider, because it does not know serials.
  */
 export function electDecider(
   nodes: readonly Ip[],

@@ -1,11 +1,19 @@
+/**
+ * Asks the agent of a server that may be outside the cluster, e.g. while it joins or leaves.
+ *
+ * Members answer over mutual TLS (`facts`). An outsider has no certificate of this cluster, so it
+ * answers over plain HTTP (`plainFacts`), which anybody could forge.
+ *
+ * Invariant: a plain answer that claims membership of this cluster is never accepted.
+ */
+
 import type { Ip } from '../model/ip.ts';
 import type { NodeFacts } from '../model/node-facts.ts';
 import type { Unverified } from '../model/unverified.ts';
 import type { Agents } from '../ports/ports.ts';
 
 /**
- * Members answer over mutual TLS. A server outside the cluster has no certificate, so its answer
- * over plain HTTP has to do. Anybody could forge that, so it never stands in for a member's.
+ * Accepts a plain answer if it says that the server is in no cluster, or in a foreign one.
  * @param isForeign tells whether a cluster id is not ours. Without it, only a server that is in no
  *   cluster is accepted
  * @returns null if there is no acceptable answer
@@ -19,7 +27,7 @@ export function acceptFromOutsider<Answer extends Pick<NodeFacts, 'cluster'>>(
   return cluster === null || isForeign(cluster.id) ? answer.unverified : null;
 }
 
-/** Fetches the facts (the agent's report about its server) of a server that is joining or leaving. */
+/** The facts are the agent's report about its server. Mutual TLS is tried first. */
 export const fetchEnrolmentFacts = async (
   agents: Pick<Agents, 'facts' | 'plainFacts'>,
   ip: Ip,

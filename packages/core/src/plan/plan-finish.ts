@@ -13,9 +13,13 @@ import type { Step } from './step.ts';
  * - `configuration.keep` stores the applied configuration file on the shared volume, for `edit`.
  * - `acme.order` orders the TLS certificate.
  * - The heal options of a grown volume come last, because they may wait for a heal.
+ *
+ * Nothing is appended while the volume exists but cannot be read.
  */
 export const withFinish = (scope: CommandScope): CommandScope => ({
   ...scope,
+  // Asks for `observed.finish`: the stored configuration file, the history of replaced settings,
+  // and whether a recovery is unfinished or an ACME order is due.
   observesFinish: true,
   plan: (observed, desired) => {
     const { version, steps } = scope.plan(observed, desired);
@@ -53,5 +57,6 @@ function isConfigurationStored(stored: Observed['finish'], desired: Desired): bo
     fileToApply === undefined || fileToApply.reveal() === stored?.configuration?.reveal();
   const history = stored?.replaced ?? [];
   const historyUpdate = nextReplaced(history, settingsBeforeEdit, servicesOf(settings));
-  return isFileCurrent && historyUpdate === null;
+  const isHistoryCurrent = historyUpdate === null;
+  return isFileCurrent && isHistoryCurrent;
 }

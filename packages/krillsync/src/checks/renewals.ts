@@ -122,7 +122,10 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const pointsToRelease = isInterimDue(duePoints, isUrgent, times) ? duePoints : [];
   return {
     isOver: now >= holdEndsAt,
-    /** The expiry that limits the hold. Undefined if no manifest is served. */
+    /**
+     * The expiry to report: one margin after the removal is due to be published. If the hold was
+     * extended, it need not be that of any manifest. Undefined if no manifest is served.
+     */
     expiry: holdEndsAt === never ? undefined : removalPublishedAt + margin,
     releasedPoints: new Set(pointsToRelease.map(({ point }) => point)),
   };
