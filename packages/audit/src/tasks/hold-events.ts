@@ -3,8 +3,9 @@ import type { AuditTaskPorts } from './ports.ts';
 
 /**
  * Records events for the operator's timeline when krillsync holds back an update that removes too
- * much: the hold begins, an interim session publishes the CAs that cannot wait, or the hold
- * expires. krillsync records no events itself, so they are derived from the changes of its state.
+ * much: the hold begins, an interim RRDP session publishes the CAs that cannot wait (e.g. because
+ * their served manifests expire soon), or the hold expires. krillsync records no events itself, so
+ * they are derived from the changes of its state.
  * @returns a function to call regularly with the held update, or with null if there is none
  */
 export function holdEventRecorder({

@@ -42,7 +42,10 @@ export interface Observation {
   /** The configured nodes. */
   readonly nodes: readonly Ip[];
   readonly joinSecret?: Secret;
-  /** Set only in a recovery. They do not get a leaving node's longer timeout, and no Swarm leader is awaited. */
+  /**
+   * The servers that are lost for good. Unlike other leaving nodes, they get no extra time to
+   * answer. Setting this field, even to an empty list, marks the run as a recovery.
+   */
   readonly lost?: readonly Ip[];
   /** Also observe what the last steps of `init` need. */
   readonly observesFinish?: true;
@@ -263,6 +266,7 @@ async function readVolumeIfMounted(
   observation: Observation,
 ): Promise<Pick<Observed, 'mounted' | 'contents'>> {
   const { ports, nodes } = observation;
+  // A mount that cannot be used is reported like a missing one.
   const notMounted = { mounted: false, contents: null };
   try {
     const { mounted, answering } = await ports.mount.state();

@@ -9,9 +9,10 @@
  * - Problem: a reason to wait or to repair something first.
  * - Loss: an outage that cannot be avoided, because the cluster is too small.
  *
- * Invariant: if a node that is not drained yet has no problems and no losses, its outage costs
- * neither the volume nor the Swarm its quorum. Unless the services are stopped, the other nodes also
- * serve clients and can run Krill.
+ * Invariant: if a node that is not drained yet has no problems and no losses, then without it
+ * - the volume keeps its quorum;
+ * - the Swarm keeps its quorum, provided that the node's agent reports its Swarm role;
+ * - unless the services are stopped, at least one node serves, and at least one can run Krill.
  */
 
 import { subjectOf } from '../degraded/degraded-faults.ts';

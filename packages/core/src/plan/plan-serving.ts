@@ -35,10 +35,12 @@ const isAgentSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) &
 /**
  * Plans a rolling update of the nodes that do not serve the desired specification.
  *
- * An unavailable node does not delay the others. The step `serving.leaveWord` only assigns its
- * specification, without waiting, and the node applies it when it is back.
- * @param isUnavailable may also include nodes whose agent answers, e.g. because their Docker is
- *   down. If such a node does not serve what it was assigned, the next plan waits for it last.
+ * The steps cover three groups of nodes, in this order:
+ * 1. Deferred: unavailable, and not assigned it yet. `serving.leaveWord` assigns it without
+ *    waiting, and the node applies it when it is back.
+ * 2. Outdated: available. Each is assigned it and awaited.
+ * 3. Stuck: unavailable and already assigned it, but the agent reports that it is not served. Each
+ *    is awaited. This needs a caller's own `isUnavailable`, e.g. one for nodes with Docker down.
  */
 export function planServing(
   observed: Observed,

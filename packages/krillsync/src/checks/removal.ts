@@ -4,8 +4,8 @@
  * - A payload is what relying parties get from an object: a VRP, an ASPA, a router key or a CA
  *   certificate.
  * - A point is a publication point: the directory of one CA.
- * - A removal is large if it loses at least `least` items, and these are more than `percent` of
- *   all, or a whole point.
+ * - A removal is large if it loses more than `rule.percent` of all items (URIs or payloads), or a
+ *   whole point. In both cases, it must lose `rule.least` items or more.
  *
  * There are three stages, each more expensive than the last: read the deltas, compare the URIs of
  * both snapshots, and compare their payloads. The first two stop early if the removal is small.
@@ -106,7 +106,8 @@ const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 /**
  * Stage 2. Estimates the loss from the URIs that disappear and the ROAs that shrink. If the
  * estimate is large, it continues with stage 3.
- * @param lossUnit what to count as lost when estimating the share. Stage 1 can count only URIs.
+ * @param lossUnit what to count as lost when estimating the share. Large snapshots use 'uris', the
+ *   same measure as in stage 1. That ignores ROAs that only shrink.
  * @throws KrillsyncError if the offered snapshot is invalid.
  */
 async function compareSnapshots(
