@@ -35,6 +35,7 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
     aspas = [],
     routerKeys = [],
   } = Object.groupBy(findings, ({ payload }) => kindOf(payload));
+  // A current key signs the ROAs. During a key rollover, another key has a certificate, too.
   const currentKeys = ca.keys.filter(({ isCurrent }) => isCurrent);
   const keyFailures = currentKeys.flatMap((key) => {
     const { rejected } = resultOf(key);
@@ -61,7 +62,10 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   };
 }
 
-/** @param keyFailures reported even if they affect no payload */
+/**
+ * Summarises the findings of one kind of payload by state, and groups their causes by text (`why`).
+ * @param keyFailures reported even if they affect no payload
+ */
 function summarise(
   findings: readonly Finding[],
   configured: ReadonlySet<string>,
@@ -92,9 +96,10 @@ function summarise(
  * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill
  * contact the CA's parents.
  *
- * The answer is false if any of Krill's keys lacks a published certificate. That happens when Krill's
- * data is from before a key rollover: the parent has then certified a key that Krill does not know.
- * At the next contact, Krill would have that key revoked, and it may be the CA's only certified one.
+ * The answer is false if any of Krill's keys lacks a published certificate. That happens when
+ * Krill's data is from before a key rollover: the parent has then certified a key that Krill does
+ * not know. At the next contact, Krill would have that key revoked, and it may be the CA's only
+ * certified one.
  */
 function hasParentChangedResources(
   { keys }: Ca,

@@ -25,7 +25,7 @@ export interface PublishedObject {
 
 export type Snapshot = Awaited<ReturnType<typeof readSnapshot>>;
 
-/** Reads an RRDP snapshot. Manifests and CRLs have no payloads, so they are not among its objects. */
+/** Reads an RRDP snapshot. Manifests and CRLs have no payloads, so `objects` omits them. */
 export async function readSnapshot(path: string) {
   const objects: PublishedObject[] = [];
   const names = new Set<string>();

@@ -56,7 +56,8 @@ interface WatchPorts extends Pick<PeerQueries, 'membership'> {
 
 interface Observation {
   /**
-   * The agent's state on the local disk. `former` is set while the node is suspended after a removal.
+   * The agent's state on the local disk. `former` is set while the node is suspended after a
+   * removal.
    */
   readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];

@@ -1,6 +1,6 @@
 import type { Clock } from '@krillmanager/core';
 
-/** The minimum pause between two ticks (rounds of the agent's loop), however many requests arrive. */
+/** The minimum pause between ticks (rounds of the agent's loop), however many requests arrive. */
 const minPauseMs = 250;
 /**
  * Slow ticks raise that minimum up to this value, so that the agent does not load a busy server.

@@ -26,7 +26,7 @@ export function checkServing({
   served,
   shared,
 }: Pick<AuditTaskPorts, 'jobs' | 'served' | 'shared'>): Task {
-  /** Consecutive failures of deltas. A single one is not reported, because a reboot can cause it. */
+  /** Consecutive failures of deltas. A single one is not reported: a reboot can cause it. */
   let deltaFailures = 0;
   let lastDeltaProblem: string | null = null;
   return {

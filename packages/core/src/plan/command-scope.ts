@@ -158,6 +158,8 @@ function planDrainChange(
   node: Ip,
   mayReadmit: boolean,
 ): Plan {
+  // A shut-out isolates a whole node, its brick, or a link between two nodes. Readmission applies
+  // to all three kinds. `isShutOut` means only the first: that node cannot read the new settings.
   const needsReadmission = mayReadmit && shutOutIn(observed.status)?.nodes.includes(node);
   const staysShutOut = !mayReadmit && isShutOut(node, observed.status);
   return {

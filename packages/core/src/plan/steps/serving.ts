@@ -16,7 +16,7 @@ import type { Handlers, StepContext } from '../step.ts';
 export type ServingStep = Readonly<
   /** For nodes without an assignment: all at once, early in the plan. `await` follows later. */
   | { kind: 'serving.assign'; nodes: readonly Ip[]; hash: string }
-  /** For unavailable nodes. They apply it when they are back; no step waits for them. */
+  /** For unavailable nodes, which apply it when they are back. Only a later plan may wait. */
   | { kind: 'serving.leaveWord'; nodes: readonly Ip[]; hash: string }
   /** Replaces a different assignment. One node at a time, because it may interrupt the service. */
   | ({ kind: 'serving.roll' } & ServingTarget)

@@ -121,7 +121,10 @@ async function turnTlsOff(nodes: readonly Ip[], context: StepContext): Promise<v
   });
 }
 
-/** The request has the form of a trust list with `tls: false`, which names both servers. */
+/**
+ * Asks a new server to turn TLS off, by sending it a trust list with `tls: false`. Its agent
+ * ignores a list that lacks its own certificate, so that is fetched first.
+ */
 async function requestTlsOff(ip: Ip, context: StepContext): Promise<NodeFacts | null> {
   const { ports, desired } = context;
   const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
