@@ -18,7 +18,7 @@ import {
   trustSchema,
 } from '../records/stored-records.ts';
 
-/** `answersOf` reads one record for each node, and leaves out the nodes that have none. */
+/** Gathers the records for the planner. Each map by node leaves out nodes without that record. */
 export async function readVolumeContents(
   ports: Ports,
   nodes: readonly Ip[],
@@ -41,14 +41,17 @@ export async function readVolumeContents(
     members: await answersOf(allNodes, (ip) =>
       readRecord(files, onVolume.member(ip), memberSchema),
     ),
+    // The hash of the serving configuration that is assigned to each node.
     wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
     evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // This directory offers the Swarm's join token to new nodes. Even the partial file of an
     // interrupted write counts, because it may hold the token.
     joinOpen: (await files.list(onVolume.join)).length > 0,
+    // The nodes' TLS certificates that GlusterFS is to trust.
     trust: await readRecord(files, onVolume.storageTrust, trustSchema),
     // A damaged record must not stop a restore, which writes another one.
     restore: await readRecord(files, onVolume.restore, restoreSchema).catch(() => null),
+    // The id of the last `reissue` order that has begun.
     reissued: await readReissued(files),
     releases: await files.list(onVolume.releases),
     certificate:

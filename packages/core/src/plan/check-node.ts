@@ -65,7 +65,8 @@ function toCheckedServer(
     const { gluster: _gluster, ...mirrorFacts } = facts;
     return { ...server, facts: mirrorFacts };
   }
-  // `krillHost` selects the checks for a server that may run Krill, which an arbiter never does.
+  // Too little memory for Krill is an error on a `new` server, and a warning on a `present` one.
+  // An arbiter never runs Krill, so its memory is not checked.
   const krillHost = isNewServer ? 'new' : 'present';
   return {
     ...server,
@@ -86,11 +87,12 @@ function brickUseOf(ip: Ip, observed: Observed, desired: Desired): CheckedServer
 /** Runs the checks that stop `init`: Docker, glusterd, routes, disks, ports, memory and clock. */
 function refusalsOf(server: CheckedServer): UserError[] {
   const { name, facts, settings } = server;
-  // `docker` is null if dockerd does not answer. Its configuration file may show why. Then
-  // `checkForInit` reports that fault, and the advice to start Docker would mislead.
+  // `docker` is null if dockerd does not answer. The `??` only removes undefined from its type.
   const dockerSetup = { ...facts, docker: facts.docker ?? null };
-  const hasSpecificDockerFault = dockerFaults(name, dockerSetup, roleOf(settings)).length > 0;
-  const isDockerJustDown = facts.docker === null && !hasSpecificDockerFault;
+  // An unsupported setting, such as live-restore, may keep dockerd from starting. `checkForInit`
+  // reports that setting below. Here it only suppresses the misleading advice to start Docker.
+  const isDockerSetupUnsupported = dockerFaults(name, dockerSetup, roleOf(settings)).length > 0;
+  const isDockerJustDown = facts.docker === null && !isDockerSetupUnsupported;
   const hint = 'run "systemctl start docker" there';
   return [
     ...(isDockerJustDown ? finding(`Docker does not answer on ${name}`, { hint }) : []),
@@ -98,7 +100,7 @@ function refusalsOf(server: CheckedServer): UserError[] {
   ];
 }
 
-/** The checks that the agent makes, too. */
+/** Checks whether the server's daemons, routes, disks, ports, memory and clock suit the plan. */
 export const checkServer: CheckNode = (ip, facts, observed, desired) =>
   refusalsOf(toCheckedServer(ip, facts, observed, desired));
 

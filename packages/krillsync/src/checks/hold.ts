@@ -4,9 +4,9 @@
  * the hold expires.
  * - The served version is what clients get now. The offered version is the source's newest.
  * - A point is a publication point: the directory of one CA.
- * - An interim version is served during a hold. It has the old objects, except for CAs whose
- *   manifests are about to expire and have been renewed, and CAs whose update removes objects that
- *   make validators refuse the whole snapshot.
+ * - An interim version may be served during a hold, in an RRDP session of its own. It has the old
+ *   objects, but takes the update of each CA that cannot wait. Such an update renews a manifest
+ *   that is about to expire, or removes an object that makes validators refuse the whole snapshot.
  * - The hold record (held.json) describes the held version. An acceptance is a copy of it: in
  *   accepted.json for this node, or in the barrier directory that all nodes share.
  *
@@ -170,10 +170,12 @@ export const writeHeld = (stateDir: string, record: HeldVersion) =>
   writeHoldRecord(heldPath(stateDir), record);
 
 /**
- * A node that copies from a peer holds nothing itself, so `accept` must find no held.json there. It
- * moves its own hold record to this file, and overwrites it with the peer's as it copies. When it
- * returns to its own source, the file becomes held.json again. Otherwise `interim.base` would be
- * lost, and a used acceptance would count again.
+ * Where the hold record is kept while this node copies from a peer instead of its own source:
+ * 1. `parkHold` moves held.json here, because such a node holds nothing that could be accepted.
+ * 2. `writeParkedHold` replaces it with the record of the peer whose version is copied.
+ * 3. `resumeHold` moves it back, when the node returns to its source.
+ *
+ * The record is kept because `mayPublish` needs its `interim.base` to recognise a used acceptance.
  */
 const parkedPath = (stateDir: string): string => join(stateDir, 'parked-hold.json');
 

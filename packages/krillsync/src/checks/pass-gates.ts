@@ -20,10 +20,13 @@ import { type Change, findRemoval, tryReadServed } from './removal.ts';
 const moreThanHalf: RemovalRule = { percent: 50, least: 1 };
 
 /**
+ * The gates run only if this update has fetched a snapshot or a delta.
+ *
  * @param served what clients get now; undefined before the first update.
  * @param files the RRDP files of the new version. Those that were just fetched are `staged`.
  * @param bytes the content of its notification file.
- * @param newTree its rsync tree, which is not served yet.
+ * @param state what earlier updates have recorded about their files, for the removal check.
+ * @param newTree the new version's rsync tree: built by this run, or `found` on disk.
  */
 export async function passGates(
   setup: Setup,
