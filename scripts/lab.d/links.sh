@@ -7,7 +7,9 @@ has_link() { [[ -e /sys/class/net/$1 ]]; }
 
 make_bridge() {
   if ! has_link "$bridge"; then
-    ip link add "$bridge" type bridge stp_state 0 forward_delay 0 mcast_snooping 0
+    # Otherwise it takes the lowest MAC address of its ports, and is unreachable when that host dies.
+    ip link add "$bridge" address "02:${lab_id:0:2}:${lab_id:2:2}:${lab_id:4:2}:00:fe" \
+      type bridge stp_state 0 forward_delay 0 mcast_snooping 0
   fi
   ip address replace "$LAB_NET.254/24" dev "$bridge"
   ! has_ipv6 || ip address replace "${LAB_NET6}fe/64" dev "$bridge" nodad

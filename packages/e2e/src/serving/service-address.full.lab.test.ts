@@ -76,8 +76,8 @@ async function measure(event: string, work: () => Promise<unknown>) {
   return failures;
 }
 
-async function expectValidation(ips: readonly string[] = addresses): Promise<void> {
-  for (const ip of ips) {
+async function expectValidation(): Promise<void> {
+  for (const ip of addresses) {
     for (const transport of ['rrdp', 'rsync'] as const) {
       const { vrps } = await validate('rpki-client', transport, cluster.repositoryAt(ip));
       expect([ip, transport, vrps.length]).toEqual([
@@ -276,8 +276,17 @@ test('a mirror joins the anycast address, and serves it alone', async () => {
   await followRecipes(lab, mirror, ['Anycast']);
   await awaitServing([...nodes, mirror]);
   await onNodes('systemctl stop bird');
-  await expectValidation(anycast).finally(() => onNodes('systemctl start bird'));
-  await lab.sh(mirror, 'systemctl stop krillmanager-address');
+  try {
+    for (const ip of anycast) {
+      const { vrps } = await validate('rpki-client', 'rrdp', cluster.repositoryAt(ip));
+      expect(vrps).toEqual(await cluster.vrpsOn('h1'));
+      // A mirror has no trust anchor over rsync, so no validator can begin there.
+      expect(await listModules(ip)).not.toContain('trust anchor');
+    }
+  } finally {
+    await onNodes('systemctl start bird');
+    await lab.sh(mirror, 'systemctl stop krillmanager-address');
+  }
   await awaitServing(nodes);
   await lab.kill(mirror);
 });
