@@ -4,7 +4,7 @@
 rust_needed=1.88.0
 
 # KRILLMANAGER_KRILL may name Krill's programs. Only the suites compile Routinator.
-needs_rust() { is_for lab || { is_for local hosts && [[ ! -e ${KRILLMANAGER_KRILL-} ]]; }; }
+needs_rust() { is_for lab || { is_for compiler local hosts && [[ ! -e ${KRILLMANAGER_KRILL-} ]]; }; }
 
 # Puts a Rust that is new enough first in PATH. Ubuntu's rustc-1.91 has its plain names in a directory of its own.
 use_rust() {

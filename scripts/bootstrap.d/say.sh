@@ -1,4 +1,8 @@
-say() { printf '  %s\n' "$*" >&2; }
+say() {
+  # The compiler's progress may be on this line.
+  [[ ! -t 2 ]] || printf '\r\e[K' >&2
+  printf '  %s\n' "$*" >&2
+}
 
 # fail MESSAGE [HINT]
 fail() {

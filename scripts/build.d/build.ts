@@ -33,7 +33,7 @@ mkdirSync(dist, { recursive: true });
 
 const images = values['executable-only'] ? null : buildImages(values.krill);
 const trial = images?.endsWith('-trial.tar') ? ' trial' : '';
-if (trial) console.error('! This Krill is not optimised. For real servers, run scripts/build.');
+if (trial) console.error('! This Krill is only for trials. For real servers, run scripts/build.');
 
 const { main, workers, packages } = await bundle(values.entry, version);
 // For the SBOM.

@@ -60,6 +60,8 @@ compile() {
   if [ "$1" != krill ] || [ -n "$(trial_suffix)" ]; then
     what+=(--config profile.release.opt-level=0 --config profile.release.lto=false)
   fi
+  # A third of Krill's crates are only for logins. "hsm" stays, because it changes what Krill stores.
+  [ "$1$krill_kind$(trial_suffix)" != krillpatched-trial ] || what+=(--no-default-features --features hsm)
   # Paths of the machine that builds have no place in what is shipped. The compiled dependencies
   # stay, for the next patch and for the Krill of scripts/earlier-release.
   if RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" CARGO_TARGET_DIR=$cache/cargo-target \
@@ -100,10 +102,10 @@ cargo_tool() {
   if [ ! -x "$built/bin/$name" ]; then
     use_rust || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
       "run scripts/bootstrap, which installs it if apt offers it"
-    say "building $name $version with cargo, once on this machine: some minutes"
     (
-      flock 8
+      flock --nonblock 8 || { say "$name is being compiled already" && flock 8; }
       [ -x "$built/bin/$name" ] && exit 0
+      say "building $name $version with cargo, once on this machine: some minutes"
       compile "$name" "$version" "$building" || exit 1
       rm -rf "$built" && mv "$building" "$built"
     ) 8>"$cache/.$name.lock" || fail "cargo could not build $name $version" "read the end of its output above"

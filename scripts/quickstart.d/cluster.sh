@@ -27,7 +27,14 @@ form_cluster() {
   open_ports h1
   local init=(krillmanager "--slave-ips=$(IFS=, && printf '%s' "${slaves[*]}")" init)
   say "h1: ${init[*]}"
-  lab exec h1 "${init[@]}"
+  lab exec h1 "${init[@]}" 2>&1 | shorten_progress
+}
+
+# Leaves out the plan and the single steps, except for those that take long. Errors and warnings stay.
+shorten_progress() {
+  sed --unbuffered -E '
+    /^ *[0-9]+[.] /d
+    /^\[/ { /✗|test bed|✓.*\(([3-9]|[0-9]{2,})[.][0-9] s\)$/!d; }'
 }
 
 # A host that is already a slave refuses the command, which is no error here.

@@ -13,6 +13,7 @@ built_release() {
 install_everywhere() {
   local release host number pids=()
   release=$(built_release)
+  say "installing $release on each host"
   for ((number = 1; number <= nodes; number++)); do
     install_on "h$number" "$release" &
     pids+=($!)
@@ -23,7 +24,6 @@ install_everywhere() {
 # Does nothing if the host already has this release.
 install_on() {
   [[ $(lab exec "$1" readlink /opt/krillmanager/current) != "$2" ]] || return 0
-  say "installing $2 on $1"
   lab exec "$1" bash -ec 'rm -rf /root/release; mkdir /root/release; tar -xzf - -C /root/release
     /root/release/*/install >/root/install.log; rm -rf /root/release' <"$(archive)" ||
     fail "cannot install on $1" "see: scripts/lab exec $1 cat /root/install.log"

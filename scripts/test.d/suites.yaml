@@ -1,7 +1,7 @@
 # All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if --ci leaves it out.
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
-#           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
+#           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
@@ -99,7 +99,7 @@ local-node:
   paths:
     - "{scripts/quickstart,bin,templates/nginx.conf,templates/rsyncd.conf,packages/e2e/src/local-node}"
 older-data:
-  needs: [root, krill]
+  needs: [root, krill, optimised]
   minutes: 1
   proves: A real Krill rehearses data. A CA from before a key rollover gets a certificate from another Krill again
   paths:
@@ -114,7 +114,7 @@ publishers:
     - packages/{supervisor/src/publishers,core/src/model/validator-limits,krill-data/src/snapshot-objects}
     - docker/{krill,images.lock.json}
 real-krill:
-  needs: [root, krill]
+  needs: [root, krill, optimised]
   minutes: 2
   proves: A real Krill validates settings, and logs in to SoftHSM. It compares ROAs with a dump on loopback, and keeps deltas for four hours. It is killed if it hangs, and not if it is busy. It passes the trial of another version
   paths:
@@ -253,7 +253,7 @@ mirror:
     - templates/nginx.conf
     - packages/audit/src/follow
 moved-krill:
-  needs: [hosts, routinator]
+  needs: [hosts, optimised, routinator]
   minutes: 4
   proves: A Krill 0.9.6 is migrated by the wizard, and a Krill 0.13.1 by `restore`. Then one with users, an HSM, long manifests and RRDP at `/`
   paths:
@@ -442,7 +442,7 @@ nodes:
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
 own-settings:
-  needs: [hosts, routinator, pebble]
+  needs: [hosts, optimised, routinator, pebble]
   releases: ["85a6ef85"]
   minutes: 12
   proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
