@@ -101,6 +101,7 @@ export function openPublished(
     );
     directoryCount += newDirectories.size;
     for (const [directory, result] of newDirectories) directories.set(directory, result);
+    // Cache the answers now: a later fetch may replace the directory's entry.
     for (const uri of uncachedUris) loadAnswer(uri);
   };
 

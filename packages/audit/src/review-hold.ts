@@ -134,6 +134,7 @@ function comparePayloads(
   const losses = countLossesByKind(served, objectsWithLosses);
   const points = findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least);
   const [example] = payloadsOf(objectsWithLosses, roaPayloads);
+  // `exceedsShare` judges by `losses`. The counts of files only complete the type.
   const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
   const review: HoldReview = {
     isHarmless: points.length === 0 && !exceedsShare(removal, limits),

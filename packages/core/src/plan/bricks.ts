@@ -25,7 +25,7 @@ import {
 import { isReinstalledPeer } from './replaced-servers.ts';
 import type { Step } from './step.ts';
 
-/** Chooses the bricks. Existing ones and the arbiter come first, then nodes whose agent answers. */
+/** Chooses the bricks. It prefers existing ones and the arbiter, then nodes whose agent answers. */
 export function wantedBricks(
   { volume: currentVolume, facts }: Observed,
   { nodes, volume: desiredVolume }: Desired,

@@ -17,13 +17,13 @@ import { leavingNodes } from './plan-members.ts';
  */
 export function checkMemberAliases(observed: Observed, desired: Desired): readonly UserError[] {
   const leavingMembers = leavingNodes(observed, desired);
-  // Members and new servers are exempt. They may have taken over the address of a dead node on
-  // purpose, so that its clients still reach a server.
+  // An address is no alias if a member joined with it, or if its server belongs to no cluster. Such a
+  // server may have taken over a dead node's address on purpose, so that clients still reach one.
   const isNew = (ip: Ip): boolean => observed.facts.get(ip)?.cluster === null;
-  const unknownAddresses = desired.nodes.filter(
+  const possibleAliases = desired.nodes.filter(
     (ip) => !isMemberAddress(observed, ip) && !isNew(ip),
   );
-  return unknownAddresses.flatMap((ip) => {
+  return possibleAliases.flatMap((ip) => {
     const member = leavingMembers.find((other) => isSameServer(observed, ip, other));
     if (member === undefined) return [];
     return finding(`${ip} is another address of the member ${member}`, {
