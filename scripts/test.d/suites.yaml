@@ -34,7 +34,7 @@ audit:
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
 audit-remedies:
   needs: [krill]
-  minutes: 4
+  minutes: 2
   proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
   paths:
     - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/model/audit-faults}
@@ -280,7 +280,7 @@ package:
     - "{pnpm-lock.yaml,package.json}"
 repository:
   needs: [hosts, unpatched]
-  minutes: 7
+  minutes: 4
   proves: "A plain Krill publishes in a cluster without a CA. rpki-client follows a hold, a restore and a failover"
   paths:
     - packages/core/src/model/next-steps
@@ -331,7 +331,7 @@ broken-release:
     - scripts/release
 changed-servers:
   needs: [hosts]
-  minutes: 14
+  minutes: 7
   proves: "`status` reports a former resolver, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
     - packages/agent/src/{machine/resolvers,tasks/images,tasks/server-checks,tasks/serving-ports}
