@@ -92,8 +92,13 @@ test('status is never well while a growth is unfinished', async () => {
     await world.settle();
     const { json } = await krillmanager(world, h1, 'status --json');
     const { bricks, peers } = await seenFrom(world, h1);
-    // Its first and last steps change nothing that counts.
-    if (bricks.length + peers.length === 1 || (await initWith(world, [h1, h2, h3])) === 0) continue;
+    const plan = await krillmanager(world, h1, `--slave-ips=${h2},${h3} init --dry-run --json`);
+    await initWith(world, [h1, h2, h3]);
+    // Its first steps change nothing that counts. Its last ones only make later heals faster.
+    const hasGrown = plan.json.steps.every(({ kind }: { kind: string }) =>
+      ['volume.set', 'volume.enableGranularHeal'].includes(kind),
+    );
+    if (bricks.length + peers.length === 1 || hasGrown) continue;
     expect({ at, todo: json.faults.map(({ todo }: { todo: string }) => todo).join() }).toEqual({
       at,
       todo: expect.stringContaining('"krillmanager init"'),

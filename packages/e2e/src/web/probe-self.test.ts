@@ -51,11 +51,12 @@ async function startNode({ settings: more, objects = ['a.roa'], rsyncd = '' }: S
   const [module, ...below] = settings.uris.rsyncModule.split('/');
   const rrdp = join(dir, 'publish/rrdp');
   const repository = new RrdpRepository({ dir: rrdp, notificationUri: notificationUri(settings) });
-  let seconds = Math.floor(Date.now() / 1000);
+  let seconds = 0;
   /** As krillsync does, it gives each serial a later date. */
   const publish = (names: readonly string[], content: Buffer = Buffer.alloc(200)): void => {
     for (const name of names) repository.publish(`${uris.rsync}${name}`, content);
-    repository.commit().touch(seconds++);
+    seconds = Math.max(seconds + 1, Math.floor(Date.now() / 1000));
+    repository.commit().touch(seconds);
   };
   publish(objects);
   const files = {

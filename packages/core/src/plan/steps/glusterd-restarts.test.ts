@@ -8,7 +8,7 @@ import { handlerOf } from './handlers.ts';
 const silence = 'gluster has exited without an answer (exit 1)';
 
 /** A glusterd that answers no question before the given time. */
-async function wait(step: Step, fromMs: number) {
+async function wait(step: Step, fromMs: number, volume = formed.volume) {
   let ms = 0;
   const late = <T>(answer: T) => {
     if (ms < fromMs) throw new Error(silence);
@@ -19,7 +19,7 @@ async function wait(step: Step, fromMs: number) {
     pool: {
       probe: async () => undefined,
       startVolume: async () => undefined,
-      volume: async () => late(null),
+      volume: async () => late(volume),
       peers: async () => late(formed.peers),
       onlineBricks: async () => late(desired.volume.bricks),
       healPending: async () => late(0),
@@ -51,4 +51,9 @@ about('a glusterd that starts again', () => {
       });
     },
   );
+});
+
+test('a volume that glusterd does not list is not healed', async () => {
+  const { error } = await wait({ kind: 'volume.heal', volume: 'v', bricks: 3, nodes: [] }, 0, null);
+  expect(error).toMatchObject({ message: expect.stringContaining('lists no bricks') });
 });
