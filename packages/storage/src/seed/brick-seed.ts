@@ -2,7 +2,7 @@ import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } fro
 import { mkdir, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import type { Ip } from '@krillmanager/core';
-import { hourMs, onVolume, paths } from '@krillmanager/core';
+import { hourMs, onVolume, parseRecord, paths } from '@krillmanager/core';
 import {
   brickState,
   orWhenMissing,
@@ -14,7 +14,7 @@ import {
 import { linkOf, recordsOf } from '../brick/brick-layout.ts';
 import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
-import { chooseFullHeals, type FullHeals, markFullHeal } from './full-heals.ts';
+import { chooseFullHeals, fullHealsSchema, markFullHeal } from './full-heals.ts';
 
 /** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
 const attributes = ['--xattrs', '--xattrs-include=trusted.g*', '--numeric-owner'];
@@ -74,7 +74,10 @@ export function brickSeed({
       });
     },
 
-    /** It blocks the process. @throws Error if the brick has data, or has joined meanwhile */
+    /**
+     * It blocks, and reads the volume directly, so it runs as a job in its own process.
+     * @throws Error if the brick has data, or has joined meanwhile
+     */
     unpack: async (id: string): Promise<void> => {
       if (!['absent', 'empty'].includes(await brickState(brick)))
         throw new Error(`${brick} is not empty`);
@@ -113,9 +116,10 @@ export type BrickSeed = ReturnType<typeof brickSeed>;
 
 async function markFullHeals(top: string, ids: ReadonlyMap<string, string>, file: string) {
   const text = await orWhenMissing(null, readFile(file, 'utf8'));
+  const fullHeals = parseRecord(text, fullHealsSchema, file, 'the brick heals without a seed');
   // The agent of an earlier release has packed this seed.
-  if (text === null) return;
-  const { brickId, gfids }: FullHeals = JSON.parse(text);
+  if (fullHeals === null) return;
+  const { brickId, gfids } = fullHeals;
   for (const [path, gfid] of ids)
     if (gfids.includes(gfid)) await markFullHeal(join(top, path), brickId);
 }

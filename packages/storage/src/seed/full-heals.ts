@@ -11,6 +11,7 @@
  */
 import { opendir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { field, recordOf } from '@krillmanager/core';
 import { orWhenMissing, runCommand } from '@krillmanager/host';
 import { indexOf, linkOf } from '../brick/brick-layout.ts';
 
@@ -20,6 +21,11 @@ export interface FullHeals {
   /** The ids of the directories. */
   readonly gfids: readonly string[];
 }
+
+export const fullHealsSchema = recordOf<FullHeals>(() => ({
+  brickId: field.text,
+  gfids: field.texts,
+}));
 
 /** With fewer changed names, either heal is quick. */
 const minChangedNames = 20;
