@@ -120,6 +120,13 @@ export class Cluster {
     return `${this.#prefix}${host.slice(1)}`;
   }
 
+  /** The result of `probe`, while the public names resolve to these addresses. */
+  async probe(host: LabHost, addresses: readonly string[]) {
+    const script = `printf '%s rrdp.lab rsync.lab\\n' ${addresses.join(' ')} >/tmp/hosts
+      unshare --mount sh -c 'mount --bind /tmp/hosts /etc/hosts; krillmanager probe --json'`;
+    return JSON.parse(await this.lab.sh(host, script));
+  }
+
   /** This machine's own address in the hosts' network. */
   get outside(): string {
     return `${this.#place.net}.254`;

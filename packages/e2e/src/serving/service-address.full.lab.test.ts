@@ -154,9 +154,7 @@ test('no service address is taken for the address of a node, nor the reverse', a
 });
 
 test.each([anycast, floating])('probe checks %s, %s and each node', async (ipv4, ipv6) => {
-  const script = `printf '%s rrdp.lab rsync.lab\\n' ${ipv4} ${ipv6} >/tmp/hosts
-    unshare --mount sh -c 'mount --bind /tmp/hosts /etc/hosts; krillmanager probe --json'`;
-  const result = JSON.parse(await lab.sh('h1', script));
+  const result = await cluster.probe('h1', [ipv4, ipv6]);
   const ips = [ipv4, ipv6, ...nodeIps];
   expect(result.addresses.map(({ address }: { address: string }) => address).sort()).toEqual(
     [...ips, ...ips].sort(),

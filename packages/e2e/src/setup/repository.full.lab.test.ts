@@ -94,10 +94,9 @@ async function awaitProbes(): Promise<void> {
     timeoutMs,
   );
   // In the lab, the names point only to the host that asks. `probe` expects all nodes in the DNS.
-  const probe = `printf '%s rrdp.lab rsync.lab\\n' ${nodes.map((node) => cluster.ip(node)).join(' ')} >/tmp/hosts
-    unshare --mount sh -c 'mount --bind /tmp/hosts /etc/hosts; krillmanager probe --json'`;
+  const addresses = nodes.map((node) => cluster.ip(node));
   await eventually(
-    async () => JSON.parse(await lab.sh('h2', probe)),
+    () => cluster.probe('h2', addresses),
     ({ ok }) => ok,
     timeoutMs,
   );
