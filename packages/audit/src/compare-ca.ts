@@ -4,9 +4,7 @@
  * adds the problems of the CA itself: a lost certificate, changed resources, or failure to sign.
  *
  * A difference is pending if a recent change explains it, and unchecked if it could not be
- * validated. For each key, `submitted` has the validator's input: Krill's copy of the certificate
- * (`krillCert`), the parent's (`publishedCert`) and the publication point. `resultOf` gives the
- * validator's verdict.
+ * validated. `resultOf` gives the validator's verdict on a key.
  */
 
 import { byGravity, type CaAudit, type Comparison } from '@krillmanager/core';
@@ -17,9 +15,8 @@ import {
   classifyPayloads,
   type Finding,
 } from './classify-payloads.ts';
+import { hasParentChangedResources, whyCannotSign } from './compare-ca-keys.ts';
 import { aspaText, kindOf } from './payload-text.ts';
-import { isoTime } from './publication-point.ts';
-import { containsAll } from './resources.ts';
 import { configuredRoa } from './roa-text.ts';
 
 export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
@@ -90,54 +87,4 @@ function summarise(
     pending: payloadsInState('pending'),
     reasons: reasons.toSorted(byGravity),
   };
-}
-
-/**
- * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill
- * contact the CA's parents.
- *
- * The answer is false if any of Krill's keys lacks a published certificate. That happens when
- * Krill's data is from before a key rollover: the parent has then certified a key that Krill does
- * not know. At the next contact, Krill would have that key revoked, and it may be the CA's only
- * certified one.
- */
-function hasParentChangedResources(
-  { keys }: Ca,
-  { submitted, resultOf }: ComparisonContext,
-): boolean {
-  const certificatePairs = keys.flatMap((key) => {
-    const { publishedCert, krillCert } = submitted.get(key) ?? {};
-    const isLost = ['revoked', 'withdrawn'].includes(resultOf(key).rejected?.reason ?? '');
-    if (!publishedCert || !krillCert || publishedCert instanceof Error || isLost) return [];
-    return [{ publishedCert, krillCert }];
-  });
-  const isEveryKeyPublished = certificatePairs.length === keys.length;
-  if (!isEveryKeyPublished) return false;
-  return certificatePairs.some(({ publishedCert, krillCert }) => {
-    const hasSameResources =
-      containsAll(publishedCert.resources, krillCert.resources) &&
-      containsAll(krillCert.resources, publishedCert.resources);
-    // An older certificate only means that the parent has yet to publish the one that Krill has.
-    const isPublicationCurrent = publishedCert.notBeforeMs >= krillCert.notBeforeMs;
-    return isPublicationCurrent && !hasSameResources;
-  });
-}
-
-function whyCannotSign({ keys, identityKey }: Ca, context: ComparisonContext): string | null {
-  // `identityKey` is empty if none was found in the CA's stored state.
-  const lostKeyId = [...keys.map(({ id }) => id), identityKey].find(
-    (id) => id !== '' && !context.canSign(id),
-  );
-  if (lostKeyId !== undefined) return `Krill does not have its key ${lostKeyId}`;
-  const firstExpiryMs = Math.min(
-    ...keys.flatMap((key) => {
-      const point = context.submitted.get(key)?.point;
-      const isPublished = point !== undefined && !(point instanceof Error);
-      // Both Krill's latest manifest and the published one count.
-      return isPublished ? [key.manifestEndsMs, point.endsMs] : [key.manifestEndsMs];
-    }),
-  );
-  // A working Krill would already have renewed a manifest that expires before `lateBeforeMs`.
-  if (firstExpiryMs >= context.lateBeforeMs) return null;
-  return `its next manifest is late: the present one expires at ${isoTime(firstExpiryMs)}`;
 }

@@ -14,11 +14,8 @@
 import { join } from 'node:path';
 import { backupBefore } from '@krillmanager/backup/retention/kept-backup';
 import {
-  acceptUpdate,
   type ClusterSettings,
-  field,
   type HeldUpdate,
-  type HoldReview,
   holdDelayMinutes,
   type Ip,
   isFresh,
@@ -26,18 +23,17 @@ import {
   messageOf,
   minuteMs,
   onVolume,
-  type RepositoryVersion,
   readableToAll,
   readRecord,
-  recordOf,
   statusOfAll,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
-import { reviewHoldJob } from '../jobs.ts';
 import { readLeaseEndMs } from '../restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
-import { electDecider, isServedByMajority, servesAtLeast } from './hold-peers.ts';
+import { electDecider, isServedByMajority } from './hold-peers.ts';
+import { belongsToHold, type HoldRecord, holdSchema } from './hold-record.ts';
+import { reviewEveryMs, throttledAcceptor, throttledReviewer } from './hold-throttle.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
 type HoldPorts = Pick<
@@ -45,29 +41,6 @@ type HoldPorts = Pick<
   'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'shared' | 'actions'
 >;
 
-/**
- * The last review, with the RRDP session and serial that it covers. It is on the shared volume, so
- * that a new decider keeps the deadline.
- */
-interface HoldRecord extends RepositoryVersion {
-  readonly review: HoldReview;
-  readonly atMs: number;
-  /** Since when a new or repaired payload may have waited. Null if none has. */
-  readonly waitingSinceMs: number | null;
-}
-
-const holdSchema = recordOf<HoldRecord>(() => ({
-  session: field.text,
-  serial: field.number,
-  review: field.object({ losses: field.list(), points: field.texts }),
-  atMs: field.number,
-  waitingSinceMs: field.numberOrNull,
-}));
-
-/** Even the same serial is reviewed again, because a parent may change a CA's certificate. */
-const reviewEveryMs = minuteMs;
-/** How often a review may fetch certificates from the repositories of parent CAs. */
-const askParentsEveryMs = 2 * minuteMs;
 /** Accept this much before the deadline, so that the update is served by the announced time. */
 const leadMs = 30_000;
 
@@ -167,39 +140,6 @@ export function watchHold(ports: HoldPorts): Task {
   };
 }
 
-function throttledAcceptor({ files, clock, actions }: HoldPorts) {
-  let lastAcceptance = { serial: 0, atMs: -Infinity };
-  return async (held: HeldUpdate, because: string): Promise<void> => {
-    // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
-    // repeating this acceptance too often would overwrite those of other nodes.
-    const wasJustAccepted =
-      lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
-    if (wasJustAccepted) return;
-    await acceptUpdate(files, held);
-    lastAcceptance = { serial: held.serial, atMs: clock.now() };
-    actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
-  };
-}
-
-function throttledReviewer(ports: HoldPorts) {
-  const { clock } = ports;
-  let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
-  const isInCooldown = (atMs: number) => isFresh(atMs - lastReview.atMs, lastReview.cooldownMs);
-  const run = (atMs: number) => {
-    const asksParents = !isFresh(atMs - lastReview.parentsAskedAtMs, askParentsEveryMs);
-    return ports.jobs.run(reviewHoldJob, { asksParents }).finally(() => {
-      // A slow review delays the next one, so that frequent serials do not keep a core busy.
-      const cooldownMs = Math.min(reviewEveryMs, 5 * (clock.now() - atMs));
-      lastReview = {
-        atMs,
-        cooldownMs,
-        parentsAskedAtMs: asksParents ? atMs : lastReview.parentsAskedAtMs,
-      };
-    });
-  };
-  return { isInCooldown, run };
-}
-
 /**
  * A waiting payload may have arrived right after the previous review, or when the hold began. It is
  * backdated by two review intervals at most, because the operator got no warning without reviews.
@@ -208,20 +148,4 @@ function estimateArrivalMs(previous: HoldRecord | null, held: HeldUpdate, nowMs:
   const holdBeganAtMs = held.since ? Date.parse(held.since) : nowMs;
   const earliestArrivalMs = previous?.atMs ?? holdBeganAtMs;
   return Math.max(earliestArrivalMs, nowMs - 2 * reviewEveryMs);
-}
-
-/**
- * Whether the record is of this hold, and not left over from an earlier one. A hold can span a new
- * session. Serials of two sessions cannot be compared, so the record's time decides then.
- */
-function belongsToHold(
-  storedRecord: HoldRecord,
-  held: HeldUpdate,
-  served: RepositoryVersion | null,
-): boolean {
-  const isAlreadyPublished = servesAtLeast(served, storedRecord);
-  if (isAlreadyPublished) return false;
-  const wasWrittenDuringHold =
-    held.since !== undefined && storedRecord.atMs >= Date.parse(held.since);
-  return storedRecord.session === held.session || wasWrittenDuringHold;
 }

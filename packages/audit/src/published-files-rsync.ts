@@ -1,0 +1,81 @@
+/**
+ * Fetches files from other repositories with rsync. For a manifest, it fetches the whole directory.
+ * The URIs reach a shell, so the caller must have checked them with `isPlainUri`.
+ *
+ * Invariant: every requested directory gets a result. A file that does not exist is no failure.
+ */
+
+import { join } from 'node:path';
+import { mebibyte, printable } from '@krillmanager/core';
+import { makeDirectory, type Shell } from './shell.ts';
+
+export const maxFileBytes = 64 * mebibyte;
+
+/**
+ * Each input line has the number of a local directory, and the URIs to fetch into it. Each output
+ * line has that number, rsync's exit code and its first message. The options are those that
+ * validators use, because servers refuse others.
+ */
+const script = `timeout 300 sh -c 'set -f; while read -r number uris; do
+  said=$(rsync -r --no-motd --contimeout=10 --timeout=30 --max-size=${maxFileBytes} -- $uris $number/ 2>&1 </dev/null)
+  echo "$number $? $(echo "$said" | head -1 | cut -c-300)"
+done'`;
+
+export interface FetchedDirectory {
+  readonly path: string;
+  /** All its files were requested, and not only some. */
+  readonly isComplete: boolean;
+  readonly failure: string | null;
+}
+
+const hasManifest = (uris: readonly string[]): boolean => uris.some((uri) => uri.endsWith('.mft'));
+
+/** Fetches each remote directory into a local one. Those are numbered from `firstNumber`. */
+export async function fetchDirectories(
+  urisByDirectory: ReadonlyMap<string, readonly string[]>,
+  shell: Shell,
+  firstNumber: number,
+) {
+  const directories = new Map<string, FetchedDirectory>();
+  if (urisByDirectory.size === 0) return directories;
+  makeDirectory(shell);
+  const requests = [...urisByDirectory].map(([directory, uris], index) => ({
+    number: firstNumber + index,
+    directory,
+    uris,
+    isComplete: hasManifest(uris),
+  }));
+  const lines = requests.map(
+    ({ number, directory, uris, isComplete }) =>
+      `${number} ${isComplete ? directory : uris.join(' ')}\n`,
+  );
+  const resultByNumber = parseResults(await shell.run(script, lines.join('')));
+  for (const { number, directory, isComplete } of requests) {
+    const failure = describeFailure(resultByNumber.get(number));
+    const path = join(shell.directory, String(number));
+    directories.set(directory, { path, failure, isComplete });
+  }
+  return directories;
+}
+
+interface RsyncResult {
+  readonly code: string;
+  readonly message: string;
+}
+
+function parseResults(output: string): ReadonlyMap<number, RsyncResult> {
+  const lines = [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)];
+  return new Map(
+    lines.map(([, number, code = '', message = '']) => [Number(number), { code, message }]),
+  );
+}
+
+/** Null if the server has answered, even if only that a file does not exist. */
+function describeFailure(result: RsyncResult | undefined): string | null {
+  if (result === undefined) return 'no answer in time';
+  const { code, message } = result;
+  // rsync exits with 23 after a partial transfer, which may have other causes, too.
+  const isFileAbsent = code === '23' && message.includes('No such file');
+  const isAnswered = code === '0' || isFileAbsent;
+  return isAnswered ? null : printable(message.replace(/^rsync: (?:\[\w+\] )?/, ''));
+}

@@ -1,0 +1,115 @@
+/**
+ * Counts the payloads (VRPs, ASPAs, router keys and CA certificates) that relying parties would
+ * lose if the offered snapshot replaced the served one, and the new valid ones that are waiting. A
+ * point is a publication point: the directory of one CA.
+ *
+ * Invariant: a removed payload is no loss if it is already invalid, or if a new valid ROA covers
+ * its prefix.
+ */
+
+import type { HeldLoss, HoldReview } from '@krillmanager/core';
+import { exceedsShare } from '@krillmanager/krillsync/objects';
+import { directoryOf } from './published-files.ts';
+import { prefixCoverTest, publishedRoa } from './roa-text.ts';
+import {
+  lostObjects,
+  type PublishedObject,
+  roaPayloads,
+  type Snapshot,
+  type ValidityContext,
+  validityTest,
+} from './snapshot-payloads.ts';
+
+export interface LossContext extends ValidityContext {
+  /**
+   * Losing `least` payloads or more is harmful if they exceed `percent` of all payloads, or if a
+   * whole CA disappears with them.
+   */
+  readonly limits: { readonly percent: number; readonly least: number };
+}
+
+const maxReportedPoints = 100;
+
+/** An object's `what` is the kind of its payloads, such as "ROA payloads" or "ASPAs". */
+const payloadsOf = (objects: readonly PublishedObject[], kind?: string): ReadonlySet<string> =>
+  new Set(
+    objects.flatMap(({ what, payloads }) => (kind === undefined || what === kind ? payloads : [])),
+  );
+
+export function comparePayloads(
+  served: Snapshot,
+  offered: Snapshot,
+  { limits, ...context }: LossContext,
+) {
+  const validServed = served.objects.filter(validityTest(served, context));
+  const validOffered = offered.objects.filter(validityTest(offered, context));
+  const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
+  const objectsWithLosses = withoutCoveredVrps(lostObjects(validServed, offered), newVrps);
+  const losses = countLossesByKind(served, objectsWithLosses);
+  const points = findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least);
+  const [example] = payloadsOf(objectsWithLosses, roaPayloads);
+  // `exceedsShare` judges by `losses`. The counts of files only complete the type.
+  const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
+  const review: HoldReview = {
+    isHarmless: points.length === 0 && !exceedsShare(removal, limits),
+    losses,
+    points: points.toSorted().slice(0, maxReportedPoints),
+    example: example === undefined ? null : publishedRoa(example),
+    waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
+  };
+  return { review, objectsWithLosses };
+}
+
+function countLossesByKind(served: Snapshot, objectsWithLosses: readonly PublishedObject[]) {
+  const payloadKinds = new Set(served.objects.map(({ what }) => what));
+  return [...payloadKinds].map(
+    (what): HeldLoss => ({
+      what,
+      lost: payloadsOf(objectsWithLosses, what).size,
+      of: payloadsOf(served.objects, what).size,
+    }),
+  );
+}
+
+/** The vanished points that lose enough to count as the loss of a whole CA. */
+function findLostPoints(
+  vanished: ReadonlySet<string>,
+  objectsWithLosses: readonly PublishedObject[],
+  least: number,
+) {
+  return [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
+    .filter(([point, objects]) => vanished.has(point) && sizeOfPoint(objects) >= least)
+    .map(([point]) => point);
+}
+
+/** Drops the lost VRPs whose prefix a new VRP covers, and the objects that then lose nothing. */
+function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: ReadonlySet<string>) {
+  const isCoveredByNewRoa = prefixCoverTest(newVrps);
+  return objects
+    .map((object) =>
+      object.what === roaPayloads
+        ? { ...object, payloads: object.payloads.filter((key) => !isCoveredByNewRoa(key)) }
+        : object,
+    )
+    .filter(({ payloads }) => payloads.length > 0);
+}
+
+/** A CA's payloads or its files, whichever are more. As in krillsync, manifest and CRL count. */
+function sizeOfPoint(objects: readonly PublishedObject[]): number {
+  const manifestAndCrl = 2;
+  return Math.max(payloadsOf(objects).size, objects.length + manifestAndCrl);
+}
+
+/** The publication points of which neither a file name nor a payload is left. */
+function vanishedPoints(served: Snapshot, offered: Snapshot) {
+  const offeredPayloads = payloadsOf(offered.objects);
+  const manifests = [...served.names].filter((uri) => uri.endsWith('.mft'));
+  const survivingObjects = served.objects.filter(({ payloads }) =>
+    payloads.some((key) => offeredPayloads.has(key)),
+  );
+  const survivingUris = [
+    ...served.names.intersection(offered.names),
+    ...survivingObjects.map(({ uri }) => uri),
+  ];
+  return new Set(manifests.map(directoryOf)).difference(new Set(survivingUris.map(directoryOf)));
+}
