@@ -1,25 +1,12 @@
 /**
- * Preflight checks of a single server. They judge its `facts`, which its agent reports, and return
- * errors with a remedy. An empty list means that the check has passed. A brick is the directory in
- * which a server keeps its replica of the GlusterFS volume. A mirror is a server that only serves a
- * copy of a repository, and runs no Krill.
+ * Checks whether a server fits this cluster, from the `facts` that its agent reports. Each check
+ * returns errors with a remedy, or an empty list if it has passed.
  */
 
-import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
-import { hostName, type Ip } from '../model/ip.ts';
-import type { GlusterFacts, NodeFacts } from '../model/node-facts.ts';
-import { roleOf } from '../model/role.ts';
-import { type CheckedServer, checkForInit } from '../model/server-checks.ts';
-import { dockerFaults } from '../model/server-faults.ts';
+import type { GlusterFacts } from '../model/node-facts.ts';
 import { finding, UserError } from '../model/user-error.ts';
-import { paths } from '../paths.ts';
-import { diffBricks, stoppedBricks } from './bricks.ts';
-import {
-  type CheckNode,
-  checkForeignMembership,
-  checkFounder,
-  isPoolKnown,
-} from './check-membership.ts';
+import { type CheckNode, checkForeignMembership, checkFounder } from './check-membership.ts';
+import { checkServer } from './check-node-server.ts';
 
 /** Finds everything that prevents a server from becoming or staying a node. */
 export const checkNode: CheckNode = (ip, facts, observed, desired) => {
@@ -43,82 +30,6 @@ export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
     hint: 'install the same release on both',
   });
 };
-
-/** Adds to a server's facts what the plan intends for it. That decides which checks apply. */
-function toCheckedServer(
-  ip: Ip,
-  facts: NodeFacts,
-  observed: Observed,
-  desired: Desired,
-): CheckedServer {
-  const { settings, nodes } = desired;
-  const isNewServer = facts.cluster === null;
-  // Whether the plan will put new data at this path, so that it needs free space.
-  const getsData = (path: string): boolean => {
-    // An arbiter keeps only the names of the files, not their contents.
-    if (path === paths.brick && settings.storage.arbiter === ip) return false;
-    return isNewServer || getsNewBrick(ip, observed, desired);
-  };
-  const server = { name: ip, settings, peers: nodes.filter((node) => node !== ip), getsData };
-  if (roleOf(settings) === 'mirror') {
-    // A mirror does not use GlusterFS. A fact that is left out is not checked.
-    const { gluster: _gluster, ...mirrorFacts } = facts;
-    return { ...server, facts: mirrorFacts };
-  }
-  // Too little memory for Krill is an error on a `new` server, and a warning on a `present` one.
-  // An arbiter never runs Krill, so its memory is not checked.
-  const krillHost = isNewServer ? 'new' : 'present';
-  return {
-    ...server,
-    facts,
-    krillHost: settings.storage.arbiter === ip ? undefined : krillHost,
-    brickUse: brickUseOf(ip, observed, desired),
-    skew: { from: 'this server', ms: Math.abs(observed.skewMs.get(ip) ?? 0) },
-  };
-}
-
-/** Why the brick's directory is checked: it gets a `new` brick, or its brick has stopped (`idle`). */
-function brickUseOf(ip: Ip, observed: Observed, desired: Desired): CheckedServer['brickUse'] {
-  if (getsNewBrick(ip, observed, desired)) return 'new';
-  const isStopped = stoppedBricks(observed).some(({ brick }) => brick.host === hostName(ip));
-  return isStopped ? 'idle' : undefined;
-}
-
-/** Runs the checks that stop `init`: Docker, glusterd, routes, disks, ports, memory and clock. */
-function refusalsOf(server: CheckedServer): UserError[] {
-  const { name, facts, settings } = server;
-  // `docker` is null if dockerd does not answer. The `??` only removes undefined from its type.
-  const dockerSetup = { ...facts, docker: facts.docker ?? null };
-  // An unsupported setting, such as live-restore, may keep dockerd from starting. `checkForInit`
-  // reports that setting below. Here it only suppresses the misleading advice to start Docker.
-  const isDockerSetupUnsupported = dockerFaults(name, dockerSetup, roleOf(settings)).length > 0;
-  const isDockerJustDown = facts.docker === null && !isDockerSetupUnsupported;
-  const hint = 'run "systemctl start docker" there';
-  return [
-    ...(isDockerJustDown ? finding(`Docker does not answer on ${name}`, { hint }) : []),
-    ...checkForInit(server, 'refuses').flatMap(({ what, todo }) => finding(what, { hint: todo })),
-  ];
-}
-
-/** Checks whether the server's daemons, routes, disks, ports, memory and clock suit the plan. */
-export const checkServer: CheckNode = (ip, facts, observed, desired) =>
-  refusalsOf(toCheckedServer(ip, facts, observed, desired));
-
-/**
- * Checks only dockerd and glusterd, because `recover` is urgent and replaces even a locked Swarm.
- * A check passes if its input is absent or empty. So leaving out the Swarm, disks, ports and peers
- * skips the checks of the Swarm's lock, free space, port conflicts and routes.
- */
-export const checkDaemons: CheckNode = (ip, { swarm: _swarm, ...facts }, _observed, { settings }) =>
-  refusalsOf({ name: ip, facts: { ...facts, disks: [], takenPorts: [] }, settings, peers: [] });
-
-/** Problems of the servers that are shown, but do not stop the command. */
-export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] =>
-  [...observed.facts].flatMap(([ip, facts]) =>
-    checkForInit(toCheckedServer(ip, facts, observed, desired), 'warns').map(
-      ({ what, todo }) => `${ip}: ${what}; ${todo}`,
-    ),
-  );
 
 export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
   // `checkServer` reports a glusterd that does not answer.
@@ -163,12 +74,3 @@ const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { j
   }
   return errors;
 };
-
-/** Before there is a volume, this is true for every node, because each may get a brick later. */
-function getsNewBrick(ip: Ip, observed: Observed, desired: Desired): boolean {
-  // If glusterd or the volume does not answer, it is unknown which bricks will be added.
-  if (!isPoolKnown(observed) || isVolumeUnreadable(observed)) return false;
-  const { volume } = observed;
-  if (volume === null) return true;
-  return diffBricks(volume, observed, desired).added.some(({ host }) => host === hostName(ip));
-}

@@ -26,14 +26,10 @@ import { onlyReplacesKrill, planKrill } from './plan-krill.ts';
 import { planLeaving, planUnfinishedRemovals } from './plan-leaving.ts';
 import { leavingNodes, planDrain, planMembers, planPromotions } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
-import { planFirstServing, planServing } from './plan-serving.ts';
+import { type IsUnavailable, planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
-import {
-  planTlsSwitch,
-  planTrust,
-  planTrustRevocation,
-  withTlsOptions,
-} from './plan-storage-tls.ts';
+import { planTlsSwitch, withTlsOptions } from './plan-storage-tls.ts';
+import { planTrust, planTrustRevocation } from './plan-storage-tls-trust.ts';
 import { replacedNodes, withoutLostNodes } from './replaced-servers.ts';
 import type { Plan, Step } from './step.ts';
 
@@ -103,7 +99,8 @@ function planServiceStart(
 ): readonly Step[] {
   const krillSteps = planKrill(observed, desired);
   const independentSteps = [...planFirstServing(observed, desired), ...promotions];
-  const servingSteps = planServing(observed, desired);
+  const isAgentSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
+  const servingSteps = planServing(observed, desired, isAgentSilent);
   // A working Krill is replaced last, so that it still runs if another service fails to start.
   if (onlyReplacesKrill(krillSteps, observed))
     return [...independentSteps, ...servingSteps, ...krillSteps];

@@ -6,7 +6,7 @@
 
 import { finding } from '../model/user-error.ts';
 import { paths, volumeName } from '../paths.ts';
-import { checkServer, serverWarnings } from './check-node.ts';
+import { checkServer, serverWarnings } from './check-node-server.ts';
 import type { CommandScope } from './command-scope.ts';
 import { planCluster } from './plan-cluster.ts';
 import { planServingTrial } from './plan-custom-settings.ts';

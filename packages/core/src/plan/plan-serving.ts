@@ -27,10 +27,8 @@ export function planFirstServing(
   return [{ kind: 'serving.assign', nodes: unassignedNodes, hash: servingHash(serving) }];
 }
 
-/** Whether a node cannot apply a specification now. */
+/** Whether a node cannot apply a specification now, e.g. because its agent or Docker is down. */
 export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
-
-const isAgentSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) && !status.has(ip);
 
 /**
  * Plans a rolling update of the nodes that do not serve the desired specification.
@@ -40,12 +38,12 @@ const isAgentSilent: IsUnavailable = ({ facts, status }, ip) => !facts.has(ip) &
  *    waiting, and the node applies it when it is back.
  * 2. Outdated: available. Each is assigned it and awaited.
  * 3. Stuck: unavailable and already assigned it, but the agent reports that it is not served. Each
- *    is awaited. This needs a caller's own `isUnavailable`, e.g. one for nodes with Docker down.
+ *    is awaited. An example is a node whose agent runs while Docker is down.
  */
 export function planServing(
   observed: Observed,
   { nodes, serving, settings }: Desired,
-  isUnavailable: IsUnavailable = isAgentSilent,
+  isUnavailable: IsUnavailable,
 ): readonly Step[] {
   const hash = servingHash(serving);
   const isAssigned = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;
