@@ -1,5 +1,5 @@
 import type { Barrier } from './barrier/barrier.ts';
-import type { RemovalRule } from './checks/hold.ts';
+import type { RemovalRule } from './checks/hold-rule.ts';
 import type { Log, Progress } from './command/log.ts';
 import type { SourceLimits } from './limits.ts';
 import type { Version } from './rrdp/rrdp-root.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { canonicalJson, type KrillRefusal } from '@krillmanager/core';
-import { readSettings } from './guard.ts';
+import { readSettings } from './guard-settings.ts';
 import type { Places } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';

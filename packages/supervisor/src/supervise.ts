@@ -19,17 +19,15 @@ import { abortAfter, unlessAborted } from './abortable.ts';
 import { acquireLocks } from './acquire-locks.ts';
 import { actionsOf } from './actions.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
+import { checkStartPermission } from './guard.ts';
+import { readSecrets, readSettings, readToken } from './guard-settings.ts';
 import {
   assertDataNotStale,
   assertOwnVolume,
-  checkStartPermission,
   hasFreeSpace,
   isDiskFull,
   isOnFuse,
-  readSecrets,
-  readSettings,
-  readToken,
-} from './guard.ts';
+} from './guard-volume.ts';
 import { beginInitialisation } from './initialise.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 import { failedWriteCode } from './krill-process.ts';

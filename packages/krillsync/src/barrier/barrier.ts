@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HeldVersion } from '../checks/hold.ts';
+import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 
 /** A version whose files are all in place, and the time for its notification on this node. */

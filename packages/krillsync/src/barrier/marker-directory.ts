@@ -1,6 +1,6 @@
 import { readdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type HeldVersion, parseHoldRecord } from '../checks/hold.ts';
+import { type HeldVersion, parseHoldRecord } from '../checks/hold-record.ts';
 import { unlessCode } from '../krillsync-error.ts';
 import { markerStaleMs } from '../limits.ts';
 import { isSession, type Version } from '../rrdp/rrdp-root.ts';

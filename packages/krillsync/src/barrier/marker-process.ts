@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { fileURLToPath } from 'node:url';
-import type { HeldVersion } from '../checks/hold.ts';
+import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { markersHangMs, markersHungMaxCount, markersStartMs } from '../limits.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';

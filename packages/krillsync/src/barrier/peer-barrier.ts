@@ -1,4 +1,4 @@
-import type { HeldVersion } from '../checks/hold.ts';
+import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { Superseded } from '../krillsync-error.ts';
 import { peerLiveMs, peerPollMs } from '../limits.ts';

@@ -15,20 +15,15 @@ import { refuse } from '../krillsync-error.ts';
 import { firstExpiry } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
 import { versionFiles } from '../update/rrdp-directory.ts';
-import {
-  buildHoldRecord,
-  describeHeld,
-  type HeldVersion,
-  isHoldExpired,
-  mayPublish,
-  type RemovalRule,
-  readHeld,
-  requiresHold,
-  writeHeld,
-} from './hold.ts';
+import { describeHeld, isHoldExpired, mayPublish } from './hold.ts';
+import { readHeld, writeHeld } from './hold-files.ts';
+import { buildHoldRecord, type HeldVersion } from './hold-record.ts';
+import { type RemovalRule, requiresHold } from './hold-rule.ts';
 import { InterimReady, interimDirectory, writeInterim } from './interim-version.ts';
-import { type Change, findRemoval, tryReadServed } from './removal.ts';
-import { comparePoints, planRenewals } from './renewals.ts';
+import { findRemoval } from './removal.ts';
+import { type Change, tryReadServed } from './removal-change.ts';
+import { planRenewals } from './renewals.ts';
+import { comparePoints } from './renewals-points.ts';
 
 /**
  * The fields to update in the stored hold record, and whether the hold is over. The hold `endsAt`

@@ -13,8 +13,10 @@ import { removeTree } from '../tree/rsync-directory.ts';
 import { type VersionFiles, versionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
 import { enforceHold } from './enforce-hold.ts';
-import { describeHeld, exceedsShare, type RemovalRule } from './hold.ts';
-import { type Change, findRemoval, tryReadServed } from './removal.ts';
+import { describeHeld } from './hold.ts';
+import { exceedsShare, type RemovalRule } from './hold-rule.ts';
+import { findRemoval } from './removal.ts';
+import { type Change, tryReadServed } from './removal-change.ts';
 
 /** Without `--max-removal` nothing is held, but a removal of this size is logged. */
 const moreThanHalf: RemovalRule = { percent: 50, least: 1 };

@@ -4,7 +4,7 @@ import { uri } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { aspa, caCertificate, roa } from '../testing/payload-objects.ts';
 import { Scene } from '../testing/scene.ts';
-import { accept } from './hold.ts';
+import { accept } from './hold-files.ts';
 
 let scene: Scene;
 let node: NodeOnDisk;

@@ -9,8 +9,8 @@ import { uri } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { Scene } from '../testing/scene.ts';
 import { update as updateWith } from '../update/update.ts';
-
-import { accept, type HeldVersion } from './hold.ts';
+import { accept } from './hold-files.ts';
+import type { HeldVersion } from './hold-record.ts';
 
 let scene: Scene;
 let node: NodeOnDisk;

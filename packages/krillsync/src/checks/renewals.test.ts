@@ -9,7 +9,7 @@ import { element, manifest } from '../testing/manifest.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { krillsync, placesOf, stateDirOf } from '../testing/run-command.ts';
 import { Scene } from '../testing/scene.ts';
-import { accept } from './hold.ts';
+import { accept } from './hold-files.ts';
 
 let scene: Scene;
 let node: NodeOnDisk;

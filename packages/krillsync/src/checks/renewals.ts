@@ -1,12 +1,8 @@
 /**
- * Plans which CAs are published during a hold, and when the hold ends. A hold keeps the old
- * (served) version because the new (offered) one removes too much. Meanwhile, the served manifests
- * approach their expiry.
- * - A point is a publication point: the directory of one CA. A renewal is a new manifest for it.
- * - The margin is the validity, in seconds, that a served manifest should always have left. With
- *   less, the manifest and its renewal are due.
- * - To release a point is to publish its offered objects in an interim version, while the others
- *   stay held.
+ * Plans which CAs are published during a hold, and when the hold ends. A hold keeps serving the old
+ * version because the update removes too much. Meanwhile, the served manifests age: one is due when
+ * it has at most `margin` seconds left. If the update renews it, its publication point is released:
+ * published in an interim version, while the other points stay held.
  *
  * Invariant: a short-lived manifest of one CA does not end the hold for all. The hold lasts at
  * least one margin, unless even the last manifest would be due by then.
@@ -14,83 +10,7 @@
  * All times are in seconds since 1970.
  */
 
-import { hash } from 'node:crypto';
-import { clashTest, directoryOf, whyRefused } from '@krillmanager/core/validator-limits';
-import { manifestNextUpdate } from '../objects/next-update.ts';
-import { eachObject } from '../rrdp/scan-file.ts';
-
-/** What the update does to one served point. */
-export interface PointChange {
-  readonly point: string;
-  /** When its served manifests expire. */
-  readonly expiries: readonly number[];
-  /** The update has other manifests for it. */
-  readonly isRenewed: boolean;
-  /** The update removes objects from it that make validators refuse the whole snapshot. */
-  readonly isRepaired: boolean;
-  readonly lostBytes: number;
-}
-
-export async function comparePoints(
-  servedSnapshotPath: string,
-  offeredSnapshotPath: string,
-  stop: AbortSignal,
-) {
-  const [before, after] = [
-    await readPoints(servedSnapshotPath, stop),
-    await readPoints(offeredSnapshotPath, stop),
-  ];
-  return [...before].map(([point, servedPoint]): PointChange => {
-    const { manifests, refused, bytes } = after.get(point) ?? emptyPoint();
-    return {
-      point,
-      expiries: servedPoint.expiries,
-      isRenewed: manifests.some((manifestHash) => !servedPoint.manifests.includes(manifestHash)),
-      isRepaired: refused < servedPoint.refused,
-      lostBytes: servedPoint.bytes - bytes,
-    };
-  });
-}
-
-const emptyPoint = () => ({
-  expiries: [] as number[],
-  /** The hash of each manifest. */
-  manifests: [] as string[],
-  /** The number of objects that make validators refuse the whole snapshot. */
-  refused: 0,
-  bytes: 0,
-});
-
-async function readPoints(snapshot: string, stop: AbortSignal) {
-  const points = new Map<string, ReturnType<typeof emptyPoint>>();
-  const pointOf = (uri: string) => {
-    const point = points.get(directoryOf(uri)) ?? emptyPoint();
-    points.set(directoryOf(uri), point);
-    return point;
-  };
-  const uris: string[] = [];
-  const addObject = (uri: string, body: Buffer): void => {
-    const point = pointOf(uri);
-    const content = Buffer.from(body.toString('latin1'), 'base64');
-    uris.push(uri);
-    point.bytes += content.length;
-    if (whyRefused(uri, content.length) !== undefined) point.refused += 1;
-    const expiry = uri.endsWith('.mft') ? manifestNextUpdate(content) : undefined;
-    if (expiry === undefined) return;
-    point.expiries.push(expiry);
-    point.manifests.push(hash('sha1', content));
-  };
-  // An object that is too large to be read has no known directory, so it counts under an empty URI.
-  const addOversizedObject = (): void => {
-    pointOf('').refused += 1;
-  };
-  const nameInErrors = snapshot;
-  await eachObject(snapshot, nameInErrors, stop, addObject, addOversizedObject);
-  // Validators also refuse a file that has the same name as a directory.
-  const isAlsoDirectory = clashTest(points.keys());
-  for (const uri of uris.filter(isAlsoDirectory)) pointOf(uri).refused += 1;
-  return points;
-}
+import type { PointChange } from './renewals-points.ts';
 
 interface Times {
   readonly now: number;
@@ -113,6 +33,7 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const holdEndsAt = findHoldEnd(points, margin, since);
   const dueAt = ({ expiries, isRenewed }: PointChange): number =>
     isRenewed ? earliest(expiries) - margin : never;
+  // A repair cannot wait: it removes objects that make validators refuse the whole snapshot.
   const duePoints = points.filter((point) => point.isRepaired || dueAt(point) <= now);
   // The release of the point that caused the hold publishes the removal, even if the hold goes on.
   const cause = findCauseOfHold(points);

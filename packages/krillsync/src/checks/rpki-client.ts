@@ -18,7 +18,8 @@ import type { Setup } from '../setup.ts';
 import { treePath, treeWriter } from '../tree/tree-writer.ts';
 import type { Candidate, Gate } from '../update/gate.ts';
 import { type ObjectFault, runRpkiClient, type ValidatorRun } from './run-rpki-client.ts';
-import { findAnchorErrors, placeAnchors, readTal } from './trust-anchors.ts';
+import { readTal } from './tal.ts';
+import { findAnchorErrors, placeAnchors } from './trust-anchors.ts';
 
 /** A `fault` can refuse the version. A `note` is only logged. */
 interface ValidationResult {

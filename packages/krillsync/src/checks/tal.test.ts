@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { formatTal, readTal } from './trust-anchors.ts';
+import { formatTal, readTal } from './tal.ts';
 
 const dir = temporaryDirectory();
 

@@ -1,19 +1,20 @@
 /**
- * Prepares trust anchors for an offline run of rpki-client. It parses each trust anchor locator
- * (TAL, RFC 8630), finds the certificate with the TAL's key, and writes both to rpki-client's work
- * directory.
+ * Prepares trust anchors for an offline run of rpki-client. It finds the certificate for each trust
+ * anchor locator (TAL), and writes both to rpki-client's work directory.
+ *
+ * Invariant: a certificate is used only if it has the TAL's key and has not expired.
  */
 
-import { createPublicKey, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '@krillmanager/core/decode-text';
 import type { Options } from '../command/options.ts';
 import { makeDirectories } from '../durable.ts';
-import { KrillsyncError, messageOf, refuse } from '../krillsync-error.ts';
+import { messageOf, refuse } from '../krillsync-error.ts';
 import { objectMaxBytes } from '../limits.ts';
 import { httpsFetcher, wholeBody } from '../source/https-fetch.ts';
 import type { ValidatorRun } from './run-rpki-client.ts';
+import { formatTal, readTal, type Tal } from './tal.ts';
 
 interface PlacedAnchor {
   /** The path of the operator's TAL, for messages. */
@@ -40,15 +41,15 @@ export async function placeAnchors(
   // If two files name the same anchor, rpki-client refuses the second one.
   const tals = new Map(options.tals.map(readTal).map((tal) => [tal.key.toString('hex'), tal]));
   for (const tal of tals.values()) {
-    const certificate = await findCertificate(tal, join(dir, 'cache'), options);
-    if (typeof certificate === 'string') {
-      errors.push(certificate);
+    const found = await findCertificate(tal, join(dir, 'cache'), options);
+    if ('error' in found) {
+      errors.push(found.error);
       continue;
     }
     const name = String(anchors.length);
     const [file, path] = [join(dir, `${name}.tal`), join('ta', name, 'anchor.cer')];
     makeDirectories(join(dir, 'cache', 'ta', name));
-    writeFileSync(join(dir, 'cache', path), certificate);
+    writeFileSync(join(dir, 'cache', path), found.certificate);
     // The offline run never fetches this URI. Only its file name must match the one in the cache.
     writeFileSync(file, formatTal('rsync://anchor.invalid/ta/anchor.cer', tal));
     anchors.push({ tal: tal.file, file, path });
@@ -77,20 +78,24 @@ export function findAnchorErrors(
  * @param cache the repository's objects.
  * @returns the certificate as DER, or the reason if there is none.
  */
-async function findCertificate(tal: Tal, cache: string, options: Options) {
+async function findCertificate(
+  tal: Tal,
+  cache: string,
+  options: Options,
+): Promise<{ certificate: Buffer } | { error: string }> {
   const reasons: string[] = [];
   for (const location of certificateLocations(tal, cache, options)) {
     const name = String(location).replace(`${cache}/`, 'rsync://');
     try {
       const isFile = typeof location === 'string';
       const content = isFile ? readFileSync(location) : await download(location, options);
-      return verifyAnchorCertificate(name, content, tal);
+      return { certificate: verifyAnchorCertificate(name, content, tal) };
     } catch (error) {
       reasons.push(messageOf(error));
     }
   }
   const why = reasons.length > 0 ? reasons.join('; ') : tal.uris.join(', ');
-  return `no certificate for the trust anchor of ${tal.file} (${why})`;
+  return { error: `no certificate for the trust anchor of ${tal.file} (${why})` };
 }
 
 function certificateLocations(tal: Tal, cache: string, options: Options): (string | URL)[] {
@@ -129,55 +134,3 @@ function parseCertificate(name: string, content: Buffer): X509Certificate {
     throw refuse(`${name} is no certificate`);
   }
 }
-
-interface Tal {
-  readonly file: string;
-  readonly uris: readonly string[];
-  readonly key: Buffer;
-}
-
-/**
- * Also accepts variants that relying parties refuse but that have only one meaning: a byte-order
- * mark, UTF-16, white space, or no empty line before the key.
- *
- * @throws KrillsyncError (usage) if the file cannot be read or is not a TAL.
- */
-export function readTal(file: string): Tal {
-  const lines = readTalText(file)
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'));
-  const uris = lines.filter(isUri);
-  if (uris.length === 0)
-    throw invalidTalError(file, 'it names no rsync or https URI of a certificate');
-  const key = parsePublicKey(lines.filter((line) => !isUri(line)).join(''));
-  if (!key) throw invalidTalError(file, 'after its URIs, it has no public key in base64');
-  return { file, uris, key };
-}
-
-const isUri = (line: string): boolean =>
-  /^(rsync|https):\/\/\S+$/i.test(line) && URL.canParse(line);
-
-const invalidTalError = (file: string, why: string): KrillsyncError =>
-  new KrillsyncError('usage', `${file} is no trust anchor locator: ${why}`);
-
-function readTalText(file: string): string {
-  try {
-    return decodeText(readFileSync(file));
-  } catch (cause) {
-    throw new KrillsyncError('usage', `cannot read ${file}: ${messageOf(cause)}`, { cause });
-  }
-}
-
-function parsePublicKey(base64: string): Buffer | undefined {
-  const der = { format: 'der', type: 'spki' } as const;
-  try {
-    return createPublicKey({ key: Buffer.from(base64, 'base64'), ...der }).export(der);
-  } catch {
-    return undefined;
-  }
-}
-
-/** In the form that every version of rpki-client can read. */
-export const formatTal = (uri: string, { key }: Tal): string =>
-  `${uri}\n\n${key.toString('base64').replace(/.{64}/g, '$&\n')}\n`;

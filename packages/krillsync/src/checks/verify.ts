@@ -13,7 +13,8 @@ import { readServed } from '../update/rrdp-directory.ts';
 import { clearStaging } from '../update/staging.ts';
 import { readState, writeState } from '../update/state.ts';
 import { update } from '../update/update.ts';
-import { findRrdpFaults, findTreeFaults } from './find-faults.ts';
+import { findRrdpFaults } from './find-rrdp-faults.ts';
+import { findTreeFaults } from './find-tree-faults.ts';
 
 export interface VerifyResult {
   readonly result: 'sound' | 'not sound';

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate as settled } from 'node:timers/promises';
-import { accept } from '../checks/hold.ts';
+import { accept } from '../checks/hold-files.ts';
 import { repair, type VerifyResult, verify } from '../checks/verify.ts';
 import { readIllness } from '../daemon/health.ts';
 import { makeDirectories } from '../durable.ts';

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { typedWord } from '@krillmanager/core/decode-text';
 import { CommanderError } from 'commander';
 import { isMarkerName } from '../barrier/marker-directory.ts';
-import type { RemovalRule } from '../checks/hold.ts';
+import type { RemovalRule } from '../checks/hold-rule.ts';
 import { KrillsyncError, messageOf } from '../krillsync-error.ts';
 import { barrierTimeoutSeconds } from '../limits.ts';
 import { type NotificationUri, parseNotificationUri, withoutCredentials } from '../rrdp/uri.ts';

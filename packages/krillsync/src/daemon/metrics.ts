@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { isHeld } from '../checks/hold.ts';
+import { isHeld } from '../checks/hold-files.ts';
 import { type Fault, KrillsyncError, messageOf } from '../krillsync-error.ts';
 import type { Validity } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { acceptedStamp, parkHold, resumeHold } from '../checks/hold.ts';
+import { acceptedStamp, parkHold, resumeHold } from '../checks/hold-files.ts';
 import { makeDirectories } from '../durable.ts';
 import { type Fault, faultOf, messageOf } from '../krillsync-error.ts';
 import {

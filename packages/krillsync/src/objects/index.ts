@@ -1,4 +1,4 @@
-export { exceedsShare } from '../checks/hold.ts';
+export { exceedsShare } from '../checks/hold-rule.ts';
 export { eachObject } from '../rrdp/scan-file.ts';
 export {
   allChildren,

@@ -1,4 +1,4 @@
-import { parseHoldRecord } from '../checks/hold.ts';
+import { parseHoldRecord } from '../checks/hold-record.ts';
 import type { Health } from '../daemon/health.ts';
 import { refuse, SourceMoved } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';

@@ -6,7 +6,7 @@
  * - While peers hold an update, it copies the one that has let least pass. A new node has nothing
  *   to compare, and serves the held update.
  */
-import type { HeldVersion } from '../checks/hold.ts';
+import type { HeldVersion } from '../checks/hold-record.ts';
 import { refuse } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import { accept } from '../checks/hold.ts';
+import { accept } from '../checks/hold-files.ts';
 import type { Log } from '../command/log.ts';
 import { refuse } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';

@@ -4,7 +4,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { fixedDelay } from '../barrier/barrier.ts';
-import { accept, readHeld, readParkedHold } from '../checks/hold.ts';
+import { accept, readHeld, readParkedHold } from '../checks/hold-files.ts';
 import { watch } from '../daemon/watch.ts';
 import type { Setup } from '../setup.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';

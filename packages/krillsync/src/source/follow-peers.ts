@@ -1,5 +1,5 @@
 import type { Barrier, Proposal } from '../barrier/barrier.ts';
-import { readParkedHold, writeParkedHold } from '../checks/hold.ts';
+import { readParkedHold, writeParkedHold } from '../checks/hold-files.ts';
 import { messageOf, refuse, SourceError } from '../krillsync-error.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';

@@ -1,4 +1,4 @@
-import { clearHeld } from '../checks/hold.ts';
+import { clearHeld } from '../checks/hold-files.ts';
 import { passGates } from '../checks/pass-gates.ts';
 import { refuse, SourceMoved } from '../krillsync-error.ts';
 import { type Offer, trimDeltas } from '../rrdp/notification.ts';

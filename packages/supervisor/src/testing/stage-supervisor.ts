@@ -3,7 +3,7 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { krillApi } from '@krillmanager/krill-api';
-import { isOnFuse } from '../guard.ts';
+import { isOnFuse } from '../guard-volume.ts';
 import { majorityReader } from '../lock-keeper.ts';
 import { placesBelow } from '../paths.ts';
 import { supervise, volumeTroubleCode } from '../supervise.ts';

@@ -1,16 +1,14 @@
 /**
- * Finds corruption in what krillsync serves, and changes nothing. The RRDP files are compared with
- * the hashes in the served notification. The tree, which is the directory that rsync clients get,
- * is compared with an RRDP snapshot. A fault is a message for the operator.
+ * Finds corruption in the tree, the directory that rsync clients get, by comparing it with an RRDP
+ * snapshot. A fault is a message for the operator.
+ *
+ * Invariant: no file is changed.
  */
 
-import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, lstatSync, readFileSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { pipeline } from 'node:stream';
-import { createGunzip } from 'node:zlib';
-import { errorCode, messageOf, unlessCode } from '../krillsync-error.ts';
-import { filesOf, type Notification } from '../rrdp/notification.ts';
+import { messageOf, unlessCode } from '../krillsync-error.ts';
+import type { Notification } from '../rrdp/notification.ts';
 import {
   findRepeated,
   lastEntries,
@@ -20,7 +18,6 @@ import {
 import type { Version } from '../rrdp/rrdp-root.ts';
 import { scanFile } from '../rrdp/scan-file.ts';
 import { type ObjectSink, objectHandler } from '../rrdp/scan-objects.ts';
-import { compressedSuffix } from '../rrdp/uri.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 import { currentTree, versionOf } from '../tree/rsync-directory.ts';
 import { singleThread } from '../tree/thread-pool.ts';
@@ -28,51 +25,7 @@ import type { NewTree } from '../tree/tree-task.ts';
 import { treePath } from '../tree/tree-writer.ts';
 import { countFiles, walkTree } from '../tree/walk-tree.ts';
 import { readState } from '../update/state.ts';
-
-/** Faulty files, by their paths below the RRDP directory, each with its fault. */
-export async function findRrdpFaults(
-  setup: Setup,
-  served: Notification,
-): Promise<ReadonlyMap<string, string>> {
-  const faults = new Map<string, string>();
-  for (const { path, hash } of filesOf(served)) {
-    // The compressed copy is optional. NGINX sends it to most clients.
-    const gzipPath = path + compressedSuffix;
-    for (const variant of existsSync(join(setup.rrdpDir, gzipPath)) ? [path, gzipPath] : [path]) {
-      const fault = await checkHash(setup, variant, hash);
-      if (fault !== undefined) faults.set(variant, fault);
-    }
-  }
-  return faults;
-}
-
-/** @returns the fault of an RRDP file or its gzip copy, or undefined if it is intact */
-async function checkHash({ rrdpDir, stop: signal, progress }: Setup, path: string, hash: string) {
-  const fullPath = join(rrdpDir, path);
-  const isGzip = path.endsWith(compressedSuffix);
-  const file = createReadStream(fullPath, { signal });
-  const actualHash = createHash('sha256');
-  let size = 0;
-  try {
-    // The callback can ignore errors, because reading the stream throws them, too.
-    const content = isGzip ? pipeline(file, createGunzip(), () => {}) : file;
-    for await (const chunk of content) {
-      actualHash.update(chunk);
-      size += chunk.length;
-      progress?.show(`${path}: ${Math.round(size / 1e6)} MB compared`);
-    }
-  } catch (error) {
-    signal.throwIfAborted();
-    if (!isGzip) return messageOf(error);
-    // The gzip copy is optional, so it is no fault if it has just been deleted.
-    const isCopyGone = errorCode(error) === 'ENOENT';
-    return isCopyGone ? undefined : `${fullPath} is damaged: ${messageOf(error)}`;
-  }
-  if (actualHash.digest('hex') === hash) return undefined;
-  return isGzip
-    ? `${fullPath} is not a copy of the file beside it`
-    : `${fullPath} has another hash than its notification says`;
-}
+import { checkHash } from './find-rrdp-faults.ts';
 
 /**
  * The faults of the tree that rsync clients get. The tree may be older on purpose
@@ -115,9 +68,11 @@ async function compareFileCount(setup: Setup, tree: NewTree, name: string) {
 async function findSourceSnapshot(setup: Setup, name: string): Promise<string | undefined> {
   const { trees, files } = readState(setup.stateDir);
   const hash = trees.get(name)?.snapshot;
+  if (hash === undefined) return undefined;
   for (const [path, fileRecord] of files) {
-    if (hash === undefined || fileRecord.hash !== hash) continue;
-    if ((await checkHash(setup, path, hash)) === undefined) return path;
+    if (fileRecord.hash !== hash) continue;
+    const fault = await checkHash(setup, path, hash);
+    if (fault === undefined) return path;
   }
   return undefined;
 }

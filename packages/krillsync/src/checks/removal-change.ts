@@ -1,0 +1,33 @@
+/**
+ * The two versions between which a removal is measured, and helpers to read them.
+ *
+ * Invariant: damage to the served version does not block an update, which may repair it.
+ */
+
+import { KrillsyncError } from '../krillsync-error.ts';
+import type { Setup } from '../setup.ts';
+import type { VersionFiles } from '../update/rrdp-directory.ts';
+import type { State } from '../update/state.ts';
+
+export interface Change {
+  /** The served version. */
+  readonly before: VersionFiles;
+  /** The version that the source offers. */
+  readonly after: VersionFiles;
+  readonly state: State;
+}
+
+export const isManifest = (uri: string): boolean => uri.endsWith('.mft');
+/** The publication point of an object: the directory of its CA. */
+export const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
+
+/** Logs a warning and returns undefined if the served files are invalid. */
+export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof KrillsyncError)) throw error;
+    log.warn(`cannot find all that the update removes: ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * Reads the settings and secrets that Krill needs to start.
+ *
+ * Invariant: a missing required file causes a `Refusal`, which keeps Krill stopped and tells the
+ * operator what to do.
+ */
+
+import { type ClusterSettings, field, openSettings, recordOf } from '@krillmanager/core';
+import { orWhenMissing, readText } from '@krillmanager/host';
+import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
+import type { Places } from './paths.ts';
+import { readGuarded } from './records.ts';
+import { Refusal } from './refusal.ts';
+
+/** Has only the fields that the supervisor needs, so that no other field blocks a start. */
+export const settingsSchema = recordOf<object>(() => ({
+  nodes: field.texts,
+  domains: field.object(),
+  krill: field.object({ mode: field.text }),
+}));
+
+/** The stored settings, with defaults added. */
+export async function readSettings(places: Places): Promise<ClusterSettings> {
+  const settings = await readGuarded(places.settings, settingsSchema);
+  if (settings === null) {
+    throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
+      todo: 'run "krillmanager init"',
+    });
+  }
+  return openSettings(settings);
+}
+
+/** The token of Krill's administrator. */
+export async function readToken(places: Places): Promise<string> {
+  const token = (await orWhenMissing('', readText(places.token))).trim();
+  if (token !== '') return token;
+  throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
+    todo: 'run "krillmanager init": it makes another one',
+  });
+}
+
+/** The keys of `krill.secretsFile`. */
+export async function readSecrets(places: Places, { krill }: ClusterSettings): Promise<KrillKeys> {
+  if (krill.secretsFile === undefined) return {};
+  const text = await orWhenMissing(null, readText(places.secrets));
+  if (text !== null) return parseKrillSecrets(text);
+  throw new Refusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
+    todo: `run "krillmanager init" on the server that has ${krill.secretsFile}`,
+  });
+}
