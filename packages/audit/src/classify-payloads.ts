@@ -67,7 +67,8 @@ export function classifyPayloads(
     if (isPending(key, cause.reason, changeTimes.get(name))) return { payload, state: 'pending' };
     return { payload, state: configured.has(payload) ? 'missing' : 'extra', ...cause };
   };
-  // If Krill's latest manifest is published and still lacks the change, Krill never completed it.
+  // If Krill's latest manifest is published, publication is not behind. Krill was interrupted
+  // after it had changed the objects, and before it stored that change in the CA's configuration.
   const explainStalePublication = (key: CertifiedKey, reason: AuditReason, why: string): Cause =>
     submitted.get(key)?.isLatestManifestPublished
       ? { reason: 'interrupted', why: interruptedChange }
