@@ -27,6 +27,14 @@ test.each<readonly [string, readonly Step[], string]>([
     'Filling empty bricks needs a confirmation:\n  fill the brick of volume v on a:/b again',
   ],
   [
+    "Krill's data, whose step shares its answer with a later one",
+    [
+      { kind: 'data.replace', id: 'a', destructive: true },
+      { kind: 'parents.rejoin', id: 'a', cas: ['ca'], destructive: true },
+    ],
+    "Replacing Krill's data needs a confirmation",
+  ],
+  [
     'more than one thing',
     [{ ...dropped, destructive: true }, evicted, { kind: 'krill.startOver', destructive: true }],
     "Removing bricks; Removing 10.55.0.2 from the cluster; Starting Krill's initialisation over",

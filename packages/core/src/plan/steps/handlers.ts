@@ -38,11 +38,11 @@ const isDestructive = (step: Step): boolean => 'destructive' in step && step.des
 export const destructiveSteps = (steps: readonly Step[]): readonly Step[] =>
   steps.filter(isDestructive);
 
-/**
- * The confirmation prompts for these destructive steps. Prompts with the same answer are merged.
- */
+/** The prompts for these destructive steps. Of those with the same answer, the first is kept. */
 export function questionsOf(steps: readonly Step[]): readonly Question[] {
   const nodes: readonly Ip[] = steps.flatMap((step) => ('node' in step ? [step.node] : []));
   const questions = steps.flatMap((step) => handlerOf(step).ask?.([...new Set(nodes)]) ?? []);
-  return [...new Map(questions.map((question) => [question.word, question])).values()];
+  return questions.filter(
+    ({ word }, at) => questions.findIndex((each) => each.word === word) === at,
+  );
 }
