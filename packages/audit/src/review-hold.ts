@@ -1,8 +1,8 @@
 /**
  * Reviews an update that krillsync holds back because it removes many payloads, such as VRPs (ADR
- * 34). The update is harmless if few of them are still valid and needed. Validity depends on the
- * issuers' certificates: the review tries Krill's copies first, and fetches missing ones from the
- * parents only if the update then seems harmful.
+ * 34). The update is harmless if the removed payloads that are still valid and needed would not
+ * cause a hold by themselves. Validity depends on the issuers' certificates: the review tries
+ * Krill's copies first, and fetches missing ones from the parents only if the update seems harmful.
  *
  * Invariant: a payload whose validity is unknown counts as valid, so its removal counts as a loss.
  */

@@ -42,7 +42,7 @@ export function withTlsOptions(observed: Observed, desired: Desired): Desired {
   return { ...desired, volume: { ...volume, options: { ...volume.options, ...tlsOptions } } };
 }
 
-/** The other configured servers that are in no cluster yet. They start with TLS on. */
+/** The other configured servers that are in no cluster yet. Their default is TLS on. */
 export const newcomers = ({ facts, self }: Observed, { nodes }: Desired): readonly Ip[] =>
   nodes.filter((ip) => ip !== self && facts.get(ip)?.cluster === null);
 

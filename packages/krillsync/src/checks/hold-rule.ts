@@ -2,7 +2,8 @@
  * Defines which removals of RPKI objects are so large that krillsync holds the update, and keeps
  * serving the old version.
  *
- * Invariant: the loss of a whole CA requires a hold, however small its share of the repository.
+ * Invariant: the loss of a whole CA with `least` objects or payloads requires a hold, however small
+ * its share of the repository.
  */
 
 /** The limits from which an update is held. `percent` does not apply to the loss of a whole CA. */

@@ -20,8 +20,8 @@ import { estimateLoss, readSizeByUri } from './removal-estimate.ts';
 import { comparePayloads } from './removal-payloads.ts';
 
 /**
- * @returns how many URIs are `removed`, out `of` all served ones. Only stage 3 fills in the lost
- *   publication `points`, and the `losses` for each kind of payload.
+ * @returns how many URIs are `removed`, out `of` all served ones. Only the last stage fills in the
+ *   lost publication `points`, and the `losses` for each kind of payload.
  */
 export async function findRemoval(
   setup: Setup,
