@@ -7,6 +7,7 @@ const node = parseIp('10.55.0.2');
 const brick: Brick = { host: 'a', path: '/b' };
 const dropped = { kind: 'volume.removeBrick', volume: 'v', brick, replica: 2 } as const;
 const evicted: Step = { kind: 'node.evict', node, destructive: true };
+const from = { data: '/data', trustAnchor: '/ta', madeAtMs: 0 };
 
 const ask = (...steps: readonly Step[]) => requireConsent(contextHere({ input: false }), steps);
 
@@ -29,7 +30,7 @@ test.each<readonly [string, readonly Step[], string]>([
   [
     "Krill's data, whose step shares its answer with a later one",
     [
-      { kind: 'data.replace', id: 'a', destructive: true },
+      { kind: 'data.replace', id: 'a', from, destructive: true },
       { kind: 'parents.rejoin', id: 'a', cas: ['ca'], destructive: true },
     ],
     "Replacing Krill's data needs a confirmation",
