@@ -18,9 +18,6 @@ export interface Change {
 }
 
 export const isManifest = (uri: string): boolean => uri.endsWith('.mft');
-/** The publication point of an object: the directory of its CA. */
-export const pointOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
-
 /** Logs a warning and returns undefined if the served files are invalid. */
 export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
   try {

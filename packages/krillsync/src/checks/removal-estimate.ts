@@ -6,12 +6,13 @@
  * Invariant: only objects whose URIs disappear are parsed. A ROA that stays is judged by its size.
  */
 
+import { directoryOf } from '@krillmanager/core/validator-limits';
 import { readPayloads } from '../objects/read-payloads.ts';
 import { eachObject } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import { KeyTable } from './key-table.ts';
-import { isManifest, pointOf, tryReadServed } from './removal-change.ts';
+import { isManifest, tryReadServed } from './removal-change.ts';
 
 /** A ROA payload takes at least six bytes, which are eight characters in base64. */
 const minPayloadChars = 8;
@@ -35,7 +36,7 @@ export async function estimateLoss(setup: Setup, before: VersionFiles, offeredSi
   let lostPayloads = 0;
   const countServedObject = (uri: string, body: Buffer) => {
     const offeredSize = offeredSizeByUri.get(uri);
-    const point = points.get(pointOf(uri)) ?? emptyPoint();
+    const point = points.get(directoryOf(uri)) ?? emptyPoint();
     counts.of += 1;
     point.objects += 1;
     point.hasManifest ||= isManifest(uri);
@@ -50,7 +51,7 @@ export async function estimateLoss(setup: Setup, before: VersionFiles, offeredSi
       point.keptObjects += 1;
       if (uri.endsWith('.roa')) lostPayloads += estimateLostPayloads(body.length - offeredSize);
     }
-    points.set(pointOf(uri), point);
+    points.set(directoryOf(uri), point);
   };
   const servedPath = before.pathOf(before.notification.snapshot);
   await tryReadServed(setup, () =>

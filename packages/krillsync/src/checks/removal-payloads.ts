@@ -5,13 +5,14 @@
  * Invariant: a payload that moves to another URI or publication point is not lost.
  */
 
+import { directoryOf } from '@krillmanager/core/validator-limits';
 import { type Payloads, readPayloads } from '../objects/read-payloads.ts';
 import type { ObjectSink } from '../rrdp/scan-objects.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { Loss, Removal } from './hold-rule.ts';
 import { KeyTable } from './key-table.ts';
-import { type Change, pointOf, tryReadServed } from './removal-change.ts';
+import { type Change, tryReadServed } from './removal-change.ts';
 
 /**
  * Finds the served payloads that no offered object has. A ROA's payloads are compared one
@@ -69,7 +70,7 @@ function lossCounter(pointUris: readonly string[]) {
     isKept: (key: string) => boolean,
   ): void => {
     const loss = losses.get(what) ?? { lost: 0, of: 0 };
-    const point = points.get(pointOf(uri));
+    const point = points.get(directoryOf(uri));
     for (const key of keys) {
       const outcome = isKept(key) ? 'kept' : 'lost';
       if (point) point[outcome] += 1;
