@@ -153,8 +153,10 @@ describe('an init that is killed and run again comes to the same end, killed', (
     await restoreDisks(cluster);
     const { met } = await formWithKills(moments);
     console.log(`killed ${met.map(inWords).join(', ')}`);
-    // If a run was killed in the middle of a step, the next run may not need that step.
-    expect(met.length).toBeGreaterThanOrEqual(moments.length / 2);
+    // The next run may not need a step that was killed. And the agents continue between two runs,
+    // so it may never have to wait for them.
+    const changes = steps.filter(([name]) => !name.includes('.await'));
+    expect(met.length).toBeGreaterThanOrEqual(Math.min(moments.length, changes.length));
     await expectSameEnd();
   });
 });
