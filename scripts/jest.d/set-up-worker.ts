@@ -1,6 +1,7 @@
 // jest-light-runner runs many test files in one process, with Node's own loader. This adds what
 // it lacks: the module @jest/globals, timeouts, and a fresh start for each file.
-import { registerHooks } from 'node:module';
+import { flushCompileCache, registerHooks } from 'node:module';
+import { rootCertificates, setDefaultCACertificates } from 'node:tls';
 import { addEventHandler } from 'jest-circus';
 
 /** Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own. */
@@ -10,12 +11,16 @@ const environment = { ...process.env };
 const { setTimeout, clearTimeout } = globalThis;
 let fileTimeoutMs = usualTimeoutMs;
 let files = 0;
+let isCacheWritten = false;
 
 Object.assign(Reflect.get(globalThis, 'jest'), {
   setTimeout: (ms: number) => {
     fileTimeoutMs = ms;
   },
 });
+
+// No test reaches a public server, but each new HTTPS source would parse all public CAs.
+setDefaultCACertificates(rootCertificates.slice(0, 1));
 
 const names = 'afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test';
 
@@ -37,11 +42,20 @@ registerHooks({
 });
 
 function beginFile(): void {
+  isCacheWritten = false;
   files += 1;
   fileTimeoutMs = usualTimeoutMs;
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
 }
+
+// Node writes its compile cache at the exit, but workers are killed, and so are many processes that
+// tests start. A file has loaded its modules when it adds its first test.
+addEventHandler(({ name }) => {
+  if (name !== 'add_test' || isCacheWritten) return;
+  flushCompileCache();
+  isCacheWritten = true;
+});
 
 addEventHandler((event, { currentDescribeBlock: block }) => {
   if (event.name !== 'add_test' && event.name !== 'add_hook') return;

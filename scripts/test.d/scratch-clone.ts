@@ -1,9 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { temporaryDirectory } from '../../packages/testkit/src/temporary-directory.ts';
 
 const project = join(import.meta.dirname, '../..');
+/** Each clone replaces the last one, because Node's compile cache knows a file by its path. */
+const root = temporaryDirectory();
 
 const table = `
 unit: { needs: [], minutes: 8, proves: u }
@@ -27,7 +29,7 @@ require('node:fs').writeFileSync(file, JSON.stringify({ testResults: [{ status, 
 
 /** The real scripts/test and .ci/run with a small table, in a clone whose other programs only answer. */
 export function scratchClone() {
-  const root = temporaryDirectory();
+  rmSync(root, { recursive: true, force: true });
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o755 });

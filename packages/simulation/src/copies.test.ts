@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip } from '@krillmanager/core';
+import { crashPoints } from '@krillmanager/testkit/counts';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
@@ -85,7 +86,7 @@ test('init makes nodes active again that were drained in Docker', async () => {
 });
 
 test('status is never well while a growth is unfinished', async () => {
-  for (let at = 1; ; at += 1) {
+  for (const at of crashPoints(1)) {
     const world = await formedWorld(1, 2);
     const grown = await initWith(world, [h1, h2, h3], { interruptedAfter: at }).catch(() => null);
     if (grown !== null) return;

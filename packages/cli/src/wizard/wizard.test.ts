@@ -10,7 +10,9 @@ const program = fileURLToPath(new URL('../testing/wizard-pages.ts', import.meta.
 const manual = new URL('../../../../docs/install.md', import.meta.url);
 let terminal: Terminal;
 const start = (columns: number, env = {}, ...argv: readonly string[]): void => {
-  terminal = new Terminal([process.execPath, program, ...argv], { columns }, env);
+  const { NODE_COMPILE_CACHE = '' } = process.env;
+  const variables = { NODE_COMPILE_CACHE, ...env };
+  terminal = new Terminal([process.execPath, program, ...argv], { columns }, variables);
 };
 afterEach(() => terminal.kill());
 
