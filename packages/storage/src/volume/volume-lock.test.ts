@@ -23,8 +23,13 @@ const lock = (command: string, mounted = false) => {
   const code = `import(${program}).then((m) => m.runVolumeChild(${volume}, { mounted: ${mounted} }));
     const { existsSync } = process.getBuiltinModule('node:fs');
     const has = (name) => existsSync(${volume} + '/' + name);
+    const gc = () => {
+      process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+      process.getBuiltinModule('node:vm').runInNewContext('gc')();
+    };
     setInterval(() => { if (has('collect')) gc(); if (has('die')) process.exit(); }, 100).unref();`;
-  const flags = ['--disable-warning=ExperimentalWarning', '--expose-gc'];
+  // With --expose-gc from the start, Node could not use the compile cache of the other tests.
+  const flags = ['--disable-warning=ExperimentalWarning'];
   const child: Argv = [process.execPath, ...flags, '--eval', code];
   return volumeLock({ root, child }, 'lock/init', thisHolder(command), freshMs);
 };
