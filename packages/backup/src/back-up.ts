@@ -6,13 +6,19 @@ import type { BackupAdapters } from './adapters.ts';
 import { outsideVolume } from './archive/archive-file.ts';
 import { backupName } from './archive/make-backup.ts';
 import { readKrill, type SourceMachine } from './source/read-krill.ts';
+import type { SourceOptions } from './source/source-options.ts';
 
 export type BackupContext = JobContext<
   SourceMachine & BackupAdapters & { readonly release: () => Promise<{ readonly release: string }> }
 >;
 
 /** Saves Krill's data, and all that this cluster cannot make again, in one archive. */
-export async function backUp(file: string, now: Date, context: BackupContext) {
+export async function backUp(
+  file: string,
+  now: Date,
+  context: BackupContext,
+  options?: SourceOptions,
+) {
   const { machine, say } = context;
   const { cluster, settings } = await recallMembership(machine.local);
   const about = {
@@ -23,18 +29,21 @@ export async function backUp(file: string, now: Date, context: BackupContext) {
     check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
     progress: rarely((line) => say(`  ${line}`)),
   };
-  return readKrill(context, settings, (source) =>
-    machine.makeBackup(file, { ...source, ...about }),
+  return readKrill(
+    context,
+    settings,
+    (source) => machine.makeBackup(file, { ...source, ...about }),
+    options,
   );
 }
 
 /** The same under the usual name. */
-export async function backUpIn(directory: string, context: BackupContext) {
+export async function backUpIn(directory: string, context: BackupContext, options: SourceOptions) {
   const { local, clock } = context.machine;
   await local.directory(directory, { ...rootOnly, mode: 0o700 });
   const now = new Date(clock.now());
   try {
-    await backUp(outsideVolume(join(directory, backupName(now))), now, context);
+    await backUp(outsideVolume(join(directory, backupName(now))), now, context, options);
     return 'made';
   } catch (error) {
     if (error instanceof UserError && error.exitCode === exitCodes.locked) return 'busy';

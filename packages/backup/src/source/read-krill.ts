@@ -11,6 +11,7 @@ import {
 import type { JobContext } from '@krillmanager/tasks';
 import type { BackupAdapters, KrillSource } from '../adapters.ts';
 import { findKrill } from './find-krill.ts';
+import { postponedMessage, type SourceOptions } from './source-options.ts';
 
 export interface SourceMachine
   extends Pick<Ports, 'agents' | 'clock' | 'local' | 'mount'>,
@@ -27,6 +28,7 @@ export async function readKrill<T>(
   context: JobContext<SourceMachine>,
   settings: ClusterSettings,
   use: (source: KrillSource) => Promise<T>,
+  { isBrickOnly }: SourceOptions = {},
 ): Promise<T> {
   const { machine, say } = context;
   const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
@@ -41,16 +43,20 @@ export async function readKrill<T>(
     const checked = async function* () {
       yield* krill;
       if ((await stateNow()) !== 'good')
-        throw new Error('this brick has missed a change meanwhile');
+        throw new Error(
+          isBrickOnly ? postponedMessage : 'this brick has missed a change meanwhile',
+        );
     };
     try {
       return await use({ krill: Readable.from(checked()), ...others });
     } catch (error) {
+      if (isBrickOnly) throw error;
       // The other way would have the same data, and the same disk for the archive.
       if (error instanceof UserError && error.hint !== undefined) throw error;
       say(`! ${messageOf(error)}`);
     }
   }
+  if (isBrickOnly) throw new Error(postponedMessage);
   if ((await machine.mount.state()).answering) {
     const krill = await findKrill(settings, machine, say);
     say(`Copying Krill's data (${describeSource(krill)}) …`);

@@ -8,6 +8,7 @@ import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupJob } from '../jobs.ts';
+import { postponedMessage, type SourceOptions } from '../source/source-options.ts';
 import { backupTasks } from './backups.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
@@ -25,7 +26,7 @@ function keeper(own = nodes[1], change: object = {}) {
     keysSinceMs: 0,
     complete: true,
     krill: { mode: 'own' },
-    behind: [] as typeof nodes,
+    isBehind: false,
     cas: ['a', 'b'],
     objects: ['a.json', 'b.json'],
     held: null as HeldUpdate | null,
@@ -40,7 +41,8 @@ function keeper(own = nodes[1], change: object = {}) {
       state.now += ms;
     },
   };
-  const backUp = async () => {
+  const backUp = async ({ isBrickOnly }: SourceOptions) => {
+    if (isBrickOnly && state.isBehind) throw new Error(postponedMessage);
     if (state.fails) throw new Error('the disk is full');
     if (state.now < state.busyUntil) return 'busy' as const;
     const stamp = new Date(state.now).toISOString().replaceAll(/[-:]/g, '').replace('T', '-');
@@ -69,9 +71,6 @@ function keeper(own = nodes[1], change: object = {}) {
     // As on a node that follows its peers, where only the parked note tells of the hold.
     served: { held: async (options) => (options?.orParked ? state.held : null) },
     uploadBackups,
-    agents: {
-      status: async () => ({ brick: { complete: true, aheadOf: state.behind } }) as never,
-    },
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
   });
@@ -290,10 +289,12 @@ test('a backup by hand ends the fault, as its advice says', async () => {
 test('in a degraded cluster, only a node with a good brick makes backups', async () => {
   const { after, state, kept } = keeper(nodes[0]);
   kept.shared.isDegraded = true;
-  state.behind = nodes.slice(0, 1);
+  state.isBehind = true;
   expect(await after(1)).toMatchObject({ made: 0, problem: null });
   expect(kept.notes.join()).toContain("a backup is due: it waits until this node's brick is good");
   expect((await after(48)).problem).toContain('there is no backup');
-  state.behind = [];
+  state.isBehind = false;
   expect(await after(1)).toMatchObject({ made: 1, problem: null });
+  [kept.shared.isDegraded, state.isBehind] = [false, true];
+  expect(await after(24)).toMatchObject({ made: 2, problem: null });
 });

@@ -1,14 +1,5 @@
 import { join } from 'node:path';
-import {
-  fault,
-  hasGoodBrick,
-  hourMs,
-  membersOnly,
-  messageOf,
-  minuteMs,
-  paths,
-  until,
-} from '@krillmanager/core';
+import { fault, hourMs, membersOnly, messageOf, minuteMs, paths, until } from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
@@ -16,6 +7,7 @@ import { keepBackup } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
 import { backupsIn, isOlder } from '../retention/list-backups.ts';
 import { deleteOldBackups } from '../retention/rotate.ts';
+import { postponedMessage } from '../source/source-options.ts';
 import { copyOffSite } from './off-site.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
@@ -30,7 +22,6 @@ type BackupPorts = Pick<
   | 'files'
   | 'clock'
   | 'monotonicMs'
-  | 'agents'
   | 'jobs'
   | 'served'
   | 'uploadBackups'
@@ -38,12 +29,6 @@ type BackupPorts = Pick<
   | 'shared'
   | 'say'
 >;
-
-/** Without a good brick, a backup reads from Krill. On a degraded volume, that pauses Krill for its full 10 s. */
-class Postponed extends Error {
-  override message =
-    "it waits until this node's brick is good, or no part of the cluster is degraded";
-}
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
 export function backupTasks(ports: BackupPorts): readonly Task[] {
@@ -110,8 +95,6 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     retryMs: backOff(minuteMs, restMs),
     run: async (view) => {
       const { directory } = settingsOf(view).backup;
-      const own = { agents: ports.agents, addresses: () => view.addresses };
-      if (shared.isDegraded && !(await hasGoodBrick(settingsOf(view), own))) throw new Postponed();
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
@@ -126,7 +109,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       const overdueHours = 2 * settingsOf(view).backup.everyHours;
       const isOverdue = isOlder(last, overdueHours, clock.now());
       if (
-        error instanceof Postponed &&
+        why === postponedMessage &&
         (!isOverdue || (last === null && forMs < overdueHours * hourMs))
       )
         return { notes: [`a backup is due: ${why}`] };
@@ -148,10 +131,13 @@ function backupFails(what: string, view: NodeView): Findings {
 }
 
 /** Agents that started together want their backups at the same time. Krill gives one at a time. */
-const backUpInTurn = ({ jobs, clock }: BackupPorts, directory: string): Promise<void> =>
-  until(async () => (await jobs.run(backupJob, { directory })) === 'made', {
+function backUpInTurn({ jobs, clock, shared }: BackupPorts, directory: string): Promise<void> {
+  const isMade = async (): Promise<boolean> =>
+    (await jobs.run(backupJob, { directory, isBrickOnly: shared.isDegraded })) === 'made';
+  return until(isMade, {
     clock,
     timeoutMs: restMs,
     everyMs: minuteMs,
     what: 'another backup to end',
   });
+}

@@ -1,0 +1,8 @@
+export interface SourceOptions {
+  /** Never read from Krill. On a degraded volume, that pauses Krill for its full 10 s, and then fails. */
+  readonly isBrickOnly?: boolean;
+}
+
+/** The error of `isBrickOnly` without a good brick. It is a text, because a job's error loses its class. */
+export const postponedMessage =
+  "it waits until this node's brick is good, or no part of the cluster is degraded";
