@@ -71,6 +71,7 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);
   const drill = await Drill.open(cluster, hosts, seed, history, mirrors);
+  say(`The drill begins. Each round gets a line when it ends. The history is in ${history.file}`);
   const early = new AbortController();
   process.once('SIGTERM', () => early.abort());
   const result = await runDrill(drill, { ...options, say, stop: early.signal }).finally(() =>
