@@ -105,6 +105,9 @@ test(
       await terminal.answer(page);
     await terminal.answer("Krill's interface", 'anycast.example.net');
     await terminal.shows('Domain name for RRDP');
+    // The screen lags behind the output until the program has ended.
+    terminal.press('interrupt');
+    await terminal.end();
     expect(terminal.text).toContain('anycast.example.net points to 192.0.2.80\n');
   },
   timeoutMs,
