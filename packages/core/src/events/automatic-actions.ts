@@ -144,7 +144,7 @@ const table = {
   },
   'entry-delete': {
     does: 'Deletes empty entries of a brick',
-    trigger: 'they have no GFID, and block a heal',
+    trigger: 'they lack a GFID or its link, and block a heal',
     budget: { count: 5, perMs: hourMs },
     isPausable: true,
   },

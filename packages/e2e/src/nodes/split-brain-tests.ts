@@ -24,6 +24,11 @@ export function testSplitBrain(cluster: Cluster): void {
     // It reaches h3 alone. Then the files have two and three versions.
     await expect(onVolume('mv new three')).rejects.toThrow();
     await onBrick('h3', 'touch file-without-gfid; mkdir directory-without-gfid');
+    await onBrick(
+      'h3',
+      `touch file-without-link; mkdir directory-without-link
+      for name in *-link; do setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $name; done`,
+    );
     for (const host of hosts) await onBrick(host, 'chattr -i .');
     await eventually(
       () => onVolume('cat two 2>&1 || true'),

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { minuteMs } from '@krillmanager/core';
 import { orWhenMissing, runCommand } from '@krillmanager/host';
 import { ownVolume, startVolumeChild, unanswered } from '../volume/volume-child.ts';
-import { indexOf, linkOf, recordsOf } from './brick-layout.ts';
+import { indexOf, linkOf, recordsOf, uuidOf } from './brick-layout.ts';
 
 const dumpGfid = [
   'getfattr',
@@ -14,22 +14,37 @@ const dumpGfid = [
   '--match=^trusted\\.gfid$',
 ] as const;
 
-async function lookForGfid(path: string): Promise<'found' | 'missing' | 'unknown'> {
+/** @returns the GFID of each path in the output of `dumpGfid` */
+const parseGfids = (dump: string): ReadonlyMap<string, string> =>
+  new Map(
+    [...dump.matchAll(/^# file: (.+)\ntrusted\.gfid=0x(\w{32})$/gm)].map(
+      ([, path = '', hex = '']) => [path, uuidOf(hex)],
+    ),
+  );
+
+const hasLink = async (brick: string, gfid: string): Promise<boolean> =>
+  (await orWhenMissing(null, lstat(linkOf(brick, gfid)))) !== null;
+
+/** GlusterFS sets the attribute, and then makes the link. On a full disk, either step can fail. */
+async function lookForGfid(brick: string, path: string): Promise<'found' | 'missing' | 'unknown'> {
   const { exitCode, stdout } = await runCommand([...dumpGfid, path], { accept: [1] });
   if (exitCode !== 0) return 'unknown';
-  return stdout === '' ? 'missing' : 'found';
+  if (stdout === '') return 'missing';
+  const [gfid] = parseGfids(stdout).values();
+  if (gfid === undefined) return 'unknown';
+  return (await hasLink(brick, gfid)) ? 'found' : 'missing';
 }
 
 /**
- * Removes empty files and directories whose creation failed before they got a GFID. Each one stops the
- * heal of its directory. A lookup would give it a GFID, and Krill would find an entry that it never made.
+ * Removes empty files and directories whose creation failed before they got a GFID and its link. Each one
+ * stops the heal of its directory. If it were completed, Krill would find an entry that it never made.
  * @returns their paths below the brick
  */
 export async function removeWithoutGfid(
   brick: string,
   isPermitted = (): boolean => true,
 ): Promise<readonly string[]> {
-  if ((await lookForGfid(brick)) !== 'found')
+  if ((await lookForGfid(brick, brick)) !== 'found')
     throw new Error(`this process cannot see the GFIDs of ${brick}`);
   const search = [
     ...['-path', `${recordsOf(brick)}*`, '-prune', '-o'],
@@ -41,10 +56,12 @@ export async function removeWithoutGfid(
   const options = { accept: [1, 123], timeoutMs: 5 * minuteMs };
   const empty = (await runCommand(['find', brick, ...search, '-print0'], options)).stdout;
   const dump = await runCommand(['xargs', '-0r', ...dumpGfid], { ...options, input: empty });
-  const withGfid = new Set(dump.stdout.match(/(?<=^# file: ).+/gm));
+  const gfids = parseGfids(dump.stdout);
   const removed: string[] = [];
   for (const path of empty.split('\0').slice(0, -1)) {
-    if (withGfid.has(path) || (await lookForGfid(path)) !== 'missing') continue;
+    const gfid = gfids.get(path);
+    if (gfid !== undefined && (await hasLink(brick, gfid))) continue;
+    if ((await lookForGfid(brick, path)) !== 'missing') continue;
     const found = await orWhenMissing(null, lstat(path));
     // A heal may have completed it meanwhile.
     if (found === null || Date.now() - found.ctimeMs < 15_000) continue;

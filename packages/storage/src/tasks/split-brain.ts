@@ -22,7 +22,7 @@ export const watchSplitBrain = ({
     if (removed.length > 0)
       actions.record(
         'entry-delete',
-        `removed from the brick, because empty and without a GFID: ${removed.join(', ')}`,
+        `removed from the brick, because empty and without a GFID or its link: ${removed.join(', ')}`,
       );
     const files = await brick.findSplitBrains();
     if (files.length === 0) return {};
