@@ -1,5 +1,5 @@
 export interface SourceOptions {
-  /** Never read from Krill. On a degraded volume, that pauses Krill for its full 10 s, and then fails. */
+  /** Never read from Krill. On a degraded volume, that can pause Krill for its full 10 s. */
   readonly isBrickOnly?: boolean;
 }
 
