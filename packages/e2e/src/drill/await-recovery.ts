@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '@krillmanager/core';
+import { messageOf, minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Cluster, StatusJson } from '../harness/cluster.ts';
 import type { Fault } from './faults.ts';
 
 const usualMinutes = 8;
+/** The manual's limit for a readmission. A drill that strikes one node again and again reaches it. */
+export const longestBackoffMs = 30 * minuteMs;
 /** The cluster gets this long to repair a fault itself, before the command is run that `status` names. */
 const timeoutMs = 45_000;
 
@@ -23,8 +25,7 @@ export async function awaitRecovery(
   struck: readonly Fault[],
   runRemedy: (host: LabHost, line: string) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const minutes = Math.max(usualMinutes, ...struck.map(({ takesMinutes = 0 }) => takesMinutes));
-  const endMs = Date.now() + minutes * 60_000;
+  const isOverdue = recoveryDeadline(struck, Date.now());
   let namedSinceMs = new Map<string, number>();
   for (let look = 0; ; look += 1) {
     const host = hosts[look % hosts.length] ?? 'h1';
@@ -34,12 +35,12 @@ export async function awaitRecovery(
     if (problems.length === 0) {
       const everywhere = hosts.map((each) => cluster.status(each).catch(messageOf));
       if ((await Promise.all(everywhere)).every((each) => problemsIn(each).length === 0)) return [];
-    } else if (Date.now() > endMs) return problems;
+    } else if (isOverdue(problems, Date.now())) return problems;
     // A server that waits for its master knows nothing of the cluster.
     if (typeof status !== 'string' && status.nodes.length > 0) {
       // `undrain` would hide whether the cluster readmits a node by itself.
       const named = problems
-        .filter((problem) => !problem.includes('still shut out'))
+        .filter((problem) => !awaitsReadmission(problem))
         .flatMap((problem) => remedyPattern.exec(problem)?.[1] ?? []);
       namedSinceMs = new Map(named.map((line) => [line, namedSinceMs.get(line) ?? Date.now()]));
       const [due] = [...namedSinceMs].find(([line, sinceMs]) => isDue(line, sinceMs)) ?? [];
@@ -56,6 +57,19 @@ export async function awaitRecovery(
     await sleep(1500);
   }
 }
+
+/** The time for a recovery counts from the readmission: a brick cannot heal while it is shut out. */
+export function recoveryDeadline(struck: readonly Fault[], repairedAtMs: number) {
+  const minutes = Math.max(usualMinutes, ...struck.map(({ takesMinutes = 0 }) => takesMinutes));
+  let startMs = repairedAtMs;
+  return (problems: readonly string[], nowMs: number): boolean => {
+    if (problems.some(awaitsReadmission))
+      startMs = Math.min(nowMs, repairedAtMs + longestBackoffMs);
+    return nowMs > startMs + minutes * minuteMs;
+  };
+}
+
+const awaitsReadmission = (problem: string): boolean => problem.includes('still shut out');
 
 /** A drained node never comes back by itself. */
 const isDue = (line: string, sinceMs: number): boolean =>

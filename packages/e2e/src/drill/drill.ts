@@ -5,7 +5,7 @@ import { type Random, seeded } from '@krillmanager/testkit/random';
 import { eventually } from '@krillmanager/testkit/until';
 import { addMirror } from '../harness/add-mirror.ts';
 import type { Cluster } from '../harness/cluster.ts';
-import { awaitRecovery } from './await-recovery.ts';
+import { awaitRecovery, longestBackoffMs } from './await-recovery.ts';
 import { ChangeTimer, type TimedNode } from './change-timer.ts';
 import { checkHistory } from './check-history.ts';
 import { type Waits, waitsIn } from './check-progress.ts';
@@ -201,7 +201,7 @@ export class Drill {
     await eventually(
       () => this.#cluster.status(host),
       ({ faults = [] }) => !faults.some(({ what }) => what.includes('shut out')),
-      15 * minuteMs,
+      longestBackoffMs + 2 * minuteMs,
     );
     await sleep(this.#random.between(0, 12_000));
   }

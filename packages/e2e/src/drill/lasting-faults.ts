@@ -83,8 +83,6 @@ const lasting = (name: string, at: readonly Role[], strike: Strike): Fault => ({
   lastsAt: at,
   strikes: at.length,
   needs: 3,
-  // A node that relapses stays shut out for longer each time.
-  takesMinutes: 15,
 });
 
 /** The node may step aside. Rule 8 judges its requests, in place of rule 3. */
