@@ -33,10 +33,15 @@ export class OutsidePublisher {
 
   /** Adds a publisher to a Krill. */
   static async add(krill: KrillEndpoint, handle: string): Promise<OutsidePublisher> {
-    const body = { id_cert: identity().anchor.toString('base64'), publisher_handle: handle };
+    const body = { id_cert: idCertificate(), publisher_handle: handle };
     const json = Buffer.from(JSON.stringify({ ...body, tag: null }));
     const answer = await post(krill, '/api/v1/pubd/publishers', 'application/json', json);
     return new OutsidePublisher(krill, handle, JSON.parse(String(answer)).repo_info.sia_base);
+  }
+
+  /** The same publisher, at another endpoint of its Krill. */
+  through(krill: KrillEndpoint): OutsidePublisher {
+    return new OutsidePublisher(krill, this.handle, this.base);
   }
 
   /** The SHA-256 of each of its objects, by URI. */
@@ -71,9 +76,8 @@ export class OutsidePublisher {
   }
 
   async #ask(elements: string): Promise<string> {
-    const query = `<msg xmlns="${publicationSpace}" version="4" type="query">${elements}</msg>`;
     const path = `/rfc8181/${encodeURIComponent(this.handle)}/`;
-    const message = signedMessage(Buffer.from(query));
+    const message = signedMessage(queryOf(elements));
     const reply = await post(this.#krill, path, 'application/rpki-publication', message);
     return reply.toString('latin1', reply.indexOf('<msg'), reply.lastIndexOf('</msg>'));
   }
@@ -160,8 +164,23 @@ function identity() {
   return made;
 }
 
-function signedMessage(xml: Buffer): Buffer {
-  const { signer, certificate, crl } = identity();
+const queryOf = (elements: string): string =>
+  `<msg xmlns="${publicationSpace}" version="4" type="query">${elements}</msg>`;
+
+/** A message with a signature that no Krill knows. */
+export const strangersMessage = (xml: string): Buffer => signedMessage(xml, newIdentity());
+
+/** Such a query of about this size. Its elements are short, and so take the most memory. */
+export function strangersQuery(bytes: number): Buffer {
+  const shortest = '<publish uri="rsync://a/b/">AAAA</publish>';
+  return strangersMessage(queryOf(shortest.repeat(bytes / shortest.length)));
+}
+
+/** The identity certificate for `signedMessage`, as Krill's API takes it. */
+export const idCertificate = (): string => identity().anchor.toString('base64');
+
+export function signedMessage(text: string, { signer, certificate, crl } = identity()): Buffer {
+  const xml = Buffer.from(text);
   const attributes = [
     sequence(oid('2a864886f70d010903'), set(xmlContent)),
     sequence(oid('2a864886f70d010905'), set(inDays(0))),

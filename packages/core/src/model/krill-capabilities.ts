@@ -10,6 +10,7 @@ const patchFor = {
   keepsUnsuspended: 'unsuspended-children',
   worksWhileWaiting: 'silent-servers',
   limitsObjects: 'object-limits',
+  verifiesFirst: 'verify-first',
 } as const;
 
 /** Those that keep data, or keep it published. The others only save time. */

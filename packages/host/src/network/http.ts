@@ -11,7 +11,7 @@ export interface HttpQuestion extends RequestOptions {
   readonly connectTimeoutMs?: number;
   /** One MiB if absent. */
   readonly largestBytes?: number;
-  readonly body?: string;
+  readonly body?: string | Buffer;
   readonly secureContext?: SecureContext;
   /** Sees the answer while its connection is open. If it throws, the request fails. */
   readonly inspect?: (answer: IncomingMessage) => void;
