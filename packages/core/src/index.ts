@@ -116,5 +116,6 @@ export * from './services/krill-settings.ts';
 export { limits } from './services/limits.ts';
 export { missingModules, originOptions, originsForNginx, originsOf } from './services/mirror.ts';
 export * from './services/proxy.ts';
+export * from './services/request-limits.ts';
 export * from './services/services.ts';
 export * from './services/serving-spec.ts';

@@ -184,6 +184,8 @@ export const supervisorReports = {
   replaced: 'replaced.json',
   /** Why Krill was killed, written at that moment. */
   killed: 'killed',
+  /** Exists as long as Krill's process does, and has its `KrillPhase`. */
+  phase: 'phase.json',
   /** The last automatic actions of the supervisors on this node. */
   actions: 'actions.json',
   /** The socket of a running Krill's supervisor that gives exports of Krill's data. */

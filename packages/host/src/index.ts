@@ -39,7 +39,12 @@ export {
   hasClusterTable,
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
-export { applyNftRules, shutOutExpiresSeconds, shutOutRules } from './firewall/shut-out-rules.ts';
+export {
+  applyNftRules,
+  rejectedPeer,
+  shutOutExpiresSeconds,
+  shutOutRules,
+} from './firewall/shut-out-rules.ts';
 export * from './firewall/step-aside-rules.ts';
 export {
   type FormerCluster,
@@ -51,6 +56,7 @@ export {
 } from './local-store.ts';
 export * from './lock/lock-file.ts';
 export { askHttp } from './network/http.ts';
+export * from './network/krill-sockets.ts';
 export {
   addressTowards,
   hasIpv6,

@@ -70,6 +70,7 @@ export function simulatedTaskPorts({
     missingFiles: async () => [],
     uploadBackups: async () => ({ isEncrypted: true }),
     syncGlusterdWrites: async () => undefined,
+    readKrillPhase: async () => undefined,
     krillCan: async () => capabilitiesOf(dataPatches),
     krillOnBrick: { identity: async () => null, set: refuse, clear: refuse },
     rotateLogs: async () => undefined,
@@ -91,7 +92,7 @@ export function simulatedTaskPorts({
       seen: () => ({ majority: true, nodes: {} }),
       sharesTime: () => true,
     },
-    memoryOf: async () => ({ usedBytes: 0, limitBytes: 1 }),
+    memoryOf: async () => ({ usedBytes: 0, limitBytes: Number.POSITIVE_INFINITY }),
     obtainCertificate: async () => 'later',
   };
 }

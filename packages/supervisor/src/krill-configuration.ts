@@ -94,6 +94,8 @@ export function krillAddresses({ nodes }: ClusterSettings, addresses: readonly I
 
 /** What Krill gets beside the variables of its container. */
 export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
+  // With an arena for each of 64 threads, the memory of past messages adds up.
+  MALLOC_ARENA_MAX: '4',
   ...proxyEnvironment(proxy),
   ...krill.environment,
   ...loaderEnvironment(krill),

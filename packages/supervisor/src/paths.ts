@@ -60,6 +60,9 @@ export function placesBelow(root: string) {
     exports: join(root, supervisorReports.inside, supervisorReports.exports),
     /** Why Krill was killed, for the node's agent. */
     killed: join(root, supervisorReports.inside, supervisorReports.killed),
+    /** Whether Krill runs or is about to exit, for the node's agent. */
+    phase: join(root, supervisorReports.inside, supervisorReports.phase),
+    cgroup: join(root, 'sys/fs/cgroup'),
   };
 }
 

@@ -37,8 +37,12 @@ export const checkEveryMs = 100;
  */
 export const releaseTimeoutMs = 3000;
 
-/** How long Krill may take to end by itself. The container's own stop timeout allows this. */
+/** How long a planned stop of Krill may take. The container's own stop timeout allows this. */
 export const krillStopMs = krillStopSeconds * 1000;
+/** Of that time, open calls get this much. */
+export const openCallsMs = 20_000;
+/** If Krill's port is still open after this time, no agent is going to close it. */
+export const portClosedMs = 5000;
 
 export const acquireEveryMs = 500;
 /** Longer than a stopping Krill keeps the locks, and than the locks of a lost host remain. */

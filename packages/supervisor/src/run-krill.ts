@@ -2,6 +2,7 @@ import { rm, stat, writeFile } from 'node:fs/promises';
 import {
   comparesWithBgp,
   describeEmptyFiles,
+  krillPortOf,
   manifestRenewalMs,
   messageOf,
 } from '@krillmanager/core';
@@ -10,6 +11,7 @@ import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import { repeat, unlessAborted } from './abortable.ts';
 import { actionsOf } from './actions.ts';
+import { hasOomKill, withPhases } from './end-krill.ts';
 import { openExportPort } from './export/export-port.ts';
 import { describeStart, describeTestbed, followStart } from './follow-start.ts';
 import { awaitAnswer, completeInitialisation } from './initialise.ts';
@@ -54,10 +56,11 @@ export async function runKrill(
     process.stderr.write(`${line}\n`);
     dump.read(line);
   };
-  const krill = startKrill(places.configuration, {
+  const child = startKrill(places.configuration, {
     environment: krillEnvironment(task.settings),
     ...(comparesWithBgp(task.settings) && { onLine }),
   });
+  const krill = withPhases(child, krillPortOf(task.settings), supervision);
   const over = endOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: over });
@@ -82,7 +85,7 @@ export async function runKrill(
   const hung = watchHang(supervision, task, krill, over);
   const failure = await attend(supervision, task, krill.pid, over).catch((error: unknown) => error);
   if (failure === undefined) openExportPort(supervision, krill, over);
-  else krill.stop();
+  else child.stop();
   const everyMs = supervision.lookEveryMs;
   const attendants =
     failure === undefined
@@ -97,14 +100,15 @@ export async function runKrill(
       : [];
   const { code, how: exit } = await krill.ended;
   keeper.lost.throwIfAborted();
-  if (failure !== undefined) throw unfinished(failure, task);
   const how = (await hung) ? killedForHang : exit;
+  const reason = await describeExit(supervision, { code, how }, failure);
+  actionsOf(supervision).record('krill-exit', `Krill has exited: ${reason}`);
+  if (failure !== undefined) throw unfinished(failure, task);
   await Promise.all([watched, ...attendants]);
   if (signal.aborted) {
     for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
     return 0;
   }
-  say(`Krill has exited: ${how}`);
   if (task.hasNewSettings && (await orWhenMissing(null, stat(places.former))) !== null) {
     throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
@@ -116,6 +120,18 @@ export async function runKrill(
 }
 
 const killedForHang = 'it hung, and was killed';
+
+async function describeExit(
+  { places, signal }: Supervision,
+  { code, how }: Awaited<KrillProcess['ended']>,
+  failure: unknown,
+): Promise<string> {
+  if (how === 'SIGKILL' && (await hasOomKill(places)))
+    return 'the kernel killed it for lack of memory; see limits.krillMiB';
+  if (signal.aborted) return 'Docker has stopped its container';
+  if (failure !== undefined) return `its initialisation failed (${how})`;
+  return code === failedWriteCode ? `a write failed, ${how}` : how;
+}
 
 /** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
 async function reportEnd(

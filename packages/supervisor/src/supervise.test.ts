@@ -131,7 +131,7 @@ test('after a failed write, Krill starts again in the same container', async () 
     `#!/bin/sh\n[ -e ${failed} ] && exec sleep 60\ntouch ${failed}; exit 74\n`,
   );
   const supervisor = stage.start();
-  const again = /Krill has exited: exit code 74\n\d+ starting Krill/;
+  const again = /Krill has exited: a write failed, exit code 74\n\d+ starting Krill/;
   await waitUntil(() => again.test(supervisor.said), 'the second start');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);

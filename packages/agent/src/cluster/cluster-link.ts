@@ -4,12 +4,13 @@ import {
   type Fault,
   type Ip,
   isFresh,
+  krillPortOf,
   type Membership,
   onVolume,
   ownAddress,
   paths,
 } from '@krillmanager/core';
-import { monotonicMs } from '@krillmanager/host';
+import { krillSockets, monotonicMs, rejectedPeer } from '@krillmanager/host';
 import {
   type ClusterPort,
   dial,
@@ -34,6 +35,7 @@ import { healthProtocol } from './degraded/health-frames.ts';
 import { type HealthPorts, type HealthWatch, watchHealth } from './degraded/health-watch.ts';
 import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
 import { type Heartbeats, startHeartbeats } from './heartbeats.ts';
+import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './krill-calls.ts';
 import { type LabelPorts, labelKeeper } from './label-keeper.ts';
 import { leadership, requestAnswers } from './leadership.ts';
 import { writeMajority } from './majority-record.ts';
@@ -89,6 +91,7 @@ export function clusterLink(
   let server: ClusterPort | null = null;
   let heartbeats: Heartbeats | null = null;
   let health: HealthWatch | null = null;
+  let krillCalls: NodeJS.Timeout | undefined;
 
   const majority = (): boolean => heartbeats?.seesMajority() ?? false;
   const ownState = (): NodeState => ({
@@ -122,6 +125,8 @@ export function clusterLink(
   const close = async (): Promise<void> => {
     const ending = health?.close();
     health = null;
+    clearInterval(krillCalls);
+    krillCalls = undefined;
     server?.close();
     heartbeats?.close();
     server = null;
@@ -191,6 +196,20 @@ export function clusterLink(
     heartbeats.setOthers(nodes.filter((ip) => ip !== own));
     const hears = (peer: Ip) => heartbeats?.sight.isSeen(peer, monotonicMs()) === true;
     health ??= watchHealth(ports, { self: own, settings, way, hears, lookSoon, warn });
+    const isShutOut = (peer: Ip): boolean => {
+      const shutOut = health?.shutOut();
+      return !!shutOut && shutOut.kind !== 'brick' && rejectedPeer(shutOut, own) === peer;
+    };
+    krillCalls ??= setInterval(
+      krillCallsWatch({
+        sockets: krillSockets(own, krillPortOf(settings)),
+        readPhase: readKrillPhase,
+        suspects: () => nodes.filter((ip) => ip !== own && (!hears(ip) || isShutOut(ip))),
+        record: ports.actions.record,
+        warn,
+      }),
+      krillCallsEveryMs,
+    );
   };
 
   /** @returns why Krill cannot run on this node */

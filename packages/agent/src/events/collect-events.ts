@@ -18,7 +18,7 @@ const cursorFile = `${paths.run}/supervisor-actions-read`;
 
 /** Krill's container can write anything there. It must not spend the agent's budgets. */
 const ofSupervisor =
-  /^(krill-(fence|kill|freeze|repair)|object-remove|session-reset|reissue|republish|child-repair)$/;
+  /^(krill-(fence|kill|exit|freeze|repair)|object-remove|session-reset|reissue|republish|child-repair)$/;
 
 export async function readSupervisorActions(
   directory: string = paths.supervisor,

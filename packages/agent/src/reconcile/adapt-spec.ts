@@ -25,13 +25,13 @@ export function withBackupUpstreams(spec: ServingSpec, nodes: readonly Ip[]): Se
       /server \[?([\da-f.:]+?)\]?:\d+ max_fails=0/g,
       (server, ip) => (nodes.includes(ip) ? `${server} backup` : server),
     );
-    // NGINX rejects an upstream that has only backup servers. Their lines end in "backup;".
-    const hasPrimaryServer = newUpstream.includes('max_fails=0;');
+    // NGINX rejects an upstream that has only backup servers.
+    const hasPrimaryServer = /\d max_fails=0;/.test(newUpstream);
     return hasPrimaryServer ? newUpstream : upstream;
   };
   const files = spec.files.map((file) => ({
     ...file,
-    content: file.content.replace(/upstream krill \{[^}]*/, markAsBackup),
+    content: file.content.replaceAll(/upstream krill(?:_again)? \{[^}]*/g, markAsBackup),
   }));
   return { ...spec, files };
 }

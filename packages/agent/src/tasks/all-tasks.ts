@@ -33,6 +33,7 @@ import { keepEvents } from './events.ts';
 import { keepFirewall } from './firewall.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { checkImages } from './images.ts';
+import { recordKrillExit } from './krill-exit.ts';
 import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
 import { checkKrillPort } from './krill-port.ts';
@@ -98,6 +99,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   syncKrillWrites,
   checkKrillFiles,
   checkKrillMemory,
+  recordKrillExit,
   checkKrillReport,
   followRelease,
   keepHistory,

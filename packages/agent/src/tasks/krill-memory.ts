@@ -1,5 +1,5 @@
-import { mebibyte, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import { floodBytes, mebibyte, membersOnly, minuteMs } from '@krillmanager/core';
+import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** One large call can take the rest. */
@@ -8,25 +8,29 @@ const warningShare = 0.7;
 /** Warns before the kernel kills a Krill that has reached its limit. */
 export const checkKrillMemory = ({
   containers,
+  krillCan,
   memoryOf,
-}: Pick<TaskPorts, 'containers' | 'memoryOf'>): Task => ({
+}: Pick<TaskPorts, 'containers' | 'krillCan' | 'memoryOf'>): Task => ({
   name: 'krill-memory',
   roles: membersOnly,
   everyMs: minuteMs,
   timeoutMs: 5 * minuteMs,
-  isNeeded: (view) => view.containers !== null,
-  run: async () => {
+  isNeeded: (view) => view.containers !== null && hasSettings(view),
+  run: async (view) => {
     const all = await containers.singletons();
     const krill = all.find(({ name, running }) => name === 'krill' && running);
     // A kernel may lack the memory controller.
     const memory = krill && (await memoryOf(krill.id).catch(() => null));
-    if (!memory || memory.usedBytes < warningShare * memory.limitBytes) return {};
-    const [used, limit] = [memory.usedBytes, memory.limitBytes].map((bytes) =>
-      Math.round(bytes / mebibyte),
-    );
+    if (!memory) return {};
+    const toMiB = (bytes: number): number => Math.round(bytes / mebibyte);
+    const usage = `Krill uses ${toMiB(memory.usedBytes)} of its ${toMiB(memory.limitBytes)} MiB`;
+    if (memory.usedBytes >= warningShare * memory.limitBytes)
+      return { notes: [`${usage}, and is killed if it needs more: raise limits.krillMiB`] };
+    const messagesBytes = floodBytes(settingsOf(view), await krillCan());
+    if (memory.usedBytes + messagesBytes <= memory.limitBytes) return {};
     return {
       notes: [
-        `Krill uses ${used} of its ${limit} MiB, and is killed if it needs more: raise limits.krillMiB`,
+        `${usage}, and strangers can make it need ${toMiB(messagesBytes)} more, with one largest message for each node: raise limits.krillMiB, or lower post_limit_rfc8181 and post_limit_rfc6492 in krill.settings`,
       ],
     };
   },

@@ -31,6 +31,7 @@ import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
 import { tryImage } from '@krillmanager/trial/try-image';
+import { readKrillPhase } from '../cluster/krill-calls.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
@@ -65,6 +66,7 @@ export const openProbes = (
   installationOf,
   uploadBackups,
   syncGlusterdWrites,
+  readKrillPhase,
   krillCan: async () => capabilitiesOf((await installedRelease()).krillPatches),
   krillOnBrick: synchronousDirectories(join(paths.brick, onVolume.krill)),
   rotateLogs: logRotation(machine),

@@ -19,6 +19,7 @@ import {
   shutsOutDegraded,
   staysCurrent,
   volumeName,
+  waitForKrillSeconds,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
@@ -53,7 +54,10 @@ export async function configShow(context: Context): Promise<number> {
           fastHeal: healsFast(settings),
           shutOutDegraded: shutsOutDegraded(settings),
         },
-        serving: { stayCurrent: staysCurrent(settings) },
+        serving: {
+          stayCurrent: staysCurrent(settings),
+          waitForKrillSeconds: waitForKrillSeconds(settings),
+        },
         krill: { ...given.krill, bgp, removeRefusedObjects },
         hold: { ...given.hold, maxDelayMinutes, passRenewals },
       }

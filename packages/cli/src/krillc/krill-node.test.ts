@@ -5,7 +5,7 @@ import { krillNode } from './krill-proxy.ts';
 const nodes = [parseIp('10.0.0.1'), parseIp('10.0.0.2')];
 
 /** `answering`: the node on which Krill answers at each look in turn. The last one repeats. */
-async function look(answering: readonly (string | null)[], stopped = false) {
+async function look(answering: readonly (string | null)[], stopped = false, waitSeconds = 0) {
   let now = 0;
   const clock = {
     now: () => now,
@@ -19,8 +19,8 @@ async function look(answering: readonly (string | null)[], stopped = false) {
     return { parts: [part] } as unknown as NodeStatus;
   };
   const said: string[] = [];
-  const node = await krillNode(nodes, { agents: { status }, clock, stopped }, (line) =>
-    said.push(line),
+  const node = await krillNode(nodes, { agents: { status }, clock, stopped, waitSeconds }, () =>
+    said.push('waiting'),
   );
   return { node, said: said.length, seconds: now / 1000 };
 }
@@ -45,3 +45,10 @@ test('krillc does not wait for a node without Krill', async () => {
   const search = { agents: { status }, clock, stopped: false };
   expect(await krillNode(nodes, search, () => undefined)).toBe(nodes[1]);
 }, 5000);
+
+test.each([
+  [60, 60],
+  [180, 100],
+])('with a wait of %i s, krillc waits %i s', async (waitSeconds, seconds) => {
+  expect(await look([null], false, waitSeconds)).toMatchObject({ seconds });
+});

@@ -70,6 +70,7 @@ test('a request that Krill may have processed is not sent again', async () => {
   const { status, body } = await ask('/lost', [here]);
   expect(status).toBe(503);
   expect(body).toContain(`Krill on ${here}: `);
+  expect(body).toContain('The outcome is unknown');
   expect(asked).toHaveLength(1);
 });
 
@@ -89,7 +90,7 @@ test('the error says so if Krill runs on no node or does not answer', async () =
   const never = await ask('/api', [away]);
   expect(never).toMatchObject({
     status: 503,
-    looks: 15,
+    looks: 45,
     body: expect.stringContaining('ECONNREFUSED'),
   });
 });

@@ -8,6 +8,7 @@ import {
   hasPart,
   type Ip,
   krillPort,
+  krillStopSeconds,
   krillTlsName,
   limits,
   mebibyte,
@@ -19,6 +20,8 @@ interface KrillProxyOptions {
   readonly socket: string;
   /** The node on which Krill runs. It waits while Krill moves. Null: Krill runs on no node. */
   readonly find: () => Promise<Ip | null>;
+  /** Called when Krill's node takes no connection. */
+  readonly onWait?: () => void;
   readonly token: string;
   /** PEM of the authority that signed Krill's certificate. */
   readonly authority: string;
@@ -49,14 +52,16 @@ export async function openKrillProxy(options: KrillProxyOptions) {
   };
 }
 
-/** For some seconds after Krill has stopped, its agent still reports it as running. */
-const attempts = 15;
+/** While Krill stops, and for some seconds afterwards, its agent still reports it as running. */
+const attempts = krillStopSeconds + 15;
 
 async function forward(from: IncomingMessage, to: ServerResponse, options: KrillProxyOptions) {
   const body = await readBody(from);
   if (body === null) return fail(to, tooLarge, 413);
   for (let attempt = 1; ; attempt += 1) {
     const node = await options.find();
+    // krillc has given up, and told the operator that the call has failed.
+    if (to.destroyed) return;
     if (node === null) {
       return fail(to, 'Krill does not run on any node at the moment; see "krillmanager status"');
     }
@@ -66,13 +71,16 @@ async function forward(from: IncomingMessage, to: ServerResponse, options: Krill
       answer.on('error', () => to.destroy()).pipe(to);
       return;
     } catch (error) {
-      if (attempt >= attempts || !(error instanceof NotSent)) {
-        throw new Error(`Krill on ${node}: ${messageOf(error)}`);
-      }
+      const failure = `Krill on ${node}: ${messageOf(error)}`;
+      if (!(error instanceof NotSent)) throw new Error(`${failure}. ${unknownOutcome}`);
+      if (attempt >= attempts) throw new Error(failure);
+      options.onWait?.();
       await pause(options.againMs ?? 1000);
     }
   }
 }
+
+const unknownOutcome = 'The outcome is unknown: check the effect of this call before you repeat it';
 
 const largestBytes = limits.messageBytes.api;
 const tooLarge = `the request is larger than the ${largestBytes / mebibyte} MiB that Krill takes; send it in parts`;
@@ -130,21 +138,23 @@ function fail(to: ServerResponse, message: string, status = 503): void {
   to.end(JSON.stringify({ label, msg: message }));
 }
 
-/** Longer than Krill needs to start on another node after its node is lost. */
-const timeoutMs = 30_000;
+/** A failover usually takes less than the minimum. krillc itself gives up after 120 s. */
+const [minWaitSeconds, maxWaitSeconds] = [30, 100];
 
 interface KrillSearch {
   readonly agents: Pick<Agents, 'status'>;
   readonly clock: Clock;
   /** `krillmanager stop` stopped the cluster, so there is nothing to wait for. */
   readonly stopped: boolean;
+  /** `serving.waitForKrillSeconds` */
+  readonly waitSeconds?: number;
 }
 
 /** The node on which Krill runs. Waits while Krill moves; null if that takes too long. */
 export async function krillNode(
   nodes: readonly Ip[],
-  { agents, clock, stopped }: KrillSearch,
-  say: (line: string) => void,
+  { agents, clock, stopped, waitSeconds = 0 }: KrillSearch,
+  onWait: () => void,
 ): Promise<Ip | null> {
   const confirm = async (ip: Ip): Promise<Ip> => {
     if (hasPart(await agents.status(ip), 'krill')) return ip;
@@ -154,11 +164,12 @@ export async function krillNode(
   const look = (): Promise<Ip | null> => Promise.any(nodes.map(confirm)).catch(() => null);
   let found = await look();
   if (found !== null || stopped) return found;
-  say('Waiting for Krill: it answers on no node at the moment');
+  onWait();
   const isThere = async (): Promise<boolean> => {
     found = await look();
     return found !== null;
   };
+  const timeoutMs = 1000 * Math.min(Math.max(waitSeconds, minWaitSeconds), maxWaitSeconds);
   const waitOptions = { clock, timeoutMs, everyMs: 1000, what: 'Krill' };
   await until(isThere, waitOptions).catch(() => null);
   return found;

@@ -16,6 +16,7 @@ import {
   readable,
   UserError,
   usageError,
+  waitForKrillSeconds,
   writable,
 } from '@krillmanager/core';
 import { localStore, readHeldUpdate } from '@krillmanager/host';
@@ -52,10 +53,20 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
   }
   await machine.local.directory(paths.run, openDirectory);
   await recordKrillc(context, argv);
-  const search = { ...machine, stopped: settings.stopped === true };
+  const search = {
+    ...machine,
+    stopped: settings.stopped === true,
+    waitSeconds: waitForKrillSeconds(settings),
+  };
+  let hasWaited = false;
+  const onWait = (): void => {
+    if (!hasWaited) say('Waiting for Krill: it answers on no node at the moment');
+    hasWaited = true;
+  };
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,
-    find: () => krillNode(settings.nodes, search, say),
+    find: () => krillNode(settings.nodes, search, onWait),
+    onWait,
     port: krillPortOf(settings),
     token: token.trim(),
     authority,

@@ -11,9 +11,15 @@ import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 
 /** Of a new cluster. */
-export const defaultsVersion = 5;
+export const defaultsVersion = 6;
 
-export const releaseOfDefaults = { 2: '1.1.0', 3: '1.1.0', 4: '1.2.0', 5: '1.3.0' } as const;
+export const releaseOfDefaults = {
+  2: '1.1.0',
+  3: '1.1.0',
+  4: '1.2.0',
+  5: '1.3.0',
+  6: '1.4.0',
+} as const;
 
 export interface ChangedDefault {
   /** The first `defaultsVersion` with `value`. Earlier ones have `former`. */
@@ -131,6 +137,14 @@ export const changedDefaults = {
     effect: 'Copies of corrupt files and removed objects expire',
     page: 'events.md#what-is-deleted-after-90-days',
   },
+  waitForKrillSeconds: {
+    since: 6,
+    value: 120,
+    former: 0,
+    keys: ['serving.waitForKrillSeconds'],
+    effect: 'Requests wait for Krill during a restart or a failover',
+    page: 'requests-to-krill.md#while-krill-is-away',
+  },
 } as const satisfies Record<string, ChangedDefault>;
 
 type Table = typeof changedDefaults;
@@ -172,6 +186,9 @@ export const shutsOutDegraded = (settings: Settings<'storage'>): boolean =>
 
 export const staysCurrent = (settings: Settings<'serving'>): boolean =>
   settings.serving?.stayCurrent ?? defaultOf('stayCurrent', settings);
+
+export const waitForKrillSeconds = (settings: Settings<'serving'>): number =>
+  settings.serving?.waitForKrillSeconds ?? defaultOf('waitForKrillSeconds', settings);
 
 export const healsFast = (settings: Settings<'storage'>): boolean =>
   settings.storage.fastHeal ?? defaultOf('fastHeal', settings);

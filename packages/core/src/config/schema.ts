@@ -259,6 +259,15 @@ export const configurationSchema = z.strictObject({
         .describe(
           'a node without the volume follows its peers over HTTPS, and one that cannot be current refuses clients; if not set, on in a new cluster, and off in one that release 1.2 or earlier formed',
         ),
+      // A Krill gives up a request after 240 s, and a signed message expires after 300 s.
+      waitForKrillSeconds: z
+        .int()
+        .min(0)
+        .max(180)
+        .optional()
+        .describe(
+          'how long a request waits while Krill restarts or fails over; if not set, 120 in a new cluster, and 0 in one that release 1.3 or earlier formed',
+        ),
     })
     .optional(),
   tls,

@@ -60,10 +60,10 @@ test('the limit of a hold never blocks a rollback', () => {
   expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });
 
-test('serving.stayCurrent never blocks a rollback', () => {
+test('the keys of serving never block a rollback', () => {
   const before = configurationSchema.omit({ serving: true });
   const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
-  const settings = settingsOf({ serving: { stayCurrent: true } });
+  const settings = settingsOf({ serving: { stayCurrent: true, waitForKrillSeconds: 60 } });
   expect(ignoredSettings(settings, itsSchema)).toEqual([]);
   expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });

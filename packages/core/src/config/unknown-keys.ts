@@ -54,8 +54,8 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const { maxDelayMinutes: _, ...hold } = settings.hold;
   // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
   const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
-  // Or that such a node serves what it has.
-  const { stayCurrent: _c, ...serving } = settings.serving ?? {};
+  // Or that such a node serves what it has, or that requests do not wait for Krill.
+  const { stayCurrent: _c, waitForKrillSeconds: _w, ...serving } = settings.serving ?? {};
   return unknownIn(
     { ...servicesOf(settings), krill, hold, storage, serving },
     [],

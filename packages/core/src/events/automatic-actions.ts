@@ -27,6 +27,14 @@ const table = {
     trigger: 'it hangs',
     limit: 'after 20 s without progress',
   },
+  'krill-exit': {
+    does: "Releases Krill's locks for the next one",
+    trigger: 'Krill has exited. The event has the reason',
+  },
+  'krill-calls-end': {
+    does: 'Ends the open calls to Krill',
+    trigger: 'Krill was killed, or its node is lost or shut out',
+  },
   'krill-evict': {
     does: 'Takes the label `krill=ok` from a node',
     trigger:

@@ -21,7 +21,13 @@ export const krillLabelValues = { ok: 'ok', leads: 'leads' } as const;
 /** Exists in Krill's container while the supervisor waits for locks, a remedy or a busy Krill. */
 export const krillWaiting = '/tmp/waiting';
 
-/** How long Krill may take to end by itself. The next Krill waits for the locks meanwhile. */
+/** What the supervisor tells the agent, which then keeps requests from a Krill that is about to exit. */
+export type KrillPhase = 'running' | 'stopping' | 'killed';
+
+/** The event for a Krill whose supervisor has left a phase behind. */
+export const killedWithSupervisor = 'Krill has exited: its supervisor or its container was killed';
+
+/** How long Krill may take to finish its calls and exit. The next Krill waits for the locks meanwhile. */
 export const krillStopSeconds = 30;
 /** The supervisor then releases the locks. A hanging volume can delay this. */
 const giveBackSeconds = 10;

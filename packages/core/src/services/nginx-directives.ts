@@ -27,8 +27,8 @@ export function parseDirectives(text: string): readonly Directive[] {
   return top;
 }
 
-/** The `add_header` directives in an operator's lines, without those in blocks such as `location`. */
-export const headerDirectives = (text: string): readonly string[] =>
+/** The directives of this name in an operator's lines, without those in blocks such as `location`. */
+export const directivesNamed = (name: string, text: string): readonly string[] =>
   parseDirectives(text)
-    .filter(({ words }) => words[0] === 'add_header')
+    .filter(({ words }) => words[0] === name)
     .map(({ words }) => `${words.join(' ')};`);

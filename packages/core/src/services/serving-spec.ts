@@ -1,4 +1,8 @@
-import { holdPassesRenewals, staysCurrent } from '../config/changed-defaults.ts';
+import {
+  holdPassesRenewals,
+  staysCurrent,
+  waitForKrillSeconds,
+} from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
@@ -10,7 +14,8 @@ import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './co
 import { messageBytes } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { mirrorOptions, originAuthority, originAuthorityFile, originsOf } from './mirror.ts';
-import { headerDirectives } from './nginx-directives.ts';
+import { directivesNamed } from './nginx-directives.ts';
+import { nginxMemoryBytes, requestLimits, spoolBytes } from './request-limits.ts';
 import {
   executable,
   type Release,
@@ -66,12 +71,18 @@ function rrdpLocations(path: string, notification: string, isMirror: boolean) {
   };
 }
 
-/** The operator's lines. NGINX drops outer headers in a block that has its own, so those repeat them. */
+/** The operator's lines. A block with its own headers, limits or error pages has to repeat them. */
 const ownLines = ({ nginx: { http = '', server = '' }, rsync }: ClusterSettings) => ({
   http: http.trimEnd(),
-  httpHeaders: headerDirectives(http),
+  httpHeaders: directivesNamed('add_header', http),
   server: server.trimEnd(),
-  serverHeaders: headerDirectives(server),
+  serverHeaders: directivesNamed('add_header', server),
+  errorPages: directivesNamed('error_page', server),
+  // Those of the server replace those of `http`.
+  limits:
+    [server, http]
+      .map((text) => directivesNamed('limit_conn', text))
+      .find(({ length }) => length > 0) ?? [],
   rsync: (rsync.extra ?? '').trimEnd(),
 });
 
@@ -109,6 +120,7 @@ export const servingView = (settings: ClusterSettings) => ({
   acme: settings.tls.mode === 'acme',
   access: servingAccess(settings.access),
   messageBytes: messageBytes(settings),
+  krillRequests: { ...requestLimits(settings), waitSeconds: waitForKrillSeconds(settings) },
   /** The number of NGINX's worker processes, and the connections that each accepts. */
   workers: {
     count: limits.nginxWorkers,
@@ -256,6 +268,9 @@ const served = [
 const relayLogs = (service: ServingName) =>
   ['relay-logs', '/run/access.log', `/logs/${service}.log`] as const;
 
+const spools = (settings: ClusterSettings) =>
+  Object.entries(spoolBytes(settings)).map(([kind, bytes]) => tmpfs(`/tmp/${kind}`, bytes, 0o700));
+
 export const nginxSpec: MakeSpec = (release, settings) => ({
   ...common,
   name: 'nginx',
@@ -268,9 +283,12 @@ export const nginxSpec: MakeSpec = (release, settings) => ({
     ...served,
     ...(settings.publication ? [originAuthority(settings).mount] : []),
     tmpfs('/tmp'),
+    ...(settings.publication ? [] : spools(settings)),
     tmpfs('/run', limits.temporaryBytes, 0o755),
   ],
-  memoryBytes: settings.limits.nginxMiB * mebibyte,
+  memoryBytes: settings.publication
+    ? settings.limits.nginxMiB * mebibyte
+    : nginxMemoryBytes(settings),
   stopSignal: 'SIGQUIT',
   stopGraceSeconds: 15,
   // The previous container may still answer on the port. The file exists once this one listens.

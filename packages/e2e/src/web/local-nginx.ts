@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type ClusterSettings, nginxHealthPort, servingView } from '@krillmanager/core';
+import { type ClusterSettings, limits, nginxHealthPort, servingView } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { runProgram } from '@krillmanager/testkit/run-program';
 import { eventually } from '@krillmanager/testkit/until';
@@ -27,6 +27,8 @@ export class LocalNginx {
   readonly serving: string;
   /** Its error log. */
   log = '';
+  /** For the next start. With one worker, all connections share its limits. */
+  workers: number = limits.nginxWorkers;
   readonly #dir: string;
   #nginx: ChildProcess | null = null;
 
@@ -110,8 +112,11 @@ export class LocalNginx {
     return text
       .replaceAll(/listen \[::\]:.*\n/g, '\n')
       .replaceAll(/listen (\d+)\b(?!\.)/g, `listen ${this.ip}:$1`)
-      .replaceAll(new RegExp(`127\\.0\\.0\\.1:${nginxHealthPort}`, 'g'), `${this.ip}:19656`)
-      .replaceAll(new RegExp(`127\\.0\\.0\\.2:${nginxHealthPort}`, 'g'), `${this.ip}:19657`)
+      .replaceAll(
+        new RegExp(`127\\.0\\.0\\.(\\d):${nginxHealthPort}`, 'g'),
+        (_, last) => `${this.ip}:${19_655 + Number(last)}`,
+      )
+      .replace(/worker_processes \d+/, `worker_processes ${this.workers}`)
       .replace('load_module modules', `load_module ${unpacked}/lib/nginx/modules`)
       .replace('include /etc/nginx/mime.types;', '')
       .replace('user www-data;', isRoot ? 'user root;' : '')

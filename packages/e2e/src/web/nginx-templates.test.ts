@@ -51,7 +51,7 @@ describe.each([
 
 test('Krill is looked for on every node, however many there are', () => {
   const [, krill = ''] = /upstream krill \{([^}]*)\}/.exec(cluster) ?? [];
-  expect(krill.match(/server /g)).toHaveLength(settings.nodes.length);
+  expect(krill.match(/server 10\./g)).toHaveLength(settings.nodes.length);
   // Without this option, NGINX tries each server once.
   expect(cluster).not.toContain('proxy_next_upstream_tries');
 });

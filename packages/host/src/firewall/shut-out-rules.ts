@@ -17,7 +17,7 @@ const withoutTable = `table ${table}\ndelete table ${table}\n`;
 export const shutOutExpiresSeconds = 15;
 
 /** The node whose traffic this one rejects; null if it has nothing to do. */
-function peerOf({ kind, nodes }: ShutOut, self: Ip): Ip | null {
+export function rejectedPeer({ kind, nodes }: ShutOut, self: Ip): Ip | null {
   // A node's own client of the volume waits for its hanging brick, too.
   if (kind === 'brick') return nodes[0] ?? null;
   return nodes.includes(self) === (kind === 'link')
@@ -31,7 +31,7 @@ function peerOf({ kind, nodes }: ShutOut, self: Ip): Ip | null {
  * so that a node that is shut out still passes calls on.
  */
 export function shutOutRules(shutOut: ShutOut | null, self: Ip, served: ServedPorts): string {
-  const peer = shutOut && peerOf(shutOut, self);
+  const peer = shutOut && rejectedPeer(shutOut, self);
   if (shutOut === null || peer === null) return withoutTable;
   const [family, type] = peer.includes(':') ? ['ip6', 'ipv6_addr'] : ['ip', 'ipv4_addr'];
   const portsOf = (...uses: readonly string[]) =>

@@ -1,0 +1,80 @@
+/**
+ * Keeps calls from a Krill that will not answer them. NGINX then looks for the next Krill if it has
+ * sent nothing yet, and else tells the client that the outcome is unknown.
+ *
+ * | Krill                              | the agent                                                  |
+ * |------------------------------------|------------------------------------------------------------|
+ * | stops on this node                 | refuses new connections, so that the open ones can finish  |
+ * | was killed here, but still exists  | resets its sockets, which last as long as the volume hangs |
+ * | is on a lost or shut-out node      | resets the connections to it, which TCP would keep         |
+ *
+ * Invariant: a call to another node is reset only if Krill's port there accepts no connection. So a
+ * dead agent beside a healthy Krill ends no call.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  type Actions,
+  count,
+  type Ip,
+  messageOf,
+  paths,
+  supervisorReports,
+} from '@krillmanager/core';
+import { type KrillSockets, readReport } from '@krillmanager/host';
+
+export const krillCallsEveryMs = 1000;
+/** A single attempt may fail by a lost packet. */
+const missesOfLostNode = 3;
+
+interface KrillCallsPorts {
+  readonly sockets: KrillSockets;
+  /** A `KrillPhase`, if the supervisor has written the file. */
+  readonly readPhase: () => Promise<unknown>;
+  /** The other nodes that send no heartbeats, or that this one shuts out. */
+  readonly suspects: () => readonly Ip[];
+  readonly record: Actions['record'];
+  readonly warn: (line: string) => void;
+}
+
+const phaseFile = join(paths.supervisor, supervisorReports.phase);
+
+export const readKrillPhase = async (): Promise<unknown> =>
+  existsSync(phaseFile) ? (await readReport(phaseFile))['phase'] : undefined;
+
+/** @returns the function to call every `krillCallsEveryMs`. It never rejects */
+export function krillCallsWatch({ sockets, readPhase, suspects, record, warn }: KrillCallsPorts) {
+  let lastPhase: unknown;
+  let misses = new Map<Ip, number>();
+
+  const report = (calls: number, why: string): void => {
+    if (calls > 0) record('krill-calls-end', `ended ${count(calls, 'call')} to Krill: ${why}`);
+  };
+  const followOwnKrill = async (): Promise<void> => {
+    const [formerPhase, phase] = [lastPhase, await readPhase()];
+    if (phase === formerPhase) return;
+    lastPhase = phase;
+    if (phase === 'stopping') await sockets.refuseNew();
+    if (phase === 'killed') report(await sockets.resetOwn(), 'it was killed, and has not exited');
+    if (formerPhase === 'stopping') await sockets.admitNew();
+  };
+  const followOtherNodes = async (): Promise<void> => {
+    const countMisses = async (node: Ip) =>
+      [node, (await sockets.isAccepting(node)) ? 0 : (misses.get(node) ?? 0) + 1] as const;
+    misses = new Map(await Promise.all(suspects().map(countMisses)));
+    for (const [node, times] of misses) {
+      if (times === missesOfLostNode)
+        report(await sockets.resetTo(node), `${node} is lost or shut out`);
+    }
+  };
+
+  // A dead node delays only its own check.
+  const running = new Set<() => Promise<void>>();
+  const runAlone = async (check: () => Promise<void>): Promise<void> => {
+    if (running.has(check)) return;
+    running.add(check);
+    await check().catch((error) => warn(`calls to Krill may fail or hang: ${messageOf(error)}`));
+    running.delete(check);
+  };
+  return () => Promise.all([followOwnKrill, followOtherNodes].map(runAlone));
+}

@@ -1,0 +1,68 @@
+/**
+ * How much of NGINX and Krill the requests to Krill may take. Anybody can send them, and Krill reads
+ * a whole message before it knows the sender.
+ *
+ * Invariant: Krill has a body only while an NGINX has it, too. NGINX keeps a small body in the buffer
+ * of its request, and any other in a spool: a tmpfs for each kind of message. So the number of
+ * requests and the size of the spools bound the memory of both, whatever length a client declares.
+ */
+import type { ClusterSettings } from '../model/cluster.ts';
+import type { KrillCapabilities } from '../model/krill-capabilities.ts';
+import { mebibyte } from '../model/units.ts';
+import { messageBytes } from './krill-settings.ts';
+import { limits } from './limits.ts';
+
+type Settings = Pick<ClusterSettings, 'krill' | 'limits' | 'nodes'>;
+
+/** Enough for the manifest of a CA with about a thousand objects. */
+const bufferBytes = 128 * 1024;
+/** In Krill, with the headers and the TLS connection. */
+const requestBytes = 1.5 * bufferBytes;
+/** The share of Krill's memory for such requests, from all nodes. */
+const requestShare = 1 / 8;
+const minRequestsPerNode = 192;
+
+/** For each worker of each node's NGINX. */
+export function requestLimits({ limits: { krillMiB, nginxMiB }, nodes }: Settings) {
+  const byKrill = (krillMiB * mebibyte * requestShare) / requestBytes / nodes.length;
+  // NGINX has 32 connections for each MiB up to this size, and a request that waits for Krill takes nine.
+  const byNginx = Math.min(nginxMiB, 2048);
+  const perNode = Math.min(Math.max(minRequestsPerNode, byKrill), byNginx);
+  const perWorker = Math.floor(perNode / limits.nginxWorkers);
+  return { bufferBytes, perWorker, perAddress: Math.floor(0.6 * perWorker) };
+}
+
+/** One largest message, and some smaller ones beside it. */
+const spoolFor = (largestBytes: number): number =>
+  Math.ceil((Math.max(largestBytes / mebibyte, 4) * 17) / 16) * mebibyte;
+
+export function spoolBytes(settings: Pick<Settings, 'krill'>) {
+  const { publication, provisioning, api } = messageBytes(settings);
+  return {
+    publication: spoolFor(publication),
+    provisioning: spoolFor(provisioning),
+    api: spoolFor(api),
+  };
+}
+
+/** The spools count as NGINX's memory. If they exceed a third of it, the limit grows by the excess. */
+export function nginxMemoryBytes(settings: Settings): number {
+  const { publication, provisioning, api } = spoolBytes(settings);
+  const { nginxMiB } = settings.limits;
+  const spoolsMiB = (publication + provisioning + api) / mebibyte;
+  return (nginxMiB + Math.max(0, Math.ceil(spoolsMiB - nginxMiB / 3))) * mebibyte;
+}
+
+/** Krill's memory for each byte of a stranger's message. The suite `strangers` checks the factors. */
+export const memoryPerByte = ({ verifiesFirst }: Pick<KrillCapabilities, 'verifiesFirst'>) =>
+  verifiesFirst ? { publication: 2.5, provisioning: 2.5 } : { publication: 10, provisioning: 20 };
+
+/** What strangers can take of Krill's memory. It reads no call of its API without a login. */
+export function floodBytes(settings: Settings, can: KrillCapabilities): number {
+  const [spools, factors] = [spoolBytes(settings), memoryPerByte(can)];
+  const bytesPerNode =
+    spools.publication * factors.publication +
+    spools.provisioning * factors.provisioning +
+    requestLimits(settings).perWorker * limits.nginxWorkers * requestBytes;
+  return settings.nodes.length * bytesPerNode;
+}

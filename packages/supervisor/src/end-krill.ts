@@ -1,0 +1,87 @@
+/**
+ * How Krill ends. It exits at SIGTERM in the middle of any call, and the supervisor lacks the rights
+ * to close its port. So the supervisor reports Krill's phase, and the node's agent acts on it.
+ *
+ * Invariant: a kill waits for nothing.
+ */
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { count, type KrillPhase, killedWithSupervisor, messageOf } from '@krillmanager/core';
+import { countConnections, tcpAnswers } from '@krillmanager/host';
+import { actionsOf } from './actions.ts';
+import type { KrillProcess } from './krill-process.ts';
+import type { Places } from './paths.ts';
+import { openCallsMs, portClosedMs } from './policy.ts';
+import type { Supervision } from './supervision.ts';
+
+const pollEveryMs = 100;
+
+/** The same process, which reports its phases, and finishes its open calls before it stops. */
+export function withPhases(
+  krill: KrillProcess,
+  port: number,
+  { places, say }: Pick<Supervision, 'places' | 'say'>,
+): KrillProcess {
+  let phase: KrillPhase | null = null;
+  const enter = (next: KrillPhase | null): void => {
+    phase = next;
+    try {
+      if (phase === null) {
+        rmSync(places.phase, { force: true });
+        return;
+      }
+      writeFileSync(`${places.phase}.new`, JSON.stringify({ phase }), { mode: 0o644 });
+      renameSync(`${places.phase}.new`, places.phase);
+    } catch (error) {
+      say(`Krill's phase is not reported: ${messageOf(error)}`);
+    }
+  };
+  if (existsSync(places.phase))
+    actionsOf({ places, say }).record('krill-exit', killedWithSupervisor);
+  enter('running');
+  return {
+    ...krill,
+    ended: krill.ended.finally(() => enter(null)),
+    kill: () => {
+      krill.kill();
+      if (phase !== null) enter('killed');
+    },
+    stop: () => {
+      if (phase !== 'running') return;
+      enter('stopping');
+      void awaitOpenCalls(port)
+        .then((open) => open > 0 && say(`stopping Krill with ${count(open, 'open call')}`))
+        .catch((error: unknown) => say(`open calls are not known: ${messageOf(error)}`))
+        .then(() => phase !== null && krill.stop());
+    },
+  };
+}
+
+/**
+ * Waits until the port is closed, and then until it has no connection. Without an agent, that is a
+ * gap between two calls.
+ * @returns the number of calls that are still open
+ */
+export async function awaitOpenCalls(
+  port: number,
+  nowMs = () => performance.now(),
+): Promise<number> {
+  const beganMs = nowMs();
+  while (nowMs() - beganMs < portClosedMs && (await tcpAnswers('127.0.0.1', port)))
+    await pause(pollEveryMs);
+  for (;;) {
+    const openCalls = await countConnections(port);
+    if (openCalls === 0 || nowMs() - beganMs >= openCallsMs) return openCalls;
+    await pause(pollEveryMs);
+  }
+}
+
+/** Whether the kernel has killed a process of this container for lack of memory. */
+export async function hasOomKill({ cgroup }: Places): Promise<boolean> {
+  const counters = ['memory.events', 'memory/memory.oom_control'].map((name) =>
+    readFile(join(cgroup, name), 'utf8').catch(() => ''),
+  );
+  return (await Promise.all(counters)).some((text) => /^oom_kill [1-9]/m.test(text));
+}

@@ -1,0 +1,89 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { memoryPerByte, minuteMs } from '@krillmanager/core';
+import { askHttp } from '@krillmanager/host';
+import {
+  idCertificate,
+  signedMessage,
+  strangersMessage,
+  strangersQuery,
+} from '@krillmanager/testkit/outside-publisher';
+import { krillBuild } from './testing/krill-build.ts';
+import { LoneKrill } from './testing/lone-krill.ts';
+
+jest.setTimeout(5 * minuteMs);
+
+const bytes = 12_000_000;
+let krill: LoneKrill;
+
+beforeAll(async () => {
+  krill = await LoneKrill.prepare();
+  const file = `${krill.root}/krill.conf`;
+  writeFileSync(file, `post_limit_rfc6492 = ${2 * bytes}\n${readFileSync(file, 'utf8')}`);
+});
+afterAll(() => krill.remove());
+
+function memoryBytes(field: 'VmRSS' | 'VmHWM') {
+  const status = readFileSync(`/proc/${readFileSync(`${krill.root}/krill.pid`)}/status`, 'utf8');
+  return 1024 * Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]);
+}
+
+const post = (path: string, body: Buffer | string) =>
+  askHttp(`http://localhost/${path}`, {
+    socketPath: krill.socket,
+    method: 'POST',
+    body,
+    timeoutMs: 4 * minuteMs,
+  });
+
+async function start(build: string) {
+  krill.program = `${krillBuild(build).programs}/krill`;
+  await krill.restart();
+}
+
+const fromChild = (type: string, content: string) =>
+  `<?xml version="1.0"?><message xmlns="http://www.apnic.net/specs/rescerts/up-down/" version="1" sender="child" recipient="testbed" type="${type}">${content}</message>`;
+
+const messages = {
+  publication: () => strangersQuery(bytes),
+  provisioning: () =>
+    strangersMessage(
+      fromChild(
+        'issue',
+        `<request class_name="0" req_resource_set_ipv6="${'::,'.repeat(bytes / 3)}::">AAAA</request>`,
+      ),
+    ),
+};
+
+test("a child's large message passes", async () => {
+  await start('patched');
+  const child = {
+    handle: 'child',
+    id_cert: idCertificate(),
+    resources: { asn: 'AS1', ipv4: '', ipv6: '' },
+  };
+  await post('api/v1/cas/testbed/children', JSON.stringify(child));
+  const { body } = await post(
+    'rfc6492/testbed',
+    signedMessage(fromChild('list', ' '.repeat(100_000))),
+  );
+  expect(String(body)).toContain('list_response');
+});
+
+// The limits for requests rest on these factors.
+test.each([
+  ['patched', 'publication', 'rfc8181'],
+  ['patched', 'provisioning', 'rfc6492'],
+  ['unpatched', 'publication', 'rfc8181'],
+  ['unpatched', 'provisioning', 'rfc6492'],
+] as const)(
+  "the %s Krill refuses a stranger's %s message within its memory",
+  async (build, kind, path) => {
+    await start(build);
+    const formerBytes = memoryBytes('VmRSS');
+    expect((await post(`${path}/testbed`, messages[kind]())).status).toBe(400);
+    const perByte = (memoryBytes('VmHWM') - formerBytes) / bytes;
+    expect(perByte).toBeGreaterThan(1);
+    expect(perByte).toBeLessThan(memoryPerByte({ verifiesFirst: build === 'patched' })[kind]);
+  },
+);
