@@ -1,5 +1,6 @@
 import { contentIsFresh, noRequestHangs } from './check-freshness.ts';
 import { changesGoOn, healthyNodesStay } from './check-progress.ts';
+import { writersGoOn } from './check-writers.ts';
 import type { Entry, Violation } from './history.ts';
 
 type Rule = (entries: readonly Entry[]) => Iterable<Violation>;
@@ -17,6 +18,7 @@ export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
     healthyNodesStay,
     contentIsFresh,
     noRequestHangs,
+    writersGoOn,
   ].flatMap((rule: Rule) => [...rule(entries)]);
 
 /** A change without an answer may have happened or not. The next listing decides. */

@@ -6,9 +6,11 @@ import { eventually } from '@krillmanager/testkit/until';
 import { addMirror } from '../harness/add-mirror.ts';
 import type { Cluster } from '../harness/cluster.ts';
 import { awaitRecovery, longestBackoffMs } from './await-recovery.ts';
+import { startCallers } from './callers.ts';
 import { ChangeTimer, type TimedNode } from './change-timer.ts';
 import { checkHistory } from './check-history.ts';
 import { type Waits, waitsIn } from './check-progress.ts';
+import { failsWithinMs } from './check-writers.ts';
 import type { Fault, Roles, Scene } from './faults.ts';
 import type { History, Violation } from './history.ts';
 import { type KrillApi, krillApi, readFacts } from './krill-api.ts';
@@ -111,13 +113,18 @@ export class Drill {
     const witness = new KrillWitness((await this.#cluster.lab.status()).cgroup);
     const lasting = faults.find(({ lastsAt }) => lastsAt);
     const writes = !lasting && !faults.some(({ isAlone }) => isAlone);
-    const stops = [
+    const stops: (() => Promise<unknown>)[] = [
       ...(writes ? [this.#writer.start()] : []),
       this.#validators.start(seeded(`validators ${this.history.entries.length}`)),
       watchShutOuts(this.#cluster, { hosts: this.#hosts, id: this.#id }, this.history),
     ];
     const remedies: string[] = [];
     try {
+      const [first, other] = faults.filter(({ isSequel }) => !isSequel);
+      if (first && first.name in failsWithinMs && !other && this.#hosts.length >= 3) {
+        this.history.record({ kind: 'calling', leader: await this.#leader() });
+        stops.push(await startCallers(this.#cluster, this.#hosts, this.history));
+      }
       const waves = Map.groupBy(faults, ({ isSequel }) => isSequel).values();
       if (lasting) await this.#strikeLasting(faults, witness);
       else for (const wave of waves) await this.#strike(wave, witness);

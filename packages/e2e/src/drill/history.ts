@@ -16,6 +16,10 @@ export type Happening = Readonly<
   | { kind: 'command'; host: LabHost; line: string; isRemedy: boolean; error?: string }
   /** A change through Krill's API, after which Krill should have this fact, or not have it. */
   | { kind: 'write'; fact: string; isTrue: boolean; outcome: 'accepted' | 'refused' | 'unanswered' }
+  /** Rule 9 judges the next fault. `leader`: the host that leads the Swarm. */
+  | { kind: 'calling'; leader: LabHost }
+  /** A change by a client that repeats nothing. Without `error`, Krill has accepted it. */
+  | { kind: 'called'; host: LabHost; beganMs: number; error?: string }
   /** All that Krill has, while nothing is written. */
   | { kind: 'listed'; facts: readonly string[] }
   /** From `down` until `up`, a host need not answer. */

@@ -1,0 +1,29 @@
+import { expect, test } from '@jest/globals';
+import { writersGoOn } from './check-writers.ts';
+import type { Entry } from './history.ts';
+
+const [unknown, away, twice] = [502, 503, 400].map((status) => `Krill answers ${status} to /`);
+
+test.each([
+  ['restart', 'h3', 'h2', 30, undefined, 0],
+  ['restart', 'h3', 'h2', 1, unknown, 1],
+  ['drain', 'h1', 'h2', 1, unknown, 1],
+  ['power-one', 'h3', 'h2', 19, unknown, 0],
+  ['power-one', 'h3', 'h2', 21, unknown, 1],
+  ['power-one', 'h1', 'h2', 59, unknown, 0],
+  ['power-one', 'h3', 'h2', 5, away, 1],
+  ['power-one', 'h3', 'h2', 5, twice, 1],
+  ['power-one', 'h3', 'h1', 130, 'aborted', 0],
+  ['disk-stalls-at-krill', 'h3', 'h1', 44, unknown, 0],
+  ['disk-stalls-at-krill', 'h3', 'h1', 130, 'aborted', 1],
+])(
+  '%s at h1, %s leads, a call through %s ends after %i s with %s: %i violations',
+  (fault, leader, host, seconds, error, violations) => {
+    const entries = [
+      { kind: 'calling', leader, atMs: 0 },
+      { kind: 'struck', fault, hosts: ['h1'], atMs: 0 },
+      { kind: 'called', host, beganMs: 0, error, atMs: seconds * 1000 },
+    ] as Entry[];
+    expect([...writersGoOn(entries)]).toHaveLength(violations);
+  },
+);
