@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { availableParallelism } from 'node:os';
 import {
   type ClusterSettings,
   comparesWithBgp,
@@ -94,7 +95,9 @@ export function krillAddresses({ nodes }: ClusterSettings, addresses: readonly I
 
 /** What Krill gets beside the variables of its container. */
 export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
-  // With an arena for each of 64 threads, the memory of past messages adds up.
+  // Each thread may check a stranger's password, which takes 8 MiB.
+  TOKIO_WORKER_THREADS: String(Math.min(availableParallelism(), 16)),
+  // With an arena for each thread, the memory of past messages adds up.
   MALLOC_ARENA_MAX: '4',
   ...proxyEnvironment(proxy),
   ...krill.environment,

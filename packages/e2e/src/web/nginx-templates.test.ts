@@ -53,7 +53,7 @@ test('Krill is looked for on every node, however many there are', () => {
   const [, krill = ''] = /upstream krill \{([^}]*)\}/.exec(cluster) ?? [];
   expect(krill.match(/server 10\./g)).toHaveLength(settings.nodes.length);
   // Without this option, NGINX tries each server once.
-  expect(cluster).not.toContain('proxy_next_upstream_tries');
+  expect(cluster).not.toMatch(/proxy_next_upstream_tries [1-9]/);
 });
 
 test('requests to Krill may be as large as it takes them', () => {

@@ -37,7 +37,8 @@ const settings: ClusterSettings = {
     // So a test can name its client. Loopback itself is not limited.
     http: 'set_real_ip_from 127.0.0.0/8;',
     // Lines that earlier releases accept must not clash with ours.
-    server: 'client_body_buffer_size 1m; error_page 500 /oops;',
+    server:
+      'client_body_buffer_size 1m; proxy_next_upstream_tries 1; location /own/ { proxy_pass https://krill; }',
   },
 };
 const { perWorker, perAddress } = requestLimits(settings);
@@ -185,10 +186,10 @@ test('an address has one large upload at a time. The next is refused before its 
   expect(await ask('POST /rfc8181/a')).toBe('200 0 bytes');
 });
 
-test('a worker passes on one login at a time', async () => {
+test("an operator's own location also tells that the outcome is unknown", async () => {
   await startKrill();
-  await hold('POST /auth/login?held', ['192.0.2.9']);
-  expect(await ask('POST //auth/%6cogin')).toMatch(tooMany);
+  expect(await ask('DELETE /own/lost')).toMatch(/^502 The outcome is unknown/);
+  expect(received).toHaveLength(1);
 });
 
 test('a worker that is killed leaves no limit used up', async () => {
