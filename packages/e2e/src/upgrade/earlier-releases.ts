@@ -2,9 +2,15 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
 /** A rollback to this one has to work. scripts/test.d/suites.yaml names the releases, too. */
-export const lastRelease = '89c7cb31';
+export const lastRelease = '33609a9a';
 /** The releases whose volumes, files and commands later ones have to go on with. */
-export type EarlierRelease = '9a20383' | '85a6ef85' | '5c30b340' | '9de533c8' | typeof lastRelease;
+export type EarlierRelease =
+  | '9a20383'
+  | '85a6ef85'
+  | '5c30b340'
+  | '9de533c8'
+  | '89c7cb31'
+  | typeof lastRelease;
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Returns the path of its archive. */

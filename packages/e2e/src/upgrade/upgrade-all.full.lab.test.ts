@@ -30,4 +30,5 @@ if (isFull) {
     upgradesByHand();
   });
   clusterOf('9de533c8', () => upgradesByCommandOf('9de533c8'));
+  clusterOf('89c7cb31', () => upgradesByCommandOf('89c7cb31'));
 }
