@@ -150,6 +150,13 @@ silent-servers:
   paths:
     - packages/{supervisor/src/exchanges,supervisor/src/publication,krill-data/src/exchanges}
     - docker/{krill,images.lock.json}
+strangers:
+  needs: [root, krill, unpatched]
+  minutes: 1
+  proves: A real Krill refuses a stranger's large message within the memory that [the limits](../requests-to-krill.md#limits) assume
+  paths:
+    - packages/core/src/services/request-limits
+    - docker/{krill,images.lock.json}
 suspended-child:
   needs: [root, krill, unpatched]
   minutes: 2
@@ -551,7 +558,7 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["89c7cb31"]
+  releases: ["33609a9a"]
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
@@ -565,9 +572,9 @@ upgrade:
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340", "9de533c8"]
+  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31"]
   minutes: 12
-  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, and 9de533c8
+  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8 and 89c7cb31
   paths:
     - packages/krillsync/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
@@ -581,6 +588,14 @@ upgrade-command:
     - packages/core/src/{execute/observe,execute/peer-facts,execute/read-volume-contents,plan/plan-release,plan/steps/release}
     - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
+writers:
+  needs: [hosts, unpatched]
+  minutes: 23
+  proves: Floods through all nodes stop neither Krill, NGINX nor other publishers. A plain Krill, as child and publisher, has no failed exchange during `restart`, `drain`, `init` and `upgrade`
+  paths:
+    - templates/nginx.conf
+    - packages/{core/src/services/request-limits,supervisor/src/end-krill}
+    - packages/{agent/src/cluster/krill-calls,host/src/network/krill-sockets}
 
 # With a kernel and a clock of their own
 
