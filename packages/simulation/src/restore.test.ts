@@ -341,3 +341,11 @@ test('new servers take over the ACME account, and the certificate with its time 
     expect(await world.at(h1).files.read(path)).toBe(text);
   }
 });
+
+test('restore needs no room for data on an arbiter', async () => {
+  const world = freshWorld({ nodes: 3 });
+  await initWith(world, nodes, { more: { storage: { arbiter: h2 } } });
+  await world.settle();
+  world.at(h2).freeBytes = 1000;
+  expect(await krillmanager(world, h1, `restore --dry-run ${file}`)).toMatchObject({ code: 0 });
+});

@@ -40,7 +40,7 @@ export const restoreOnly = (request: WantedRestore): CommandScope => ({
   plan: (observed, desired) => planRestore(observed, desired, request),
   check: (observed, desired) => [
     ...checkServiceChange(observed, desired, { krill: true }),
-    ...checkFreeSpace(observed, request),
+    ...checkFreeSpace(observed, desired, request),
   ],
   asks: ['docker'],
 });
@@ -126,14 +126,18 @@ const stateAfterDataSwap = ({ services, contents, ...rest }: Observed): Observed
 });
 
 /** Checks each server with a brick (replica). A full volume would also stop the running Krill. */
-function checkFreeSpace({ facts }: Observed, { bytes }: WantedRestore): readonly UserError[] {
+function checkFreeSpace(
+  { facts }: Observed,
+  { settings }: Desired,
+  { bytes }: WantedRestore,
+): readonly UserError[] {
   // Krill writes its objects again when it publishes them.
   const neededMiB = Math.ceil((2 * bytes) / mebibyte);
   return [...facts].flatMap(([ip, { brick, disks }]) => {
     // The last disk is that of the brick.
     const disk = disks.at(-1);
-    const hasBrick = brick === 'used';
-    if (!hasBrick || disk === undefined) return [];
+    const hasData = brick === 'used' && ip !== settings.storage.arbiter;
+    if (!hasData || disk === undefined) return [];
     const freeMiB = Math.floor(disk.freeBytes / mebibyte);
     if (freeMiB >= neededMiB) return [];
     return finding(`the restored data needs ${neededMiB} MiB, and ${ip} has ${freeMiB} MiB free`, {
