@@ -13,17 +13,31 @@ test.each([
   ['an older one', 2 * maxRenewalAgeMs, false],
   ['one from before a reboot', -60_000, false],
 ])('after %s (%s ms ago), the next Krill waits: %s', async (_, agoMs, waits) => {
+  expect(await waitsAfter({ seenAt: 1, since: 1, shutOutAt: agoMs && monotonicMs() - agoMs })).toBe(
+    waits,
+  );
+});
+
+test.each([
+  ['runs', 0, 60_000, false],
+  ['is silent', 8000, 60_000, true],
+  ['has just started', 0, 0, true],
+])(
+  'in a large cluster, beside an agent that %s, the next Krill may wait',
+  async (_, seenAgoMs, sinceAgoMs, waits) => {
+    const [seenAt, since] = [monotonicMs() - seenAgoMs, monotonicMs() - sinceAgoMs];
+    expect(await waitsAfter({ seenAt, since, isDispensable: true })).toBe(waits);
+  },
+);
+
+function waitsAfter(record: object): Promise<boolean> {
   const places = placesBelow(temporaryDirectory());
   for (const file of [places.majority, places.waiting])
     mkdirSync(dirname(file), { recursive: true });
-  const shutOutAt = agoMs && monotonicMs() - agoMs;
-  writeFileSync(places.majority, JSON.stringify({ seenAt: 1, since: 1, shutOutAt }));
+  writeFileSync(places.majority, JSON.stringify(record));
   const over = new AbortController();
-  const waited = awaitShutOutKrill({ places, say: () => over.abort() }, over.signal);
-  expect(
-    await waited.then(
-      () => false,
-      () => true,
-    ),
-  ).toBe(waits);
-});
+  return awaitShutOutKrill({ places, say: () => over.abort() }, over.signal).then(
+    () => false,
+    () => true,
+  );
+}

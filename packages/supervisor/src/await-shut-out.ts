@@ -10,13 +10,20 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
-import { parseMajority } from './majority.ts';
+import { type MajorityRecord, parseMajority } from './majority.ts';
 import { maxShutOutKillMs } from './policy.ts';
 import type { Supervision } from './supervision.ts';
 
+/** The others shut a node out without an agent whose last report is 8 s old. */
+const agentSilentMs = 5000;
+
+/** An agent that is silent, or has just started, may have missed a shut-out. */
+const mayMissShutOut = ({ isDispensable, seenAt, since }: MajorityRecord, nowMs: number): boolean =>
+  isDispensable === true && (nowMs - seenAt > agentSilentMs || nowMs - since < agentSilentMs);
+
 /**
  * Call it with the locks held. It returns at once unless the local agent has recorded a recent
- * shut-out.
+ * shut-out, or may have missed one.
  */
 export async function awaitShutOutKrill(
   { places, say }: Pick<Supervision, 'places' | 'say'>,
@@ -25,11 +32,13 @@ export async function awaitShutOutKrill(
   const record = await readFile(places.majority, 'utf8')
     .then(parseMajority)
     .catch(() => null);
-  const remainingMs =
-    (record?.shutOutAt ?? Number.NEGATIVE_INFINITY) + maxShutOutKillMs - monotonicMs();
+  const nowMs = monotonicMs();
+  const isUnknown = record !== null && mayMissShutOut(record, nowMs);
+  const ageMs = isUnknown ? 0 : nowMs - (record?.shutOutAt ?? Number.NEGATIVE_INFINITY);
+  const remainingMs = maxShutOutKillMs - ageMs;
   // A monotonic time in the future was recorded before a reboot.
   if (remainingMs <= 0 || remainingMs > maxShutOutKillMs) return;
-  const because = 'a node is shut out: waiting until no Krill can run there any more';
+  const because = `a node ${isUnknown ? 'may be' : 'is'} shut out: waiting until no Krill can run there any more`;
   await writeFile(places.waiting, because);
   say(because);
   await pause(remainingMs, undefined, { signal });

@@ -11,14 +11,24 @@ export interface MajorityRecord {
   readonly since: number;
   /** The cluster has no other node, so no other Krill can start. */
   readonly alone?: true;
+  /** The cluster is large enough to shut a node out without this node's agent. */
+  readonly isDispensable?: true;
   /** When this node last began to cut a degraded node off from the volume with firewall rules. */
   readonly shutOutAt?: number | undefined;
 }
 
 /** @throws Error if the text is not such a record. */
 export function parseMajority(text: string): MajorityRecord {
-  const { seenAt, since, alone, shutOutAt } = JSON.parse(text) as Partial<MajorityRecord>;
+  const { seenAt, since, alone, isDispensable, shutOutAt } = JSON.parse(
+    text,
+  ) as Partial<MajorityRecord>;
   if (typeof seenAt !== 'number' || typeof since !== 'number') throw new Error('no such record');
   const shutOut = typeof shutOutAt === 'number' && { shutOutAt };
-  return { seenAt, since, ...(alone === true && { alone }), ...shutOut };
+  return {
+    seenAt,
+    since,
+    ...(alone === true && { alone }),
+    ...(isDispensable === true && { isDispensable }),
+    ...shutOut,
+  };
 }

@@ -160,6 +160,7 @@ export function clusterLink(
       writeMajority(`${paths.heartbeats}/majority.json`, {
         ...record,
         ...(nodes.length === 1 && { alone: true }),
+        ...(nodes.length > 3 && { isDispensable: true }),
         shutOutAt: health?.nodeShutOutAt(),
       });
     } catch (error) {

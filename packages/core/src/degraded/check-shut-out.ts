@@ -1,4 +1,10 @@
-// A shut-out must never cause the outage. Each function returns why one is not safe, or null.
+/**
+ * Whether a shut-out is safe. docs/troubleshooting.md has these rules as a table.
+ *
+ * Invariant: what stays has a quorum of the volume and of the Swarm, and current data of every file.
+ * Only a node that reports counts as staying. So the voters have most bricks, and any two groups of
+ * voters share a node. That includes the groups of 1.3.0, which have all other nodes.
+ */
 import type { Ip } from '../model/ip.ts';
 import {
   type Cause,
@@ -8,85 +14,103 @@ import {
   type ShutOut,
 } from './health-report.ts';
 
-/** The nodes on which the cluster relies meanwhile. */
-const othersOf = ({ nodes }: ShutOut, picture: Pick<HealthPicture, 'nodes'>): readonly Ip[] =>
-  picture.nodes.filter((ip) => !nodes.includes(ip));
+/** Whether a node counts for the quorum of the volume or of the Swarm. */
+export const countsForQuorum = (ip: Ip, { bricks, reports }: HealthPicture): boolean =>
+  bricks?.includes(ip) === true || reports.get(ip)?.isManager === true;
 
-/** The nodes that have to agree, and then set the rules. A degraded node cannot be trusted to act. */
-export const votersOf = (shutOut: ShutOut, picture: Pick<HealthPicture, 'nodes'>): readonly Ip[] =>
-  shutOut.kind === 'node' ? othersOf(shutOut, picture) : picture.nodes;
+const stayingNodes = (shutOut: ShutOut, { nodes, reports }: HealthPicture): readonly Ip[] =>
+  nodes.filter((ip) => reports.has(ip) && !shutOut.nodes.includes(ip));
 
-/** What has to hold for as long as it lasts. */
+/** A brick or a link needs rules on its own nodes. A degraded node cannot be trusted to act. */
+const actingSubjects = ({ kind, nodes }: ShutOut): readonly Ip[] => (kind === 'node' ? [] : nodes);
+
+/** The nodes that have to agree. Each may run the next Krill, which has to know of the shut-out. */
+export const votersOf = (shutOut: ShutOut, picture: HealthPicture): readonly Ip[] => [
+  ...actingSubjects(shutOut),
+  ...stayingNodes(shutOut, picture),
+];
+
+const absent = (ip: Ip): string => `${ip} is down, or its agent does not report`;
+const unhealed = (ip: Ip): string => `the brick on ${ip} is not healed yet`;
+
+/** What has to hold for as long as it lasts. @returns why it is not safe, or null */
 export function whyNotKeep(shutOut: ShutOut, picture: HealthPicture): string | null {
-  const { nodes, reports, bricks, drained, managers } = picture;
+  const { nodes, reports, drained, managers } = picture;
   if (nodes.length < 3) return 'a cluster of fewer than three nodes cannot spare one';
   if (!shutOut.nodes.every((ip) => nodes.includes(ip))) return 'it has left the cluster';
-  const absent = votersOf(shutOut, picture).find((ip) => !reports.has(ip));
-  if (absent !== undefined) return `${absent} is down, or its agent does not report`;
-  if (bricks === null) return 'the list of bricks cannot be read';
+  const silentSubject = actingSubjects(shutOut).find((ip) => !reports.has(ip));
+  if (silentSubject !== undefined) return absent(silentSubject);
   // Without their link, each of its ends still needs a quorum. So either one counts as lost.
-  for (const lost of shutOut.nodes) {
-    const left = bricks.filter((ip) => ip !== lost);
-    const down = left.find((ip) => reports.get(ip)?.brick?.runs !== true);
-    if (down !== undefined) return `the brick on ${down} is down`;
-    if (left.length * 2 <= bricks.length) return 'the volume would lose its quorum';
-    const voting = nodes.filter((ip) => ip !== lost && reports.get(ip)?.isManager);
-    if (shutOut.kind !== 'brick' && voting.length * 2 <= managers) {
+  for (const lostNode of shutOut.nodes) {
+    const reason = whyVolumeNeeds(lostNode, picture);
+    if (reason !== null) return reason;
+    const otherManagers = nodes.filter((ip) => ip !== lostNode && reports.get(ip)?.isManager);
+    if (shutOut.kind !== 'brick' && otherManagers.length * 2 <= managers)
       return 'the Swarm would lose its quorum';
-    }
   }
-  const isAllDrained = othersOf(shutOut, picture).every((ip) => drained.includes(ip));
+  const staying = stayingNodes(shutOut, picture);
+  const lastData = lastDataBrick(shutOut, picture);
+  if (lastData !== undefined && isBehind(lastData, staying, picture)) return unhealed(lastData);
+  const isAllDrained = staying.every((ip) => drained.includes(ip));
   return shutOut.kind !== 'brick' && isAllDrained ? 'the other nodes are drained' : null;
 }
 
-/** What has to hold at its start, too. Later the bricks that stay are the only current ones anyway. */
-export function whyNotBegin(
-  shutOut: ShutOut,
-  picture: HealthPicture,
-  causes: readonly Cause[],
-): string | null {
-  const others = othersOf(shutOut, picture);
-  const excused = shutOut.kind === 'node' ? shutOut.nodes : [];
-  // If all nodes suffer, one of them still crosses the limit first.
-  const strained = others.find((ip) => !isCalm(ip, picture, excused));
-  return (
-    whyNotKeep(shutOut, picture) ??
-    (strained === undefined ? findBehind(others, picture, causes) : `${strained} is slow, too`)
-  );
+/** Each change has reached most bricks. So any majority of complete bricks knows of it. */
+function whyVolumeNeeds(lostNode: Ip, { bricks, reports }: HealthPicture): string | null {
+  if (bricks === null) return 'the list of bricks cannot be read';
+  const otherBricks = bricks.filter((ip) => ip !== lostNode);
+  const defects = otherBricks.flatMap((ip) => {
+    const brick = reports.get(ip)?.brick;
+    if (brick === undefined) return absent(ip);
+    if (!brick?.runs) return `the brick on ${ip} is down`;
+    return brick.complete ? [] : unhealed(ip);
+  });
+  const hasQuorum = (otherBricks.length - defects.length) * 2 > bricks.length;
+  return hasQuorum ? null : (defects[0] ?? 'the volume would lose its quorum');
 }
 
-/** Whether a node's disks, brick and links answer in time. @param excused links to them do not count */
-export function isCalm(ip: Ip, { reports }: HealthPicture, excused: readonly Ip[]): boolean {
-  const own = reports.get(ip);
-  if (own === undefined) return false;
-  const links = [...reports].flatMap(([from, report]) =>
-    report.links.filter(
-      ({ to }) => [from, to].includes(ip) && !excused.includes(from) && !excused.includes(to),
-    ),
-  );
-  return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= calmStrain);
+/** An arbiter knows of each change, but has no data. So the only brick beside it has to be current. */
+function lastDataBrick(shutOut: ShutOut, { bricks, arbiter }: HealthPicture): Ip | undefined {
+  const dataBricks = bricks?.filter((ip) => ip !== arbiter && !shutOut.nodes.includes(ip));
+  return shutOut.kind !== 'link' && dataBricks?.length === 1 ? dataBricks[0] : undefined;
 }
+
+const isBehind = (ip: Ip, witnesses: readonly Ip[], { reports }: HealthPicture): boolean =>
+  witnesses.some((witness) => reports.get(witness)?.brick?.aheadOf?.includes(ip));
 
 /** A heal needs all bricks. It gets past a slow disk or a bad link, but not past these. */
 const blocksHeals = (cause: Cause): boolean =>
   cause.kind === 'disk' ? cause.disk.strain >= failingStrain : cause.kind !== 'link';
 
-/**
- * A brick that stays may lack recent changes, e.g. those of a client that was just reconnecting. Another
- * one that stays has them, because a change needs a quorum. So their heal is awaited only if it can end.
- */
-function findBehind(
-  others: readonly Ip[],
-  { reports, bricks }: HealthPicture,
+/** What has to hold at its start, too. @returns why it is not safe, or null */
+export function whyNotBegin(
+  shutOut: ShutOut,
+  picture: HealthPicture,
   causes: readonly Cause[],
 ): string | null {
-  const awaitsHeal = !causes.some(blocksHeals);
-  const marks = [...reports.values()].flatMap(({ brick }) => brick?.aheadOf ?? []);
-  for (const ip of others.filter((each) => bricks?.includes(each))) {
-    const brick = reports.get(ip)?.brick;
-    if (!brick?.complete || (awaitsHeal && marks.includes(ip)))
-      return `the brick on ${ip} is not healed yet`;
-    if (awaitsHeal && brick.aheadOf === null) return `the state of the brick on ${ip} is not known`;
-  }
-  return null;
+  const reason = whyNotKeep(shutOut, picture);
+  if (reason !== null) return reason;
+  const members = stayingNodes(shutOut, picture).filter((ip) => countsForQuorum(ip, picture));
+  // If all nodes suffer, one of them still crosses the limit first.
+  const slowNode = members.find((ip) => !isCalm(ip, picture, shutOut));
+  if (slowNode !== undefined) return `${slowNode} is slow, too`;
+  // A heal is awaited if it can end, or if no other brick that stays has the data.
+  const lastData = lastDataBrick(shutOut, picture);
+  const awaitedBricks = members.filter((ip) => ip === lastData || !causes.some(blocksHeals));
+  if (awaitedBricks.length === 0) return null;
+  const staleBrick = awaitedBricks.find((ip) => isBehind(ip, picture.nodes, picture));
+  if (staleBrick !== undefined) return unhealed(staleBrick);
+  const unreadBrick = members.find((ip) => picture.reports.get(ip)?.brick?.aheadOf === null);
+  return unreadBrick === undefined ? null : `the state of the brick on ${unreadBrick} is not known`;
+}
+
+/** Whether a node's disks, brick and links answer in time. Links to a shut-out node do not count. */
+export function isCalm(ip: Ip, { reports }: HealthPicture, shutOut: ShutOut | null): boolean {
+  const own = reports.get(ip);
+  if (own === undefined) return false;
+  const isOut = (end: Ip): boolean => shutOut?.kind === 'node' && shutOut.nodes.includes(end);
+  const links = [...reports].flatMap(([from, report]) =>
+    report.links.filter(({ to }) => [from, to].includes(ip) && ![from, to].some(isOut)),
+  );
+  return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= calmStrain);
 }

@@ -4,9 +4,10 @@ import type { ClusterSettings } from '../model/cluster.ts';
 import { fault } from '../model/fault.ts';
 import { foldFaults } from '../model/fold-faults.ts';
 import { type Ip, parseIp } from '../model/ip.ts';
-import { decideShutOut, noShutOuts } from './decide-shut-out.ts';
+import { decideShutOut } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
 import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';
+import { noShutOuts } from './shut-out-memory.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
 const nodeA: ShutOut = { kind: 'node', nodes: [a] };
@@ -56,6 +57,21 @@ test.each<[string, readonly Change[], ShutOut | null]>([
 
 test.each<[string, readonly Change[], Partial<HealthPicture>]>([
   ['10.0.0.2 is down, or its agent does not report', [stalled, null], {}],
+  [
+    'the brick on 10.0.0.2 is not healed yet',
+    [stalled, {}, brick({ aheadOf: [b] })],
+    { arbiter: c },
+  ],
+  [
+    'the brick on 10.0.0.2 is not healed yet',
+    [{ ...stalled, ...brick({ aheadOf: [b] }) }],
+    { arbiter: c },
+  ],
+  [
+    'the state of the brick on 10.0.0.3 is not known',
+    [stalled, {}, brick({ aheadOf: null })],
+    { arbiter: c },
+  ],
   ['10.0.0.3 is slow, too', [stalled, {}, disk({ strain: 3 })], {}],
   ['more than one node is affected', [stalled, stalled], {}],
   ['the brick on 10.0.0.2 is down', [stalled, brick({ runs: false })], {}],
@@ -136,4 +152,55 @@ test.each([
 ])('defaults $formedWith and the key $shutOutDegraded give $isOn', (row) => {
   const storage = { shutOutDegraded: row.shutOutDegraded } as ClusterSettings['storage'];
   expect(shutsOutDegraded({ storage, defaultsVersion: row.formedWith })).toBe(row.isOn);
+});
+
+test.each<[string, readonly Change[], Ip]>([
+  ['the other data brick is current', [stalled, brick({ aheadOf: [a, c] })], c],
+  ['it is the arbiter', [stalled, brick({ aheadOf: [c] })], a],
+])('with an arbiter, a stalled node is shut out if %s', (_, changes, arbiter) => {
+  expect(decide(changes, { arbiter }).shutOut).toEqual(nodeA);
+});
+
+test('a shut-out ends if the arbiter then reports that it has taken the only current data', () => {
+  const { memory } = decide([stalled], { arbiter: c });
+  const picture = pictureOf([stalled, {}, brick({ aheadOf: [b] })], { arbiter: c });
+  expect(decideShutOut(picture, memory, 1000).shutOut).toBeNull();
+});
+
+const five = [a, b, c, parseIp('10.0.0.4'), parseIp('10.0.0.5')];
+const worker = { brick: null, isManager: false };
+
+test.each<[string, Change]>([
+  ['is down', null],
+  ['is slow', { ...worker, ...disk({ strain: 3 }) }],
+  ['stalls, too', { ...worker, ...stalled }],
+])('a node without a brick or a vote in the Swarm has no veto if it %s', (_, change) => {
+  const shape = { nodes: five, bricks: [a, b, c] };
+  expect(decide([stalled, {}, {}, worker, change], shape).shutOut).toEqual(nodeA);
+});
+
+test.each<[readonly Change[], ShutOut | null]>([
+  [[stalled, null], nodeA],
+  [[stalled, brick({ complete: false })], nodeA],
+  [[stalled, null, null], null],
+  [[stalled, null, brick({ complete: false })], null],
+  // An agent of 1.3.0 proposes nothing while a node is absent, and would set no rules.
+  [[stalled, null, { proposal: null }], null],
+])('of five bricks and managers, three complete ones have to stay: %#', (changes, shutOut) => {
+  expect(decide(changes, { nodes: five, managers: 5 }).shutOut).toEqual(shutOut);
+});
+
+test('each node and each link has its own count of relapses', () => {
+  let [memory, nowMs] = [noShutOuts, 0];
+  const waitAfter = (proposal: ShutOut, change: Change): number => {
+    const reports = [{ ...change, proposal }, { proposal }, { proposal }];
+    const decision = decideShutOut(pictureOf(reports), memory, nowMs);
+    nowMs += decision.endsInMs;
+    ({ memory } = decideShutOut(pictureOf([]), decision.memory, nowMs));
+    return decision.endsInMs / 1000;
+  };
+  const stall = () => waitAfter(nodeA, stalled);
+  const cut = (to: Ip) =>
+    waitAfter({ kind: 'link', nodes: [a, to] }, { links: [{ to, strain: 9, isAnswering: false }] });
+  expect([stall(), stall(), cut(b), cut(c), cut(b), stall()]).toEqual([20, 40, 20, 20, 40, 80]);
 });

@@ -1,6 +1,5 @@
 import type { Ip } from '../model/ip.ts';
-import { hourMs, minuteMs } from '../model/units.ts';
-import { isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
+import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
 import { findCauses } from './find-causes.ts';
 import {
   type Cause,
@@ -9,19 +8,7 @@ import {
   type ShutOut,
   type ShutOutMemory,
 } from './health-report.ts';
-
-export const noShutOuts: ShutOutMemory = {
-  held: null,
-  last: { nodes: [], times: 0, atMs: 0 },
-  causes: [],
-};
-
-/** Moves a memory to another clock. */
-export const shiftMemory = ({ held, last, ...rest }: ShutOutMemory, ms: number): ShutOutMemory => ({
-  held: held && { ...held, failedAtMs: held.failedAtMs + ms },
-  last: { ...last, atMs: last.atMs + ms },
-  ...rest,
-});
+import { backoffMs, countReadmission } from './shut-out-memory.ts';
 
 export interface Decision {
   readonly causes: readonly Cause[];
@@ -38,10 +25,6 @@ export interface Decision {
   readonly memory: ShutOutMemory;
 }
 
-const firstWaitMs = 20_000;
-const longestWaitMs = 30 * minuteMs;
-const forgetsAfterMs = hourMs;
-
 export const switchedOff = 'storage.shutOutDegraded is off';
 
 /**
@@ -54,47 +37,53 @@ export function decideShutOut(
   nowMs: number,
 ): Decision {
   const causes = findCauses(picture, before.causes);
-  const wanted = smallestCover(causes);
-  const kept = keepHeld(picture, causes, wanted, before, nowMs);
+  const urgentCauses = smallestCover(causes) === null ? causesInQuorum(causes, picture) : causes;
+  const candidate = smallestCover(urgentCauses);
+  const extension = extendShutOut(picture, urgentCauses, before, nowMs);
   // A pause prevents only a new shut-out.
   const isOngoing = causes.length > 0 && (before.held !== null || before.isInterrupted === true);
   const isPaused = picture.isPaused && !isOngoing;
   const whyNot =
-    kept !== null || causes.length === 0
+    extension !== null || causes.length === 0
       ? null
-      : whyNotNow(wanted, { ...picture, isPaused }, causes);
-  const proposal = kept?.shutOut ?? (whyNot === null ? wanted : null);
+      : whyNotNow(candidate, { ...picture, isPaused }, urgentCauses);
+  const proposal = extension?.shutOut ?? (whyNot === null ? candidate : null);
   const isAgreed = (shutOut: ShutOut): boolean =>
     votersOf(shutOut, picture).every((ip) =>
       isSameShutOut(picture.reports.get(ip)?.proposal ?? null, shutOut),
     );
   const shutOut = proposal !== null && isAgreed(proposal) ? proposal : null;
-  const held = kept ?? (shutOut && { shutOut, failedAtMs: nowMs });
-  const ended = held === null ? before.held?.shutOut : undefined;
-  const last =
-    ended === undefined
-      ? before.last
-      : { nodes: ended.nodes, times: relapses(ended, before, nowMs) + 1, atMs: nowMs };
+  const held = extension ?? (shutOut && { shutOut, failedAtMs: nowMs });
+  const readmission =
+    held === null && before.held && countReadmission(before.held.shutOut, before, nowMs);
   return {
     causes,
     proposal,
     shutOut,
     whyNot,
-    endsInMs: held === null ? 0 : held.failedAtMs + waitMs(held.shutOut, before, nowMs) - nowMs,
+    endsInMs: held === null ? 0 : held.failedAtMs + backoffMs(held.shutOut, before, nowMs) - nowMs,
     unfit: picture.isOn ? unfitForKrill(picture, causes, shutOut) : [],
-    memory: { held, last, causes, isInterrupted: isOngoing && held === null },
+    memory: { ...before, ...readmission, held, causes, isInterrupted: isOngoing && held === null },
   };
 }
 
 function whyNotNow(
-  wanted: ShutOut | null,
+  candidate: ShutOut | null,
   picture: HealthPicture,
   causes: readonly Cause[],
 ): string | null {
-  if (wanted === null) return 'more than one node is affected';
+  if (candidate === null) return 'more than one node is affected';
   const pause = picture.isPauseAssumed ? 'an agent has just started' : 'the cluster is paused';
   const whilePaused = picture.isPaused ? pause : null;
-  return whyNotBegin(wanted, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
+  return whyNotBegin(candidate, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
+}
+
+/** A degraded worker without a brick must not keep a degraded brick or manager in. */
+function causesInQuorum(causes: readonly Cause[], picture: HealthPicture): readonly Cause[] {
+  const quorumCauses = causes.filter(
+    ({ kind, nodes }) => kind === 'link' || nodes.some((ip) => countsForQuorum(ip, picture)),
+  );
+  return quorumCauses.length > 0 ? quorumCauses : causes;
 }
 
 /** The least that removes all causes; null if no single node or link does. */
@@ -111,10 +100,10 @@ function smallestCover(causes: readonly Cause[]): ShutOut | null {
 const covers = ({ kind, nodes }: ShutOut, cause: Cause): boolean =>
   (kind === 'node' || kind === cause.kind) && nodes.every((ip) => cause.nodes.includes(ip));
 
-function keepHeld(
+/** The present shut-out, if it goes on. */
+function extendShutOut(
   picture: HealthPicture,
   causes: readonly Cause[],
-  wanted: ShutOut | null,
   before: ShutOutMemory,
   nowMs: number,
 ): ShutOutMemory['held'] {
@@ -124,18 +113,10 @@ function keepHeld(
   if (whyNotKeep(shutOut, picture) !== null) return null;
   // Silence is no proof of health.
   const isSilent = shutOut.nodes.some((ip) => !picture.reports.has(ip));
-  if (isSilent || isSameShutOut(wanted, shutOut)) return { shutOut, failedAtMs: nowMs };
-  return nowMs - before.held.failedAtMs < waitMs(shutOut, before, nowMs) ? before.held : null;
+  if (isSilent || isSameShutOut(smallestCover(causes), shutOut))
+    return { shutOut, failedAtMs: nowMs };
+  return nowMs - before.held.failedAtMs < backoffMs(shutOut, before, nowMs) ? before.held : null;
 }
-
-const relapses = ({ nodes }: ShutOut, { last }: ShutOutMemory, nowMs: number): number =>
-  nowMs - last.atMs < forgetsAfterMs && nodes.some((ip) => last.nodes.includes(ip))
-    ? last.times
-    : 0;
-
-/** How long it has to be healthy before it comes back. */
-const waitMs = (shutOut: ShutOut, memory: ShutOutMemory, nowMs: number): number =>
-  Math.min(longestWaitMs, firstWaitMs * 2 ** relapses(shutOut, memory, nowMs));
 
 /** All nodes pass calls on to Krill, so it belongs on a node that reaches all others. */
 function unfitForKrill(
@@ -153,7 +134,7 @@ function unfitForKrill(
   ]);
   const isFit = (ip: Ip): boolean =>
     !unfit.has(ip) &&
-    isCalm(ip, picture, shutOut?.kind === 'node' ? shutOut.nodes : []) &&
+    isCalm(ip, picture, shutOut) &&
     !drained.includes(ip) &&
     !causes.some((cause) => cause.kind === 'disk' && cause.nodes.includes(ip));
   // An agreed shut-out has checked the others, and must not waver with each late answer.

@@ -75,12 +75,21 @@ export interface ShutOut {
 export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
   one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();
 
+/** The end of a shut-out. `times`: how often in a row these nodes had been shut out. */
+export interface Readmission {
+  readonly nodes: readonly Ip[];
+  readonly times: number;
+  readonly atMs: number;
+}
+
 /** All that an agent remembers between two decisions. Times are monotonic milliseconds. */
 export interface ShutOutMemory {
   /** What is shut out, and when it was last known or suspected to fail. */
   readonly held: { readonly shutOut: ShutOut; readonly failedAtMs: number } | null;
-  /** The last one that has ended, and how often in a row its nodes had been shut out. */
-  readonly last: { readonly nodes: readonly Ip[]; readonly times: number; readonly atMs: number };
+  /** The newest of `readmissions`, for agents of 1.3.0. They know only this one. */
+  readonly last: Readmission;
+  /** The last one of each node and each link. */
+  readonly readmissions?: readonly Readmission[];
   readonly causes: readonly Cause[];
   /** A shut-out has had to end, and something has failed ever since. */
   readonly isInterrupted?: boolean;
@@ -111,6 +120,7 @@ export interface HealthReport {
 const { text, texts, number, numberOrNull, flag, object, list } = field;
 
 const diskFields = { path: text, strain: number, waitsMs: number, usualMs: numberOrNull };
+const readmissionFields = { nodes: texts, times: number, atMs: number };
 const partFields = { kind: text, nodes: texts };
 
 export const healthReportSchema = recordOf<HealthReport>(() => ({
@@ -130,7 +140,8 @@ export const healthReportSchema = recordOf<HealthReport>(() => ({
   suspicions: list({ ip: text, is: text }).optional(),
   memory: object({
     held: object({ shutOut: object(partFields), failedAtMs: number }).nullable(),
-    last: object({ nodes: texts, times: number, atMs: number }),
+    last: object(readmissionFields),
+    readmissions: list(readmissionFields).optional(),
     causes: list({ ...partFields, isSilent: flag.optional(), disk: object(diskFields).optional() }),
     isInterrupted: flag.optional(),
   }).optional(),
@@ -147,6 +158,7 @@ export interface HealthPicture {
   readonly managers: number;
   /** The nodes that have a brick; null if that is not known. */
   readonly bricks: readonly Ip[] | null;
+  readonly arbiter?: Ip | undefined;
   /** `storage.shutOutDegraded` */
   readonly isOn: boolean;
   readonly isPaused: boolean;

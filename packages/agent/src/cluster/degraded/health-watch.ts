@@ -74,6 +74,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
       drained: settings.drained ?? [],
       managers: managerCountFor(settings, settings.nodes.length),
       bricks: node.bricks(),
+      arbiter: settings.storage.arbiter,
       isOn: shutsOutDegraded(settings),
       isPaused: !ports.actions.permits('shut-out'),
       isPauseAssumed: ports.actions.isPauseAssumed(),

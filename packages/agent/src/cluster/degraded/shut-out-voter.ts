@@ -9,13 +9,13 @@ import {
   decideShutOut,
   degradedFaults,
   type Fault,
+  forgetNode,
   type HealthPicture,
   type HealthReport,
   type Ip,
   noShutOuts,
   type ShutOutMemory,
   shiftMemory,
-  votersOf,
 } from '@krillmanager/core';
 import { type ExchangeOptions, exchangeReports } from './exchange-reports.ts';
 
@@ -52,11 +52,11 @@ export function shutOutVoter(
 
   const memoryOfPeer = (): ShutOutMemory => {
     const offers = [...exchange.reports()].flatMap(([ip, report]) =>
-      report.memory ? [{ ip, ...report.memory }] : [],
+      report.memory ? [{ ip, memory: report.memory }] : [],
     );
     // The degraded node itself may have seen little of it.
-    const offer = offers.find((each) => !nodesIn(each).includes(each.ip)) ?? offers[0];
-    return offer === undefined ? noShutOuts : shiftMemory(offer, monotonicMs());
+    const offer = offers.find((each) => !nodesIn(each.memory).includes(each.ip)) ?? offers[0];
+    return offer === undefined ? noShutOuts : shiftMemory(offer.memory, monotonicMs());
   };
 
   return {
@@ -68,7 +68,10 @@ export function shutOutVoter(
       ticks += 1;
       exchange.tick();
       const before = decision === null ? memoryOfPeer() : memory;
-      const voters = before.held === null ? [] : votersOf(before.held.shutOut, cluster());
+      const shutOut = before.held?.shutOut;
+      const voters = cluster().nodes.filter(
+        (ip) => shutOut && !(shutOut.kind === 'node' && shutOut.nodes.includes(ip)),
+      );
       const reports = new Map([[self, ownReport()], ...exchange.reports(voters)]);
       const picture = { ...cluster(), reports };
       const next = decideShutOut(picture, before, monotonicMs());
@@ -86,7 +89,7 @@ export function shutOutVoter(
     /** On an operator's word. What still fails is shut out again. */
     readmit: (ip: Ip): void => {
       exchange.forgive(ip);
-      if (nodesIn(memory).includes(ip)) memory = noShutOuts;
+      memory = forgetNode(memory, ip);
     },
     /** Whether this node was drained while it is shut out. */
     isDrained: (): boolean =>

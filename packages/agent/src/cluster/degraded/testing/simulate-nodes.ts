@@ -47,7 +47,15 @@ interface Agent {
   readonly tick: () => void;
 }
 
+/** The first nodes have the bricks, and are the managers. An arbiter has the third brick. */
+export interface Shape {
+  readonly bricks: number;
+  readonly managers: number;
+  readonly hasArbiter?: boolean;
+}
+
 class Network {
+  readonly shape: Shape;
   readonly nodes: readonly Ip[];
   readonly agents = new Map<number, Agent>();
   /** What each node's kernel has, and until when. */
@@ -60,7 +68,8 @@ class Network {
   weather: Weather = {};
   nowMs = 0;
 
-  constructor(count: number) {
+  constructor(count: number, shape: Shape) {
+    this.shape = shape;
     this.nodes = Array.from({ length: count }, (_, at) => parseIp(`10.0.0.${at + 1}`));
   }
 
@@ -136,7 +145,7 @@ function startStepAside(net: Network, at: number): StepAside {
 }
 
 function startAgent(net: Network, at: number): Agent {
-  const { nodes } = net;
+  const { nodes, shape } = net;
   const monotonicMs = () => net.nowMs;
   const disk = { path: '/', strain: 0, waitsMs: 0, usualMs: 1 };
   const latePings: (() => void)[] = [];
@@ -148,16 +157,17 @@ function startAgent(net: Network, at: number): Agent {
         const brick = { complete: true, aheadOf, runs: !net.is(at, 'brickDown'), strain: 0 };
         return {
           disks: [{ ...disk }],
-          brick: at < 3 ? brick : null,
-          isManager: at < 3,
+          brick: at < shape.bricks ? brick : null,
+          isManager: at < shape.managers,
           hasKrill: false,
         };
       },
       cluster: () => ({
         nodes,
         drained: [],
-        managers: 3,
-        bricks: nodes.slice(0, 3),
+        managers: shape.managers,
+        arbiter: shape.hasArbiter ? nodes[2] : undefined,
+        bricks: nodes.slice(0, shape.bricks),
         isOn: true,
         isPaused: net.weather.isPaused === true,
       }),
@@ -174,7 +184,11 @@ function startAgent(net: Network, at: number): Agent {
       pingerOf: (ip) => ({
         ping: async (sent) => {
           const to = nodes.indexOf(ip);
-          if (net.is(to, 'brickDown') || net.rules.get(at)?.shutOut?.nodes.includes(ip))
+          if (
+            to >= shape.bricks ||
+            net.is(to, 'brickDown') ||
+            net.rules.get(at)?.shutOut?.nodes.includes(ip)
+          )
             return false;
           sent();
           const isLate = net.is(to, 'starved') || net.isCut(at, to) || net.weather.busy;
@@ -211,8 +225,8 @@ function startAgent(net: Network, at: number): Agent {
 
 const nameOf = ({ kind, nodes }: ShutOut): string => `${kind} ${nodes}`;
 
-export async function simulate(count: number) {
-  const net = new Network(count);
+export async function simulate(count: number, shape: Shape = { bricks: 3, managers: 3 }) {
+  const net = new Network(count, shape);
   const { nodes, agents, rules, serials } = net;
   const running = () => [...agents].flatMap(([at, agent]) => (net.runs(at) ? [agent] : []));
   const decisions = () => running().flatMap(({ voter }) => voter.decision() ?? []);
@@ -248,11 +262,15 @@ export async function simulate(count: number) {
     pass,
     inForce,
     decisions,
-    /** Whether the kernels of all other nodes reject this one. */
+    /** Whether the kernels of all other nodes that are up reject this one. */
     isRejected: (node: number): boolean =>
       nodes.every((_, at) => {
         const { shutOut } = rules.get(at) ?? {};
-        return at === node || (shutOut && nameOf(shutOut) === `node ${nodes[node]}`);
+        return (
+          at === node ||
+          net.is(at, 'down') ||
+          (shutOut && nameOf(shutOut) === `node ${nodes[node]}`)
+        );
       }),
     isAside: (node: number): boolean => (agents.get(node)?.aside.faults().length ?? 0) > 0,
     undrain: (node: number): void => {
