@@ -37,6 +37,13 @@ describe('a volume with an arbiter', () => {
     expect(said(formed, wanted)).toEqual(['the volume has no arbiter, but storage.arbiter is set']);
   });
 
+  test('cannot call a data brick the arbiter', () => {
+    const settings = { ...desired.settings, storage: { ...desired.settings.storage, arbiter: h2 } };
+    expect(said({ ...formed, volume }, { ...desired, volume, settings })).toEqual([
+      "the volume's arbiter is 10.55.0.3, but storage.arbiter is 10.55.0.2",
+    ]);
+  });
+
   test('keeps the nodes that have its bricks', () => {
     const two = {
       ...desired,

@@ -122,7 +122,16 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
       hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
     });
   }
-  return hasArbiter ? checkBrickRolesKept(currentVolume, observed, desired) : [];
+  if (!hasArbiter) return [];
+  // Agents and backups learn from the setting which brick has no data.
+  const arbiter = desired.nodes.find((ip) => hostName(ip) === currentVolume.bricks.at(-1)?.host);
+  const { arbiter: named = arbiter } = desired.settings.storage;
+  if (arbiter !== undefined && named !== arbiter) {
+    return finding(`the volume's arbiter is ${arbiter}, but storage.arbiter is ${named}`, {
+      hint: `a brick cannot change its role: set storage.arbiter to ${arbiter}`,
+    });
+  }
+  return checkBrickRolesKept(currentVolume, observed, desired);
 }
 
 /** With an arbiter, a brick may go only if it is lost and a new one of its role replaces it. */
