@@ -174,8 +174,8 @@ test.each<[string, Change]>([
   ['is down', null],
   ['is slow', { ...worker, ...disk({ strain: 3 }) }],
   ['stalls, too', { ...worker, ...stalled }],
-])('a node without a brick or a vote in the Swarm has no veto if it %s', (_, change) => {
-  const shape = { nodes: five, bricks: [a, b, c] };
+])('a drained node without a brick or a vote in the Swarm has no veto if it %s', (_, change) => {
+  const shape = { nodes: five, bricks: [a, b, c], drained: five.slice(4) };
   expect(decide([stalled, {}, {}, worker, change], shape).shutOut).toEqual(nodeA);
 });
 
@@ -203,4 +203,9 @@ test('each node and each link has its own count of relapses', () => {
   const cut = (to: Ip) =>
     waitAfter({ kind: 'link', nodes: [a, to] }, { links: [{ to, strain: 9, isAnswering: false }] });
   expect([stall(), stall(), cut(b), cut(c), cut(b), stall()]).toEqual([20, 40, 20, 20, 40, 80]);
+});
+
+test('a stalled node that may run Krill is not ignored for another one', () => {
+  const changes = [stalled, {}, {}, worker, { ...worker, ...stalled }];
+  expect(decide(changes, { nodes: five, bricks: [a, b, c] }).shutOut).toBeNull();
 });

@@ -37,7 +37,7 @@ export function decideShutOut(
   nowMs: number,
 ): Decision {
   const causes = findCauses(picture, before.causes);
-  const urgentCauses = smallestCover(causes) === null ? causesInQuorum(causes, picture) : causes;
+  const urgentCauses = smallestCover(causes) === null ? withoutIdleNodes(causes, picture) : causes;
   const candidate = smallestCover(urgentCauses);
   const extension = extendShutOut(picture, urgentCauses, before, nowMs);
   // A pause prevents only a new shut-out.
@@ -78,12 +78,12 @@ function whyNotNow(
   return whyNotBegin(candidate, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
 }
 
-/** A degraded worker without a brick must not keep a degraded brick or manager in. */
-function causesInQuorum(causes: readonly Cause[], picture: HealthPicture): readonly Cause[] {
-  const quorumCauses = causes.filter(
-    ({ kind, nodes }) => kind === 'link' || nodes.some((ip) => countsForQuorum(ip, picture)),
-  );
-  return quorumCauses.length > 0 ? quorumCauses : causes;
+/** A node that neither counts for a quorum nor runs Krill must not keep another degraded one in. */
+function withoutIdleNodes(causes: readonly Cause[], picture: HealthPicture): readonly Cause[] {
+  const isIdle = (ip: Ip): boolean =>
+    !countsForQuorum(ip, picture) && (picture.drained.includes(ip) || !picture.reports.has(ip));
+  const otherCauses = causes.filter(({ nodes }) => !nodes.every(isIdle));
+  return otherCauses.length > 0 ? otherCauses : causes;
 }
 
 /** The least that removes all causes; null if no single node or link does. */
