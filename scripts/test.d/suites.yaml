@@ -396,6 +396,13 @@ drill:
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
+floods:
+  needs: [hosts]
+  minutes: 8
+  proves: Strangers' uploads through all nodes stop neither Krill, NGINX nor other publishers. One largest message passes each node
+  paths:
+    - templates/nginx.conf
+    - packages/core/src/services/request-limits
 freshness:
   needs: [hosts]
   minutes: 10
@@ -590,11 +597,11 @@ upgrade-command:
     - packages/cli/src/{upgrade,commands/upgrade}
 writers:
   needs: [hosts, unpatched]
-  minutes: 23
-  proves: Floods through all nodes stop neither Krill, NGINX nor other publishers. A plain Krill, as child and publisher, has no failed exchange during `restart`, `drain`, `init` and `upgrade`
+  minutes: 15
+  proves: A plain Krill, as child and publisher, has no failed exchange during `restart`, `drain`, `init` and `upgrade`
   paths:
     - templates/nginx.conf
-    - packages/{core/src/services/request-limits,supervisor/src/end-krill}
+    - packages/supervisor/src/end-krill
     - packages/{agent/src/cluster/krill-calls,host/src/network/krill-sockets}
 
 # With a kernel and a clock of their own
