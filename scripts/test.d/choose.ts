@@ -59,9 +59,7 @@ function reasons(
       const lacksHosts = machine.whyNoHosts !== null;
       return (suite) => {
         if (isInReadme(suite)) return "the README's test command";
-        const needsMore = suite.needs.some((need) => need === 'hosts' || need === 'optimised');
-        const standsIn = lacksHosts && !needsAll(suite) && !needsMore;
-        return standsIn ? 'hosts cannot run here, and it needs none' : null;
+        return lacksHosts && suite.replacesCluster ? 'instead of cluster, which needs hosts' : null;
       };
     }
     case 'since': {

@@ -48,6 +48,12 @@ test('without hosts, the rest runs, and a run for proof fails before it installs
   }
 });
 
+test('without hosts, only the marked suites replace the cluster', () => {
+  clone.write('scripts/lab', '#!/bin/sh\nexit 1');
+  clone.commit({ 'scripts/test.d/suites.yaml': '\nlong: { needs: [krill], minutes: 9, proves: l }' });
+  expect(chosen('')).toBe('unit audit');
+});
+
 test('a run for proof fails without the history that a suite needs', () => {
   const row = '{ needs: [], releases: ["9de533c8"], minutes: 1, proves: u }';
   clone.write('scripts/test.d/suites.yaml', `drill: ${row}`);

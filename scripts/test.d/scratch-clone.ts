@@ -11,7 +11,7 @@ const table = `
 unit: { needs: [], minutes: 8, proves: u }
 cluster: { needs: [hosts], minutes: 9, proves: c }
 manual: { needs: [], minutes: 1, proves: m }
-audit: { needs: [krill], minutes: 3, proves: a, paths: ["packages/a/src/{audit,chain}"] }
+audit: { needs: [krill], replacesCluster: true, minutes: 3, proves: a, paths: ["packages/a/src/{audit,chain}"] }
 drill: { needs: [hosts], minutes: 10, proves: d, paths: [docs/dev/drill.md] }
 scale: { needs: [hosts, optimised], minutes: 5, proves: s }
 vm: { needs: [hosts, vm], minutes: 16, proves: v }`;

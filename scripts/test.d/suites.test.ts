@@ -31,6 +31,12 @@ test("CI's turns reach each suite without a VM once, and none takes more than a 
   expect(turns.filter((turn) => sumOfMinutes(turn) > 15).map(names)).toEqual([]);
 });
 
+test('the suites that replace the cluster take three minutes, and need only a Krill', () => {
+  const replacements = suites.filter(({ replacesCluster }) => replacesCluster);
+  expect(sumOfMinutes(replacements)).toBeLessThanOrEqual(3);
+  expect(new Set(replacements.flatMap(({ needs }) => needs))).toEqual(new Set(['krill']));
+});
+
 const page = 'docs/dev/testing.md';
 const [begin, end] = ['<!-- suites -->', '<!-- end of suites -->'];
 

@@ -21,6 +21,7 @@ const row = z.strictObject({
   releases: z.array(z.string()).default([]),
   releasesIfFull: z.array(z.string()).default([]),
   minutes: z.number().nonnegative(),
+  replacesCluster: z.boolean().default(false),
   proves: z.string(),
   paths: z
     .array(z.string())

@@ -3,6 +3,7 @@
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
 #           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
+# replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
 #           file that it imports by a relative path or from the helpers of tests.
@@ -27,6 +28,7 @@ manual:
 
 audit:
   needs: [krill]
+  replacesCluster: true
   minutes: 1
   proves: "The audit and rpki-client agree about a real Krill's files: behind, damaged, from before a key rollover, with fewer resources"
   paths:
@@ -94,6 +96,7 @@ lifetimes:
     - docker/{krill,images.lock.json}
 local-node:
   needs: [krill]
+  replacesCluster: true
   minutes: 1
   proves: "`scripts/quickstart --local` serves valid ROAs, and `--stop` leaves nothing"
   paths:
@@ -132,6 +135,7 @@ reissue:
     - packages/{cli/src/commands/reissue,core/src/plan/plan-reissue}
 review-hold:
   needs: [krill]
+  replacesCluster: true
   minutes: 1
   proves: "With a real Krill and rpki-client: a new origin AS and a transfer are no loss, and a removal is"
   paths:
