@@ -64,7 +64,7 @@ function reasons(
     }
     case 'since': {
       const changes = changesSince(branchPoint(requireCommit(since)));
-      return (suite) => whySelected(suite, changes);
+      return (suite) => whySelected(suite, table, changes);
     }
     case 'turn': {
       const turns = turnsOf(table);
@@ -78,7 +78,7 @@ function reasons(
       return (suite) => (needsAll(suite) ? null : '--ci');
     case 'all':
     case 'full':
-      return (suite) => whyAgain(suite, proofs[suite.name], scope === 'full');
+      return (suite) => whyAgain(suite, table, proofs[suite.name], scope === 'full');
   }
 }
 

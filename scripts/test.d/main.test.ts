@@ -50,7 +50,9 @@ test('without hosts, the rest runs, and a run for proof fails before it installs
 
 test('without hosts, only the marked suites replace the cluster', () => {
   clone.write('scripts/lab', '#!/bin/sh\nexit 1');
-  clone.commit({ 'scripts/test.d/suites.yaml': '\nlong: { needs: [krill], minutes: 9, proves: l }' });
+  clone.commit({
+    'scripts/test.d/suites.yaml': '\nlong: { needs: [krill], minutes: 9, proves: l }',
+  });
   expect(chosen('')).toBe('unit audit');
 });
 
@@ -70,7 +72,7 @@ describe('--since', () => {
       'packages/a/src/scale.full.lab.test.ts': "import { a } from './load.ts';\n",
       'packages/a/src/load.ts': "export { a } from '../size.ts';\n",
     });
-    clone.git('mv', 'packages/a/src/chain.ts', 'packages/a/src/other.ts');
+    clone.git('mv', 'packages/a/src/chain.ts', 'packages/a/unused.ts');
     clone.commit();
     clone.write('packages/a/size.ts', '');
     expect(reasons(`--since ${first}`)).toEqual({
@@ -98,8 +100,21 @@ describe('--since', () => {
     }
   });
 
-  test('takes no other suite for a unit test', () => {
+  test.each([
+    ['packages/a/src/unlisted.ts', 'unit cluster audit drill scale vm'],
+    ['packages/b/src/unlisted.ts', 'unit cluster first second'],
+    ['packages/b/src/first.ts', 'unit cluster first'],
+  ])("takes a package's suites only for a file that none lists: %s", (path, suites) => {
+    const row = (name: string) =>
+      `\n${name}: { needs: [], minutes: 1, proves: p, paths: [packages/b/src/${name}] }`;
+    clone.commit({ 'scripts/test.d/suites.yaml': row('first') + row('second') });
+    clone.write(path, '');
+    expect(chosen('--since HEAD')).toBe(suites);
+  });
+
+  test('takes no other suite for a unit test or its helper', () => {
     clone.write('packages/a/src/chain.test.ts', '');
+    clone.write('packages/a/src/testing/stage.ts', '');
     expect(chosen('--since HEAD')).toBe('unit cluster');
   });
 
@@ -167,6 +182,8 @@ describe('--all', () => {
     );
     expect(chosen('--all')).toBe('');
     expect(reasons('--full')).toMatchObject({ drill: 'it has not run with --full' });
+    clone.commit({ 'packages/a/src/unlisted.ts': '' });
+    expect(chosen('--all')).toBe('unit cluster audit drill scale vm');
   });
 
   test('counts no result of uncommitted code, and none of a trial', () => {

@@ -27,13 +27,18 @@ export function remember(name: string, proof: Proof): void {
 }
 
 /** Why a release needs another run of a suite; null if the last one still holds. */
-export function whyAgain(suite: Suite, proof: Proof | undefined, isFull: boolean): string | null {
+export function whyAgain(
+  suite: Suite,
+  table: readonly Suite[],
+  proof: Proof | undefined,
+  isFull: boolean,
+): string | null {
   if (proof === undefined) return 'it has not run yet';
   if (!proof.hasPassed) return 'it failed';
   if (isFull && !proof.isFull) return 'it has not run with --full';
   if (proof.commit === null) return 'it ran with uncommitted changes';
   if (findCommit(proof.commit) === null) return 'its commit is gone';
-  const paths = whySelected(suite, changesSince(proof.commit));
+  const paths = whySelected(suite, table, changesSince(proof.commit));
   return paths && `changed since ${proof.commit.slice(0, 8)}: ${paths}`;
 }
 
@@ -43,7 +48,7 @@ export function releaseTable(table: readonly Suite[], proofs: Proofs): string {
     const proof = proofs[suite.name];
     if (proof === undefined) return `| ${suite.name} | | not run | |`;
     const passed = proof.isFull ? 'passed with --full' : 'passed';
-    const holds = whyAgain(suite, proof, false) === null;
+    const holds = whyAgain(suite, table, proof, false) === null;
     const result = !proof.hasPassed ? 'failed' : holds ? passed : 'outdated';
     const commit = proof.commit?.slice(0, 8) ?? 'uncommitted';
     return `| ${suite.name} | ${commit} | ${result} | ${proof.minutes.toFixed(1)} |`;

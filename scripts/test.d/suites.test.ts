@@ -1,10 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { isProductFile, selectingPaths } from './selects.ts';
 import { isInReadme, needsAll, readSuites, type Suite } from './suites.ts';
 import { sumOfMinutes, turnsOf } from './turns.ts';
 
 const suites = readSuites();
+const listFiles = ['ls-files', '--cached', '--others', '--exclude-standard'];
+const allFiles = execFileSync('git', listFiles, { encoding: 'utf8' }).split('\n');
 const names = (some: readonly Suite[]) => some.map(({ name }) => name).toSorted();
 
 test('suites.yaml has a row for each file of a suite, and a file for each row', () => {
@@ -14,14 +17,21 @@ test('suites.yaml has a row for each file of a suite, and a file for each row', 
 });
 
 test('each path of suites.yaml exists, so that no move of a file hides it from its suite', () => {
-  const listed = ['ls-files', '--cached', '--others', '--exclude-standard'];
-  const files = execFileSync('git', listed, { encoding: 'utf8' }).split('\n');
   const gone = suites.flatMap(({ name, paths }) =>
     paths
-      .filter((path) => !files.some((file) => file.startsWith(path)))
+      .filter((path) => !allFiles.some((file) => file.startsWith(path)))
       .map((path) => `${name}: ${path}`),
   );
   expect(gone).toEqual([]);
+});
+
+test("each product file selects a suite beyond the README's, so that no release keeps a stale pass", () => {
+  const changes = allFiles.filter(isProductFile).map((path) => ({ path, isCode: true }));
+  const coveredPaths = new Set(
+    suites.flatMap((suite) => (isInReadme(suite) ? [] : selectingPaths(suite, suites, changes))),
+  );
+  expect(coveredPaths).toContain('packages/core/src/index.ts');
+  expect(changes.filter(({ path }) => !coveredPaths.has(path))).toEqual([]);
 });
 
 test("CI's turns reach each suite without a VM once, and none takes more than a quarter of an hour", () => {

@@ -7,7 +7,8 @@
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
 #           file that it imports by a relative path or from the helpers of tests.
-#           A page selects it only if one of its code blocks has changed
+#           A page selects it only if one of its code blocks has changed.
+#           A product file that no suite lists selects each suite with a path or its own file in that package
 #
 # After a change, write the table of docs/dev/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
 
