@@ -1,4 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { isProcessRunning } from '../../packages/host/src/system/is-process-running.ts';
+import { waitUntil } from '../../packages/testkit/src/until.ts';
 import { scratchClone } from './scratch-clone.ts';
 
 let clone: ReturnType<typeof scratchClone>;
@@ -153,6 +155,27 @@ test('a suite names its failed tests when it ends, because the run may be cut of
   expect(said).toMatch(/✗ cluster: it heals: .*h2 is behind\n.*✗ cluster: \d+ s/s);
   expect(said.match(/cluster …/g)).toHaveLength(1);
 });
+
+test.each([
+  ['scripts/bootstrap', '#!/bin/sh\n./hang', ''],
+  ['node_modules/jest/bin/jest.js', "require('node:child_process').execSync('./hang')", 'TERM'],
+])(
+  'SIGTERM ends what %s has started, also in another session',
+  async (path, text, ignoredSignal) => {
+    clone.write(path, text);
+    clone.write(
+      'hang',
+      `#!/bin/sh\ntrap '' HUP ${ignoredSignal}\nsetsid sleep 300 & echo $PPID $$ $! >pids; wait`,
+    );
+    const { status, said } = clone.run(`scripts/test drill >log 2>&1 &
+    timeout 100 sh -c 'until [ -s pids ]; do sleep 0.1; done'; kill $!; wait $!; code=$?; cat log; exit $code`);
+    expect(status).toBe(143);
+    expect(said).toContain('✗ stopped by SIGTERM\n0 passed, 1 failed');
+    const pids = clone.run('cat pids').said.split(' ').map(Number);
+    expect(pids).toHaveLength(3);
+    await waitUntil(() => !pids.some(isProcessRunning));
+  },
+);
 
 test('--resume runs only what has not passed, and counts all', () => {
   expect(clone.run('scripts/test lab', { CRASHES: 'drill' }).said).toMatch(
