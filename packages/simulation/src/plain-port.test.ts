@@ -1,14 +1,25 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
-import { expect, test } from '@jest/globals';
+import { mock } from 'node:test';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { isForeign, losesLargePackets, plainAgents } from '@krillmanager/peers/plain-port';
 import { formedWorld } from './crash-scenarios.ts';
 
 const [node] = (await formedWorld(1)).nodes;
 const [facts, status] = [await node?.facts(), await node?.status()];
+
+// Only a test lets time pass. Jest's fake timers would also stop the sockets.
+beforeEach(() => {
+  mock.timers.enable({ apis: ['setTimeout'] });
+  mock.method(AbortSignal, 'timeout', (ms: number) => {
+    const limit = new AbortController();
+    setTimeout(() => limit.abort(), ms);
+    return limit.signal;
+  });
+});
+afterEach(() => mock.reset());
 
 test.each([
   ['of a later release', { more: 1, storage: 'new word' }, true],
@@ -27,8 +38,8 @@ test.each([
 });
 
 test('an agent is waited for as long as told', async () => {
-  const slow = createServer(async (_question, answer) => {
-    await pause(300);
+  const slow = createServer((_question, answer) => {
+    mock.timers.tick(300);
     answer.end(JSON.stringify(facts));
   }).listen(0, '127.0.0.1');
   await once(slow, 'listening');
@@ -40,18 +51,18 @@ test('an agent is waited for as long as told', async () => {
 });
 
 test('a busy agent, or one whose Docker hangs, has some seconds for its answer', async () => {
-  const slow = createServer(async ({ url }, answer) => {
-    await pause(3500);
+  const slow = createServer(({ url }, answer) => {
+    mock.timers.tick(3500);
     answer.end(JSON.stringify(url === '/status' ? status : facts));
   }).listen(0, '127.0.0.1');
   await once(slow, 'listening');
   const agents = plainAgents((slow.address() as AddressInfo).port);
   const here = parseIp('127.0.0.1');
-  const answers = await Promise.all([
-    agents.plainStatus(here),
-    agents.plainFacts(here),
-    agents.recruit(here),
-  ]);
+  const answers = [
+    await agents.plainStatus(here),
+    await agents.plainFacts(here),
+    await agents.recruit(here),
+  ];
   expect(answers).toEqual([status, facts, facts].map((unverified) => ({ unverified })));
   slow.close();
 });

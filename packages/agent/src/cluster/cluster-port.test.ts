@@ -1,7 +1,6 @@
 import { type RequestOptions, request } from 'node:https';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
-import { monotonicMs } from '@krillmanager/host';
 import {
   type ClusterPort,
   dial,
@@ -120,19 +119,28 @@ describe('heartbeats', () => {
     let other = await openAt(first, identities[0] as Identity);
     const { port: there } = other;
     const identity = identities[1] as Identity;
+    // Time passes only with an answer or an attempt to connect, so a busy machine causes no gap.
+    let nowMs = 0;
+    using _wallClock = jest.spyOn(Date, 'now').mockReturnValue(Date.UTC(2027, 0));
     const heartbeats = startHeartbeats({
-      way: (peer) => dial({ self: second, peer, port: there, identity }),
-      monotonicMs,
-      majority: (record) => records.push(record),
+      way: (peer) => {
+        nowMs += 1000;
+        return dial({ self: second, peer, port: there, identity });
+      },
+      monotonicMs: () => nowMs,
+      majority: (record) => {
+        nowMs += 500;
+        records.push(record);
+      },
       say: (line) => said.push(line),
     });
     heartbeats.setOthers([first]);
     await waitUntil(() => heartbeats.seesMajority() && records.length > 3);
     expect(heartbeats.sight.of(first)).toMatchObject({ state });
-    expect(Math.abs(heartbeats.sight.of(first)?.skewMs ?? 9999)).toBeLessThan(1000);
+    expect(heartbeats.sight.of(first)?.skewMs).toBe(0);
     expect(new Set(records.map(({ since }) => since)).size).toBe(1);
     other.close();
-    await waitUntil(() => !heartbeats.seesMajority());
+    await waitUntil(() => !heartbeats.seesMajority() && said.length === 2);
     other = await openAt(first, identities[0] as Identity, there);
     await waitUntil(() => heartbeats.seesMajority() && said.length === 3);
     expect(records.at(-1)?.since).toBeGreaterThan(records[0]?.seenAt ?? 0);

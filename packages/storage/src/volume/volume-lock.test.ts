@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -5,6 +6,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { Argv } from '@krillmanager/host';
 import { lockFile, thisHolder } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { type HeldVolumeLock, volumeLock } from './volume-lock.ts';
 
 const module = join(import.meta.dirname, 'run-volume-child.ts');
@@ -17,17 +19,18 @@ beforeEach(() => {
   root = temporaryDirectory();
 });
 
-/** The process collects garbage while the file "collect" exists, and ends once "die" exists. */
+/** The process writes the file "pid". If "collect" exists, it collects garbage and removes that. */
 const lock = (command: string, mounted = false) => {
   const [program, volume] = [module, root].map((path) => JSON.stringify(path));
   const code = `import(${program}).then((m) => m.runVolumeChild(${volume}, { mounted: ${mounted} }));
-    const { existsSync } = process.getBuiltinModule('node:fs');
-    const has = (name) => existsSync(${volume} + '/' + name);
+    const fs = process.getBuiltinModule('node:fs');
+    fs.writeFileSync(${volume} + '/pid', String(process.pid));
+    const order = ${volume} + '/collect';
     const gc = () => {
       process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
       process.getBuiltinModule('node:vm').runInNewContext('gc')();
     };
-    setInterval(() => { if (has('collect')) gc(); if (has('die')) process.exit(); }, 100).unref();`;
+    setInterval(() => { if (fs.existsSync(order)) { gc(); fs.rmSync(order); } }, 100).unref();`;
   // With --expose-gc from the start, Node could not use the compile cache of the other tests.
   const flags = ['--disable-warning=ExperimentalWarning'];
   const child: Argv = [process.execPath, ...flags, '--eval', code];
@@ -73,9 +76,11 @@ const forget = (file: string) => rm(join(root, file));
 
 test('stays with its holder after a garbage collection', async () => {
   const first = await held('first');
-  await writeFile(join(root, 'collect'), '');
-  await pause(1500);
-  await rm(join(root, 'collect'));
+  // Finalisers run after a collection, and may free more.
+  for (let round = 0; round < 3; round++) {
+    await writeFile(join(root, 'collect'), '');
+    await waitUntil(() => !existsSync(join(root, 'collect')));
+  }
   expect((await lock('second').tryLock()).held).toBe(false);
   await first.release();
 });
@@ -104,8 +109,10 @@ test('reports its loss if another process got both halves', async () => {
 test('reports its loss if the process that holds it ends', async () => {
   const first = await held('first');
   await first.renew();
-  await writeFile(join(root, 'die'), '');
-  await pause(1500);
+  const pid = Number(readFileSync(join(root, 'pid'), 'utf8'));
+  process.kill(pid, 'SIGKILL');
+  // It stays a zombie until this process has seen its exit.
+  await waitUntil(() => !existsSync(`/proc/${pid}`));
   await expect(first.renew()).rejects.toMatchObject({
     message: 'the lock on the volume was lost: the process that held it exited',
     hint: expect.stringContaining('run the same command again'),
