@@ -6,7 +6,8 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing, runCommand, timeInName, withoutLinks } from '@krillmanager/host';
-import { damagedOf, linkOf } from './brick-layout.ts';
+import { damagedOf, linkOf, uuidOf } from './brick-layout.ts';
+import { getfattrParser, isGfid, parseGetfattr } from './parse-getfattr.ts';
 
 /** Which files a listing has. Without a field, all. */
 export interface ListingScope {
@@ -70,12 +71,11 @@ export function listBrick(
 /** @throws Error if the text ends early, because all other files would seem to be missing */
 export async function parseListing(text: Readable): Promise<Listing> {
   const listing = new Map<string, string>();
-  let [path, last] = ['', ''];
+  const parseLine = getfattrParser();
+  let last = '';
   for await (last of createInterface({ input: text })) {
-    // From version 2.6 on, getfattr keeps the "./".
-    path = /^# file: (?:\.\/)?(.+)$/.exec(last)?.[1] ?? path;
-    const gfid = /^trusted\.gfid=0x(\w{32})$/.exec(last)?.[1];
-    if (gfid !== undefined) listing.set(path, gfid);
+    const attribute = parseLine(last);
+    if (attribute && isGfid(attribute)) listing.set(attribute.path, attribute.hex);
     const [, hash, hashed = ''] = /^(\w{64}) {2}\.\/(.+)$/.exec(last) ?? [];
     // Without a GFID, it is no file of the volume.
     if (hash !== undefined && listing.has(hashed))
@@ -122,7 +122,7 @@ async function setAside(brick: string, path: string, rightId: string): Promise<v
   const { stdout } = await runCommand(['getfattr', '-n', 'trusted.gfid', '-e', 'hex', file], {
     accept: [1],
   });
-  const ownId = /(?<==0x)\w{32}/.exec(stdout)?.[0] ?? rightId;
+  const ownId = parseGetfattr(stdout).find(isGfid)?.hex ?? rightId;
   const { ino, nlink } = await lstat(file);
   // After a failed rename, it is a sound file under its former name. That needs its GFID link to heal.
   if (ownId !== rightId && nlink > 2) {
@@ -130,7 +130,7 @@ async function setAside(brick: string, path: string, rightId: string): Promise<v
     return rm(file);
   }
   for (const id of [rightId, ownId]) {
-    const link = linkOf(brick, id.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'));
+    const link = linkOf(brick, uuidOf(id));
     if ((await orWhenMissing(null, lstat(link)))?.ino === ino) await rm(link);
   }
   await rename(file, kept);

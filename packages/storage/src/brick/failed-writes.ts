@@ -5,6 +5,7 @@ import { minuteMs } from '@krillmanager/core';
 import { orWhenMissing, runCommand } from '@krillmanager/host';
 import { ownVolume, startVolumeChild, unanswered } from '../volume/volume-child.ts';
 import { indexOf, linkOf, recordsOf, uuidOf } from './brick-layout.ts';
+import { isGfid, parseGetfattr } from './parse-getfattr.ts';
 
 const dumpGfid = [
   'getfattr',
@@ -17,9 +18,9 @@ const dumpGfid = [
 /** @returns the GFID of each path in the output of `dumpGfid` */
 const parseGfids = (dump: string): ReadonlyMap<string, string> =>
   new Map(
-    [...dump.matchAll(/^# file: (.+)\ntrusted\.gfid=0x(\w{32})$/gm)].map(
-      ([, path = '', hex = '']) => [path, uuidOf(hex)],
-    ),
+    parseGetfattr(dump)
+      .filter(isGfid)
+      .map(({ path, hex }) => [path, uuidOf(hex)]),
   );
 
 const hasLink = async (brick: string, gfid: string): Promise<boolean> =>

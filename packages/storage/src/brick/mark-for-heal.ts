@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { minuteMs, onVolume, paths } from '@krillmanager/core';
 import { runCommand, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { indexOf, recordsOf, uuidOf } from './brick-layout.ts';
+import { isGfid, parseGetfattr } from './parse-getfattr.ts';
 
 /** Each mark counts pending changes of data, metadata and entries. */
 const marks = [
@@ -52,9 +53,9 @@ async function markAll(ids: readonly string[], brick: string): Promise<void> {
       '--name=trusted.gfid',
       '--encoding=hex',
     );
-    const gfids = stdout.match(/(?<=^trusted\.gfid=0x)\w{32}$/gm);
-    if (gfids === null) throw new Error(`the attributes of ${brick} cannot be read`);
-    for (const gfid of gfids) await writeFile(join(indexOf(brick, 'xattrop'), uuidOf(gfid)), '');
+    const gfids = parseGetfattr(stdout).filter(isGfid);
+    if (gfids.length === 0) throw new Error(`the attributes of ${brick} cannot be read`);
+    for (const { hex } of gfids) await writeFile(join(indexOf(brick, 'xattrop'), uuidOf(hex)), '');
   }
   await syncFileSystem(brick);
 }

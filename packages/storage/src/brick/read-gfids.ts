@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { uuidOf } from './brick-layout.ts';
+import { getfattrParser, isGfid } from './parse-getfattr.ts';
 
 /** GlusterFS's ids of a directory of a brick and of all below it, by their paths in the brick. */
 export async function readGfids(
@@ -20,11 +21,10 @@ export async function readGfids(
   const reader = spawn('getfattr', argv, { cwd: top, stdio: ['ignore', 'pipe', 'ignore'] });
   const ids = new Map<string, string>();
   const read = async (): Promise<void> => {
-    let path = '';
+    const parseLine = getfattrParser();
     for await (const line of createInterface({ input: reader.stdout })) {
-      path = /^# file: (.+)$/.exec(line)?.[1] ?? path;
-      const id = /^trusted\.gfid=0x(\w{32})$/.exec(line)?.[1];
-      if (id !== undefined) ids.set(path, uuidOf(id));
+      const attribute = parseLine(line);
+      if (attribute && isGfid(attribute)) ids.set(attribute.path, uuidOf(attribute.hex));
     }
   };
   const [[code]] = await Promise.all([once(reader, 'close'), read()]);
