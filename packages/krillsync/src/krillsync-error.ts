@@ -1,19 +1,28 @@
 /** Where the cause lies: in the command line, at the publication server or on this machine. */
 export type Fault = 'usage' | 'source' | 'local';
 
+/** For programs that give their own advice. `--json` prints it. */
+export type Reason = 'certificate-untrusted' | 'certificate-name' | 'notification-invalid';
+
+interface Details extends ErrorOptions {
+  readonly reason?: Reason | undefined;
+}
+
 /** An error for the operator. Its message says what failed and where. */
 export class KrillsyncError extends Error {
   readonly fault: Fault;
+  readonly reason: Reason | undefined;
 
-  constructor(fault: Fault, message: string, options?: ErrorOptions) {
+  constructor(fault: Fault, message: string, options?: Details) {
     super(message, options);
     this.name = 'KrillsyncError';
     this.fault = fault;
+    this.reason = options?.reason;
   }
 }
 
 export class SourceError extends KrillsyncError {
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: Details) {
     super('source', message, options);
   }
 }
@@ -27,14 +36,15 @@ export class SourceMoved extends SourceError {}
 /** Another node and the source have a newer version, so this one is dropped. */
 export class Superseded extends SourceError {}
 
-export const refuse = (message: string, options?: ErrorOptions): SourceError =>
+export const refuse = (message: string, options?: Details): SourceError =>
   new SourceError(message, options);
 
 /** Adds the file's name to the message of an error in a file from the source. */
-export function namingFile(what: string, error: unknown): unknown {
+export function namingFile(what: string, error: unknown, reason?: Reason): unknown {
   const isPlain = error instanceof SourceError && error.constructor === SourceError;
-  if (!isPlain || error.message.includes(what)) return error;
-  return refuse(`${what}: ${error.message}`, { cause: error });
+  if (!isPlain) return error;
+  const message = error.message.includes(what) ? error.message : `${what}: ${error.message}`;
+  return refuse(message, { cause: error, reason: error.reason ?? reason });
 }
 
 export const errorCode = (error: unknown): string | undefined => Object(error).code;

@@ -56,7 +56,7 @@ test.each<[string, Tries, readonly Action[]]>([
   const attempts = newAttempts(() => 0);
   for (const [action, error] of tries) attempts.recordAction(action, error);
   const expected = left.map((action) => ({ what: describeAction(action), error: 'no' }));
-  expect(attempts.history().failed).toEqual(expected);
+  expect(attempts.history().failed).toMatchObject(expected);
 });
 
 test('records when a service was started or restarted, even if that failed', () => {

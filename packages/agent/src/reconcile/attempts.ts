@@ -45,7 +45,7 @@ export function newAttempts(monotonicMs: () => number) {
       const what = describeAction(action);
       const isRoundOver = isIdle(action) || failures.has(what);
       if (isRoundOver) failures.clear();
-      if (error !== null) failures.set(what, { what, error, ...(fault && { recordFault: fault }) });
+      if (error !== null) failures.set(what, failedAction(action, error, fault));
       const now = monotonicMs();
       if (action.do === 'startContainer') startedAt.set(action.container.name, now);
       if (action.do === 'restart') {
@@ -58,6 +58,17 @@ export function newAttempts(monotonicMs: () => number) {
     },
   };
 }
+
+export const failedAction = (
+  action: Action,
+  error: string,
+  recordFault?: Fault | null,
+): FailedAction => ({
+  what: describeAction(action),
+  error,
+  ...(action.do === 'reload' && { code: 'nginx-reload-fails' }),
+  ...(recordFault && { recordFault }),
+});
 
 export const hasFailed = (action: Action, { failed }: AttemptHistory): boolean =>
   failed.some(({ what }) => what === describeAction(action));

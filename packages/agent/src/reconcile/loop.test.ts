@@ -4,10 +4,10 @@ import type { LocalStore } from '@krillmanager/host';
 import { newAttempts } from './attempts.ts';
 import {
   describeTick,
+  failureOf,
   isFailure,
   loopWatchdog,
   pauseAfter,
-  recordFaultOf,
   runLoop,
   type Tick,
 } from './loop.ts';
@@ -176,6 +176,9 @@ test("a failed action's damaged record is still reported while the loop rests", 
   const attempts = newAttempts(() => 0);
   attempts.recordAction({ do: 'mount' }, damage.what, damage);
   const afterFailure = view(attempts.history());
-  expect(recordFaultOf(tick({ view: afterFailure }))).toBe(damage);
-  expect(recordFaultOf(tick({ view: afterFailure, error: 'another failure' }))).toBeNull();
+  expect(failureOf(tick({ view: afterFailure }))?.recordFault).toBe(damage);
+  expect(failureOf(tick({ view: afterFailure, action: { do: 'mount' }, error: 'no' }))).toEqual({
+    what: 'mounting the volume',
+    error: 'no',
+  });
 });

@@ -11,11 +11,11 @@ import type { LocalStore } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { eventOf, pausableActions } from './action-events.ts';
-import { type Attempts, describeFailure, newAttempts } from './attempts.ts';
+import { type Attempts, describeFailure, failedAction, newAttempts } from './attempts.ts';
 import { nextAction } from './next-action.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeNode } from './observe-node.ts';
-import type { View } from './view.ts';
+import type { FailedAction, View } from './view.ts';
 import type { WakeUp } from './wake-up.ts';
 
 export interface Tick {
@@ -128,17 +128,14 @@ export async function runLoop(loop: Loop): Promise<void> {
 
 export function describeTick(result: Tick | FailedObservation): string {
   if (result.view === null) return `looking at this node failed: ${result.error}`;
-  const { view, action, error } = result;
-  const what = describeAction(action);
-  if (error !== null) return describeFailure({ what, error });
-  const [failure] = view.attempts.failed;
-  return action.do === 'rest' && failure !== undefined ? describeFailure(failure) : what;
+  const failure = failureOf(result);
+  return failure === null ? describeAction(result.action) : describeFailure(failure);
 }
 
-/** The damaged record, if any, behind the failure that `describeTick` reports. */
-export function recordFaultOf({ view, action, error, recordFault }: Tick): Fault | null {
-  if (error !== null) return recordFault ?? null;
-  return action.do === 'rest' ? (view.attempts.failed[0]?.recordFault ?? null) : null;
+/** The failure to report: that of this tick, or an earlier one if nothing else is left to do. */
+export function failureOf({ view, action, error, recordFault }: Tick): FailedAction | null {
+  if (error !== null) return failedAction(action, error, recordFault);
+  return action.do === 'rest' ? (view.attempts.failed[0] ?? null) : null;
 }
 
 /** Longer than any action may take. Loading images may take 10 minutes. */

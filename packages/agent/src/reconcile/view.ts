@@ -97,6 +97,8 @@ export interface ImageReload {
 }
 
 export interface FailedAction {
+  /** Set if this action's failure has a fault of its own. */
+  readonly code?: 'nginx-reload-fails';
   readonly what: string;
   readonly error: string;
   /** Set if a damaged record has caused the error. */

@@ -35,7 +35,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
   ].filter((each) => each !== null);
   // Most failures are already reported above, with their effect on the node.
   const isUntold = stuck && !found.some(({ what }) => what.includes(doing));
-  return isUntold ? [...found, sources.recordFault ?? actionFault(doing)] : found;
+  return isUntold ? [...found, actionFault(sources)] : found;
 }
 
 const doubtedBy = (ip: Ip): Fault =>
@@ -127,8 +127,9 @@ function healthFault({ name, running, health, illness }: ContainerState): Fault 
   return fault('service-unhealthy', what, seeLogs(service));
 }
 
-function actionFault(doing: string): Fault {
-  if (doing.startsWith(describeAction({ do: 'reload', hash: '' }))) {
+function actionFault({ doing, failure }: StatusSources): Fault {
+  if (failure?.recordFault) return failure.recordFault;
+  if (failure?.code === 'nginx-reload-fails') {
     return fault('nginx-reload-fails', doing, 'do not restart NGINX or this server meanwhile');
   }
   return volumeFault(doing) ?? fault('action-fails', doing, seeLogs('agent'));

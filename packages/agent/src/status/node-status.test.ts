@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
 import { h1, settings } from '@krillmanager/tasks/testing/settled-view';
+import { failedAction } from '../reconcile/attempts.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { settled, volume } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
@@ -61,7 +62,8 @@ test.each([
 ])('a node is healthy if NGINX has loaded %s', (_what, loaded, healthy) => {
   const seen = { ...settled, memory: { ...settled.memory, settings: null, loaded } };
   const doing = 'reloading NGINX failed: no';
-  const { serving, faults } = statusOf(seen, { doing, stuck: !healthy });
+  const failure = failedAction({ do: 'reload', hash: 'f1' }, 'no');
+  const { serving, faults } = statusOf(seen, { doing, failure, stuck: !healthy });
   expect(serving.healthy).toBe(healthy);
   expect(faults).toMatchObject(healthy ? [] : [{ code: 'nginx-reload-fails', what: doing }]);
 });

@@ -10,7 +10,7 @@ import {
 } from '@krillmanager/core';
 import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillmanager/host';
 import type { Machine } from '../machine/machine.ts';
-import { isStuck, recordFaultOf, type Tick } from '../reconcile/loop.ts';
+import { failureOf, isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { nodeStatus } from './node-status.ts';
 import { hasServices, type ServingWatch } from './serving-watch.ts';
@@ -70,7 +70,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     faults: [...found.faults, ...troubles.faults, ...judged.faults],
     notes: [...found.notes, ...troubles.notes, ...judged.notes],
     stuck: isStuck(found.tick),
-    recordFault: recordFaultOf(found.tick),
+    failure: failureOf(found.tick),
     view: { ...view, containers },
     ...serving,
     krillRefusal,

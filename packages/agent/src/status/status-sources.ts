@@ -7,7 +7,7 @@ import type {
   NodeStatus,
   StorageHealth,
 } from '@krillmanager/core';
-import type { View } from '../reconcile/view.ts';
+import type { FailedAction, View } from '../reconcile/view.ts';
 import type { Ageing } from './read-ageing.ts';
 import type { ServedContent } from './served-content.ts';
 
@@ -31,8 +31,7 @@ export interface StatusSources {
   readonly doing: string;
   /** The current action fails or is refused. */
   readonly stuck?: boolean;
-  /** Set if it fails because of a damaged record. */
-  readonly recordFault?: Fault | null;
+  readonly failure?: FailedAction | null;
   /** Most nodes of its list are in another cluster, so it serves outdated content. */
   readonly foreign?: boolean;
   /** What other parts of the agent have found. */

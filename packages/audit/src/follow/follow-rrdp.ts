@@ -33,6 +33,8 @@ export interface RrdpTarget {
 export interface RrdpResult {
   /** Why rpki-client did not get the served version, or null. */
   readonly problem: string | null;
+  /** Set for the problems that have their own remedy. */
+  readonly problemCode?: 'content-refused' | 'other-serial';
   /**
    * Why it fell back from deltas to the snapshot. Null if the deltas worked; absent if it tried
    * none.
@@ -41,6 +43,8 @@ export interface RrdpResult {
   /** The URIs of some objects that it has fetched. */
   readonly objects: readonly string[];
 }
+
+type Failure = Pick<RrdpResult, 'problem' | 'problemCode'>;
 
 /**
  * Runs rpki-client with the TAL from stdin. Each line of the output has a prefix:
@@ -82,7 +86,7 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
   const storageProblem = describeUnstorableObject(output);
   // If the disk is healthy, the object's name is the reason why it cannot be stored.
   if (localError === undefined && storageProblem !== null)
-    return { problem: storageProblem, objects: [] };
+    return { problem: storageProblem, problemCode: 'content-refused', objects: [] };
   if (resultIndex < 0 || localError !== undefined) {
     // This frees the disk space. The next run starts from the snapshot.
     await shell.run('rm -rf cache || true', '');
@@ -91,12 +95,14 @@ export async function followRrdp(target: RrdpTarget): Promise<RrdpResult> {
     );
   }
   if (log[resultIndex]?.includes(' failed')) {
-    return { problem: explainFailedLoad(log, resultIndex, relay.failures), objects: [] };
+    return { ...explainFailedLoad(log, resultIndex, relay.failures), objects: [] };
   }
   // If the server got a new version during the run, rpki-client may rightly have either one.
   const canCompareSerials = isVersionUnchanged && servedVersion !== null;
+  const lag = canCompareSerials ? describeLag(output, servedVersion) : null;
   return {
-    problem: canCompareSerials ? describeLag(output, servedVersion) : null,
+    problem: lag,
+    ...(lag !== null && { problemCode: 'other-serial' }),
     ...(hasTriedDeltas(log) && { deltaProblem: explainFallback(log, relay.failures) }),
     objects: linesWithPrefix('object', output).filter(
       (uri) => uri.startsWith(rsync) && isPlainUri(uri),
@@ -116,7 +122,7 @@ function explainFailedLoad(
   log: readonly string[],
   resultIndex: number,
   httpErrors: readonly string[],
-): string {
+): Failure {
   const fallbackIndex = findFallbackIndex(log);
   if (fallbackIndex < 0) return explainFailure(log.slice(0, resultIndex), httpErrors[0]);
   return explainFailure(log.slice(fallbackIndex + 1, resultIndex), httpErrors.at(-1));
@@ -124,7 +130,9 @@ function explainFailedLoad(
 
 function explainFallback(log: readonly string[], httpErrors: readonly string[]): string | null {
   const fallbackIndex = findFallbackIndex(log);
-  return fallbackIndex < 0 ? null : explainFailure(log.slice(0, fallbackIndex), httpErrors[0]);
+  return fallbackIndex < 0
+    ? null
+    : explainFailure(log.slice(0, fallbackIndex), httpErrors[0]).problem;
 }
 
 /** Returns null unless rpki-client has failed to write an object to its cache. */
@@ -136,8 +144,13 @@ function describeUnstorableObject(output: string): string | null {
 }
 
 /** An HTTP error that the relay saw says more than rpki-client's log, so it takes precedence. */
-const explainFailure = (log: readonly string[], httpError: string | undefined): string =>
-  sanitiseText(httpError ? `NGINX: ${httpError}` : `rpki-client refuses it: ${extractErrors(log)}`);
+const explainFailure = (log: readonly string[], httpError: string | undefined): Failure =>
+  httpError
+    ? { problem: sanitiseText(`NGINX: ${httpError}`) }
+    : {
+        problem: sanitiseText(`rpki-client refuses it: ${extractErrors(log)}`),
+        problemCode: 'content-refused',
+      };
 
 const localErrorPattern =
   /: (No space left on device|Disk quota exceeded|Read-only file system|Input\/output error|Permission denied|Cannot allocate memory)$|terminated signal/;

@@ -32,6 +32,16 @@ test('the third failure in a row is a fault, and one success ends it', async () 
   expect(await codesAfter(1)).toEqual([]);
 });
 
+test.each([
+  ['other-serial', 'krillmanager reissue'],
+  ['content-refused', 'have its publisher withdraw'],
+] as const)('the code %s chooses the remedy', async (problemCode, remedy) => {
+  const { scene, tried, codesAfter } = failingNode();
+  scene.probe = async () => ({ problem: 'any words', problemCode });
+  await codesAfter(4);
+  expect(tried.faults[0]?.todo).toContain(remedy);
+});
+
 test('two consecutive failures of deltas are a note, until deltas work again', async () => {
   const { scene, tried, codesAfter } = failingNode();
   const notesAfter = async (deltaProblem?: string | null) => {

@@ -1,5 +1,6 @@
 import { allRoles, fault, minuteMs, notificationName } from '@krillmanager/core';
 import { failsAfter, isRunning as isMeantToServe, type Task } from '@krillmanager/tasks';
+import type { RrdpResult } from '../follow/follow-rrdp.ts';
 import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
@@ -14,7 +15,14 @@ const rootCauseCodes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-beh
  */
 const graceMs = 2 * minuteMs;
 
-class NotServed extends Error {}
+class NotServed extends Error {
+  readonly remedy: string;
+
+  constructor(problem: string, remedy: string) {
+    super(problem);
+    this.remedy = remedy;
+  }
+}
 
 /**
  * The agent's task that fetches from its own node over RRDP and rsync, as a relying party does. The
@@ -45,13 +53,13 @@ export function checkServing({
       !shared.faults.some(({ code }) => rootCauseCodes.includes(code)) &&
       (await served.rrdp(notificationName(memory.settings))) !== null,
     run: async () => {
-      const { problem, deltaProblem } = await jobs.run(probeSelfJob, undefined);
+      const { problem, problemCode, deltaProblem } = await jobs.run(probeSelfJob, undefined);
       const hasTriedDeltas = deltaProblem !== undefined;
       if (hasTriedDeltas) {
         deltaFailures = deltaProblem === null ? 0 : deltaFailures + 1;
         lastDeltaProblem = deltaProblem;
       }
-      if (problem !== null) throw new NotServed(problem);
+      if (problem !== null) throw new NotServed(problem, remedyFor(problemCode));
       if (deltaFailures < 2) return {};
       return {
         notes: [`deltas fail, so validators fetch the whole snapshot: ${lastDeltaProblem}`],
@@ -63,17 +71,16 @@ export function checkServing({
       // Any other error is reported as a fault of the probe itself.
       if (!(error instanceof NotServed)) return failsAfter(graceMs, 'self-probe')(failure);
       const what = `clients do not get what is published: ${error.message}`;
-      return { faults: [fault('not-served', what, remedyFor(error.message))] };
+      return { faults: [fault('not-served', what, error.remedy)] };
     },
   };
 }
 
-function remedyFor(problem: string): string {
+function remedyFor(code: RrdpResult['problemCode']): string {
   const configurationHint = 'check your lines in nginx.http, nginx.server and rsync.extra';
-  const isStuckAtOtherSerial = problem.startsWith('rpki-client stays');
-  if (isStuckAtOtherSerial)
+  if (code === 'other-serial')
     return `${configurationHint}. If the serial has gone back, run "krillmanager reissue"`;
-  return problem.startsWith('rpki-client refuses')
+  return code === 'content-refused'
     ? `if it refuses an object, have its publisher withdraw that. Otherwise ${configurationHint}`
     : `${configurationHint}, and see "krillmanager logs"`;
 }

@@ -22,7 +22,11 @@ export async function tryOrigins({ machine, say }: Context, settings: ClusterSet
   // A mirror that serves this repository already is never refused for its modules: `status` names them.
   const isNew = present === null || !isDeepStrictEqual(urisOf(present), urisOf(settings));
   const slow = setTimeout(say, 2000, 'Waiting for an origin to answer …');
-  const { error: problem, modules } = await machine
+  const {
+    error: problem,
+    reason,
+    modules,
+  } = await machine
     .dryRunKrillsync([
       notificationUri(settings),
       ...originOptions(publication),
@@ -37,7 +41,7 @@ export async function tryOrigins({ machine, say }: Context, settings: ClusterSet
   if (present !== null && isDeepStrictEqual(wayOf(present), wayOf(settings))) {
     return say(`! ${what}`);
   }
-  throw new UserError(what, { hint: `nothing was changed; ${cureOf(problem)}` });
+  throw new UserError(what, { hint: `nothing was changed; ${remedies[reason ?? 'other']}` });
 }
 
 const urisOf = (settings: ClusterSettings) => [
@@ -51,12 +55,10 @@ const wayOf = (settings: ClusterSettings) => [
   settings.originAuthorities,
 ];
 
-function cureOf(problem: string): string {
-  if (problem.includes('trusted TLS CA')) {
-    return "copy the certificate of the origin's TLS CA to this server, and name that file in publication.originAuthority";
-  }
-  if (problem.includes('altnames')) return 'correct domains.rrdp, or set publication.originName';
-  return problem.includes("the source's notification")
-    ? "make domains.rrdp and uris.rrdpPath those in the origin's files"
-    : 'check publication.origin and uris.notification, and that this server reaches the origin';
-}
+const remedies = {
+  'certificate-untrusted':
+    "copy the certificate of the origin's TLS CA to this server, and name that file in publication.originAuthority",
+  'certificate-name': 'correct domains.rrdp, or set publication.originName',
+  'notification-invalid': "make domains.rrdp and uris.rrdpPath those in the origin's files",
+  other: 'check publication.origin and uris.notification, and that this server reaches the origin',
+};

@@ -149,9 +149,10 @@ test('rpki-client keeps its cache, and says why it cannot follow', async () => {
   });
 
   writeFileSync(join(rrdp, 'notification.xml'), before);
-  expect((await probe()).problem).toBe(
-    'rpki-client stays at serial 3, while this node has serial 2',
-  );
+  expect(await probe()).toMatchObject({
+    problem: 'rpki-client stays at serial 3, while this node has serial 2',
+    problemCode: 'other-serial',
+  });
 
   // Last-Modified has whole seconds, and rpki-client asks with that of serial 3.
   await sleep(1000);
@@ -162,7 +163,10 @@ test('rpki-client keeps its cache, and says why it cannot follow', async () => {
   ] as const) {
     repository.resetSession();
     publish([name], content);
-    expect((await probe()).problem).toMatch(new RegExp(`^rpki-client refuses it: .*${why}`));
+    expect(await probe()).toMatchObject({
+      problem: expect.stringMatching(`^rpki-client refuses it: .*${why}`),
+      problemCode: 'content-refused',
+    });
     repository.withdraw(`rsync://rsync.lab/repo/${name}`);
   }
   publish([]);

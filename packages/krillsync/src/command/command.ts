@@ -52,6 +52,7 @@ const failure = (error: unknown) => ({
   result: 'failed',
   fault: faultOf(error),
   error: messageOf(error),
+  reason: error instanceof KrillsyncError ? error.reason : undefined,
 });
 
 /** @returns a function that gives the last error of this output. */

@@ -13,6 +13,7 @@ import {
   hasCode,
   KrillsyncError,
   messageOf,
+  type Reason,
   refuse,
   SourceError,
   SourceMoved,
@@ -117,8 +118,8 @@ export function httpsFetcher(given: HttpsOptions) {
           attempt -= 1;
           continue;
         }
-        const message = `cannot fetch ${url.href}: ${reasonOf(cause)}`;
-        if (isLast()) throw refuse(message, { cause });
+        const message = `cannot fetch ${url.href}: ${describeError(cause)}`;
+        if (isLast()) throw refuse(message, { cause, reason: reasonOf(cause) });
       }
       await sleep(most.retryMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2));
     }
@@ -161,8 +162,13 @@ function wayTo(url: URL, { address, name }: HttpsOptions, headers: Headers): Req
 
 const isUntrusted = (error: unknown): boolean => hasCode(error, untrustedCodes);
 
+function reasonOf(error: unknown): Reason | undefined {
+  if (isUntrusted(error)) return 'certificate-untrusted';
+  return errorCode(error) === 'ERR_TLS_CERT_ALTNAME_INVALID' ? 'certificate-name' : undefined;
+}
+
 /** Replaces Node's message, whose hint is for users who start Node themselves. */
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   if (isUntrusted(error)) {
     return `its certificate is not from a trusted TLS CA (see --ca-file, or on a mirror publication.originAuthority): ${errorCode(error)}`;
   }

@@ -50,7 +50,7 @@ export async function readOffer(source: Source, uri: NotificationUri): Promise<O
     if (foreign !== undefined) throw refuse(`${what} ${foreign}`);
     return { notification: parseNotification(what, bytes, uri), bytes };
   } catch (error) {
-    throw namingFile(what, error);
+    throw namingFile(what, error, 'notification-invalid');
   }
 }
 

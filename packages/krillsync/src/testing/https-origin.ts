@@ -39,10 +39,10 @@ export class HttpsOrigin {
     });
   }
 
-  async listen(): Promise<this> {
+  async listen(address = '127.0.0.1'): Promise<this> {
     // Long enough for the next request on a busy machine.
     this.#server.keepAliveTimeout = 60_000;
-    this.#server.listen(0, '127.0.0.1');
+    this.#server.listen(0, address);
     await once(this.#server, 'listening');
     return this;
   }
