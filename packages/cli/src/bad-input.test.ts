@@ -150,6 +150,7 @@ describe('bad input changes nothing and says what to do', () => {
     [['upgrade', '--rollback', 'release.tar.gz']],
     [['--slaves-ips=10.0.0.2', 'init']],
     [['--slave-ips=10.0.0.2,', '10.0.0.3', 'init']],
+    [['pause', '10.0.0.1']],
     [['init', '10.0.0.2', '10.0.0.3']],
     [['init', '--slave=0']],
     [['init', '--slave=2']],

@@ -10,12 +10,13 @@ export function explainUsage(
   if (code === 'commander.help') {
     return usageError('a command is missing', 'the commands are listed above');
   }
-  if (hasLooseAddress(argv)) {
+  const command = program.commands.find((each) => argv.includes(each.name()))?.name();
+  if ((command ?? 'init') === 'init' && hasLooseAddress(argv)) {
     return usageError(plain(message), 'list addresses in one word: --slave-ips=10.0.0.2,10.0.0.3');
   }
   const meant = code === 'commander.unknownOption' ? meantOption(program, argv) : null;
   if (meant !== null) return usageError(plain(message), `did you mean ${meant}?`);
-  return usageError(plain(message), seeHelp(program, argv));
+  return usageError(plain(message), `see "krillmanager help${command ? ` ${command}` : ''}"`);
 }
 
 /** Commander's message on one line, without its prefix. */
@@ -33,9 +34,4 @@ function meantOption(program: Command, argv: readonly string[]): string | null {
   const names = argv.flatMap((word) => /^(--[^=]+)=/.exec(word)?.[1] ?? []);
   const unknown = names.find((name) => !known.includes(name));
   return unknown === undefined ? null : nearest(unknown, known);
-}
-
-function seeHelp(program: Command, argv: readonly string[]): string {
-  const command = program.commands.find((each) => argv.includes(each.name()));
-  return `see "krillmanager help${command === undefined ? '' : ` ${command.name()}`}"`;
 }
