@@ -1,7 +1,14 @@
 import { usageError } from '@krillmanager/core';
 
-const seconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
-const ago = /^(\d{1,6}[smhdw])+$/;
+const unitSeconds: Readonly<Record<string, number>> = {
+  s: 1,
+  m: 60,
+  h: 3600,
+  d: 86_400,
+  w: 604_800,
+};
+/** With the units of journalctl. Each is known by its first letter. */
+const duration = /^(\d{1,6} ?([smhdw]|(sec|second|min|minute|hr|hour|day|week)s?) ?)+$/;
 const time = /^\d\d:\d\d(:\d\d)?$/;
 const date = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d([.,]\d{1,9})?)? ?(Z|UTC|[+-]\d\d:?\d\d)?)?$/;
 
@@ -10,20 +17,31 @@ const date = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d([.,]\d{1,9})?)? ?(Z|UTC|[+-]\
  * a zone is in this server's zone.
  * @throws UserError (usage)
  */
-export function parseLogTime(option: string, text: string, now = new Date()): string {
+export function parseLogTime(option: string, text: string, now: Date): string {
   const ms = millisecondsOf(text.trim(), now);
   if (!Number.isNaN(ms)) return new Date(ms).toISOString().replace('Z', '000000Z');
   throw usageError(
     `${option}=${text} is not a time`,
-    `write how long ago it was (90s, 15m, 2h, 7d), today, yesterday, or a time: ${option}="2026-11-21 20:10"`,
+    `write how long ago it was (90s, 10min, "1 hour ago", 7d), today, yesterday, or a time: ${option}="2026-11-21 20:10"`,
   );
+}
+
+/** Lines are printed in UTC, so an operator may type that where this server's zone is read. */
+export function describeLogTime(option: string, text: string, now: Date): string {
+  const at = parseLogTime(option, text, now);
+  const isLocal = /^(today|yesterday|[\d-]{10}|([\d-]{10}[T ])?[\d:.,]+)$/.test(text.trim());
+  const offsetMinutes = new Date(at).getTimezoneOffset();
+  const zone = isLocal && offsetMinutes !== 0 ? ", read in this server's time zone," : '';
+  const future = new Date(at) > now ? ', which is in the future' : '';
+  return `${option}=${text}${zone} is ${at.replace(/\.\d+/, '')}${future}`;
 }
 
 function millisecondsOf(text: string, now: Date): number {
   if (text === 'now') return now.getTime();
   if (text === 'today') return midnight(now, 0);
   if (text === 'yesterday') return midnight(now, -1);
-  if (ago.test(text)) return now.getTime() - 1000 * secondsIn(text);
+  const agoMs = parseDurationMs(text.replace(/ ago$/, ''));
+  if (!Number.isNaN(agoMs)) return now.getTime() - agoMs;
   if (time.test(text)) return Date.parse(`${now.toDateString()} ${text}`);
   if (!date.test(text)) return Number.NaN;
   // JavaScript would read a date without a time as UTC.
@@ -34,11 +52,11 @@ const midnight = (now: Date, days: number): number =>
   new Date(now.getFullYear(), now.getMonth(), now.getDate() + days).getTime();
 
 const secondsIn = (text: string): number =>
-  [...text.matchAll(/(\d+)([smhdw])/g)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (seconds[unit] ?? 0),
+  [...text.matchAll(/(\d+) ?([smhdw])/g)].reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
     0,
   );
 
-/** e.g. "1h30m"; NaN if it is no duration. */
+/** e.g. "1h30m" or "10 min"; NaN if it is no duration. */
 export const parseDurationMs = (text: string): number =>
-  ago.test(text) ? 1000 * secondsIn(text) : Number.NaN;
+  duration.test(text) ? 1000 * secondsIn(text) : Number.NaN;

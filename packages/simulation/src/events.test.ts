@@ -72,6 +72,16 @@ test('a fault is one event and its end another, and a node at rest adds none', a
   ).toMatchObject([{ node: h1, kind: 'fault' }, { kind: 'cleared' }]);
 });
 
+test('events and logs tell people which time they have understood', async () => {
+  const world = await formedWorld(1);
+  const { stderr } = await krillmanager(world, h1, 'events --since=2999-01-01T02:00+02:00');
+  expect(stderr).toContain(' is 2999-01-01T00:00:00Z, which is in the future\nNo events');
+  expect((await krillmanager(world, h1, 'events --since=10min --json')).stderr).toBe('');
+  expect((await krillmanager(world, h1, 'logs nginx --since=1hour --until=10min')).stderr).toMatch(
+    /^--since=1hour is \S+Z\n--until=10min is \S+Z\n/,
+  );
+});
+
 test("without agents, this server's events come from its disk", async () => {
   const world = await formedWorld(3);
   for (const ip of [h1, h2, h3]) stopAgent(world, ip);

@@ -1,7 +1,7 @@
 import { exitCodes, type Ip, printable } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { type ClusterEvent, timeline } from '../events/timeline.ts';
-import { parseLogTime } from '../parse-time.ts';
+import { describeLogTime, parseLogTime } from '../parse-time.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
@@ -10,8 +10,10 @@ const followEveryMs = 2000;
 /** Prints one timeline of all nodes. @returns 1 if events of a node may be missing */
 export async function eventsCommand({ machine, options, say, print }: Context): Promise<number> {
   const { since = '24h', follow, json } = options;
-  const sinceMs = Date.parse(parseLogTime('--since', since, new Date(machine.clock.now())));
+  const now = new Date(machine.clock.now());
+  const sinceMs = Date.parse(parseLogTime('--since', since, now));
   machine.requireRoot('krillmanager events');
+  if (options.since !== undefined && !json) say(describeLogTime('--since', since, now));
   const { settings } = await localStore(machine.local).recall();
   const nodes = settings === null || machine.role === 'mirror' ? [null] : settings.nodes;
   const readNews = timeline(machine, nodes, sinceMs);

@@ -16,7 +16,7 @@ import { clusterLogs, type NodeLog } from '@krillmanager/logs/read/cluster-logs'
 import { keepLast, withinTime } from '@krillmanager/logs/read/log-streams';
 import { mergeByTime } from '@krillmanager/logs/read/merge-by-time';
 import type { Options } from '../given-options.ts';
-import { parseLogTime } from '../parse-time.ts';
+import { describeLogTime, parseLogTime } from '../parse-time.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
@@ -29,7 +29,7 @@ const timeoutMs = 300;
  * @returns 1 if the log of a node is missing
  */
 export async function logsCommand(context: Context, source?: string): Promise<number> {
-  const { machine, options } = context;
+  const { machine, options, say } = context;
   if (source === undefined || !isLogSource(source)) {
     throw usageError(
       `there is no service "${source}"`,
@@ -37,27 +37,32 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
     );
   }
   if (source === 'krill') requireRole(machine, membersOnly, 'logs krill');
-  const query = queryOf(source, options);
+  const now = new Date(machine.clock.now());
+  const query = queryOf(source, options, now);
   machine.requireRoot('krillmanager logs');
+  const { since, until, json } = options;
+  if (since !== undefined && !json) say(describeLogTime('--since', since, now));
+  if (until !== undefined && !json) say(describeLogTime('--until', until, now));
   const logs = await clusterLogs(machine, query, new AbortController().signal);
   return showLogs(context, logs, query);
 }
 
 /** @throws UserError (usage) for options that are invalid or exclude each other. */
-function queryOf(source: LogQuery['source'], options: Options): LogQuery {
+function queryOf(source: LogQuery['source'], options: Options, now: Date): LogQuery {
   const { follow = false, tail, since, until } = options;
   const query = {
     source,
     follow,
     tail: tail === undefined ? null : parseTail(tail),
-    since: since === undefined ? null : parseLogTime('--since', since),
-    until: until === undefined ? null : parseLogTime('--until', until),
+    since: since === undefined ? null : parseLogTime('--since', since, now),
+    until: until === undefined ? null : parseLogTime('--until', until, now),
   };
   if (follow && until !== undefined) {
     throw usageError('--follow and --until exclude each other', 'leave out one of them');
   }
   if (query.since !== null && query.until !== null && query.since >= query.until) {
     throw new UserError(`--since=${since} is not before --until=${until}`, {
+      hint: `they are ${query.since.slice(0, 19)}Z and ${query.until.slice(0, 19)}Z`,
       exitCode: exitCodes.usage,
     });
   }
