@@ -174,14 +174,15 @@ const table = {
   'image-reload': {
     does: 'Removes the images with their containers, and loads them again',
     trigger: 'an image is damaged',
-    limit: 'hourly if in vain; stops no service of a node that serves, unless it is drained',
+    limit:
+      'hourly if that does not help; stops no service of a node that serves, unless it is drained',
     budget: { count: 4, perMs: hourMs },
     isPausable: true,
   },
   'catch-up': {
-    does: 'Restarts krillsync, and then remounts the volume',
-    trigger: 'the node stays behind the others',
-    limit: 'every 10 min; hourly if in vain',
+    does: 'Restarts krillsync. If the node still lags, remounts the volume',
+    trigger: 'the node keeps serving an older serial than the others',
+    limit: 'every 10 min; hourly if that does not help',
     isPausable: true,
   },
   'follow-peers': {
@@ -225,7 +226,7 @@ const table = {
     trigger: 'the cluster lists the node after all',
   },
   'node-leave': {
-    does: 'Leaves the cluster, and deletes its data',
+    does: 'Leaves the cluster. Its brick stays on the disk, with the keys',
     trigger: '`init` has removed the node',
     limit: 'once',
   },
