@@ -1,8 +1,9 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 
 const all = [process.env.KRILLMANAGER_FULL, process.env.KRILLMANAGER_ALL].includes('1');
 const lab = process.env.KRILLMANAGER_LAB === '1';
+const fast = process.env.KRILLMANAGER_FAST === '1';
 
 // Many tests start a Node that would otherwise strip the types of the same files again.
 process.env.NODE_COMPILE_CACHE ??= `${import.meta.dirname}/node_modules/.cache/node`;
@@ -15,7 +16,7 @@ process.once('exit', () => rmSync(directory, { recursive: true, force: true, max
 
 /** Jest's own runner loads all modules anew for each file, which takes longer than most files' tests. */
 const unitTests = {
-  runner: 'jest-light-runner/child-process',
+  runner: './scripts/jest.d/runner.js',
   setupFilesAfterEnv: ['./scripts/jest.d/set-up-worker.ts'],
   testMatch: ['**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', '\\.lab\\.test\\.ts$'],
@@ -41,5 +42,9 @@ export default {
   ...(lab ? labSuites : unitTests),
   // Many tests wait for processes rather than for a processor.
   maxWorkers: '100%',
+  ...(fast && {
+    filter: '<rootDir>/scripts/jest.d/fast-tier.ts',
+    maxWorkers: availableParallelism() + 2,
+  }),
   roots: ['<rootDir>/packages', '<rootDir>/scripts'],
 };

@@ -2,11 +2,14 @@
 // it lacks: the module @jest/globals, timeouts, and a fresh start for each file.
 import { flushCompileCache, registerHooks } from 'node:module';
 import { rootCertificates, setDefaultCACertificates } from 'node:tls';
+import { takeCoverage } from 'node:v8';
 import { addEventHandler } from 'jest-circus';
 
 /** Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own. */
 const usualTimeoutMs = 120_000;
 const environment = { ...process.env };
+// If the fast tier's rule overlooks a program, the test fails on each machine.
+if (environment['KRILLMANAGER_FAST'] === '1') environment['PATH'] = '/nonexistent';
 // Tests may replace them.
 const { setTimeout, clearTimeout } = globalThis;
 let fileTimeoutMs = usualTimeoutMs;
@@ -47,6 +50,8 @@ function beginFile(): void {
   fileTimeoutMs = usualTimeoutMs;
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
+  // A worker may be killed before it has written its counts.
+  if (environment['NODE_V8_COVERAGE']) Reflect.get(globalThis, 'afterAll')(takeCoverage);
 }
 
 // Node writes its compile cache at the exit, but workers are killed, and so are many processes that
