@@ -50,4 +50,27 @@ export function testSplitBrain(cluster: Cluster): void {
     );
     await onVolume('rm -r ../split');
   });
+
+  test('a brick that returns has renamed its own older file: the split-brain ends by itself', async () => {
+    const onBrick = (host: LabHost, script: string) => lab.sh(host, `cd ${paths.brick}; ${script}`);
+    await lab.sh('h1', `cd ${paths.volume}; mkdir late; echo accepted >late/file; sync late/file`);
+    const link = (await onBrick('h2', 'find .glusterfs -samefile late/file')).trim();
+    await onBrick(
+      'h2',
+      `rm ${link}; echo older >late/file; setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) late/file`,
+    );
+    for (const host of ['h1', 'h3'] as const) {
+      await onBrick(
+        host,
+        `setfattr -n trusted.afr.krillmanager-client-1 -v 0x000000010000000000000000 late/file
+        touch .glusterfs/indices/xattrop/$(basename ${link})`,
+      );
+    }
+    await eventually(
+      () => onBrick('h2', 'cat late/file'),
+      (text) => text === 'accepted\n',
+      5 * minuteMs,
+    );
+    await lab.sh('h1', `rm -r ${paths.volume}/late`);
+  });
 }

@@ -72,8 +72,14 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
     },
     removeWithoutGfid: (isPermitted: () => boolean): Promise<readonly string[]> =>
       removeWithoutGfid(brick, isPermitted),
-    findSplitBrains: async (): Promise<readonly string[]> =>
-      refusedFiles(await listDirtyDirectories(brick)),
+    /**
+     * A file may be in split-brain in a clean directory, too. If a brick returns between the creation
+     * of a file and its rename, it renames its own older file of that name.
+     */
+    findSplitBrains: async (): Promise<readonly string[]> => {
+      const suspects = await Promise.all([listDirtyDirectories(brick), lastUnhealedFiles(brick)]);
+      return refusedFiles([...new Set(suspects.flat())]);
+    },
     markComplete: (): Promise<void> => hostFiles().write(completeFile, '', rootOnly),
   };
 }
