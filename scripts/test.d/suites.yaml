@@ -141,6 +141,12 @@ review-hold:
   proves: "With a real Krill and rpki-client: a new origin AS and a transfer are no loss, and a removal is"
   paths:
     - packages/krillsync/src/checks
+revoke-old-key:
+  needs: [root, krill, unpatched]
+  minutes: 1
+  proves: The command with both Krills, also before the activation and with a dead parent
+  paths:
+    - "{packages/cli/src/commands/revoke-old-key,docker/krill}"
 roas:
   needs: [krill, optimised]
   minutes: 1
@@ -148,10 +154,17 @@ roas:
   paths:
     - packages/audit/src/{payload-text,read-objects,resources,roa-text}
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
+rollovers:
+  needs: [root, krill, unpatched]
+  minutes: 1
+  proves: An old key stays valid until the new key's objects are served, or until the limit or the command. Certificates are renewed meanwhile. A former repository delays nothing
+  paths:
+    - packages/{supervisor/src/exchanges,krill-data/src/exchanges}
+    - docker/{krill,images.lock.json}
 silent-servers:
   needs: [root, krill, unpatched]
   minutes: 5
-  proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. An unpatched Krill takes over the queue, and publishes after one timeout
+  proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. A long task stalls no TLS handshake. An unpatched Krill takes over the queue, and publishes after one timeout
   paths:
     - packages/{supervisor/src/exchanges,supervisor/src/publication,krill-data/src/exchanges}
     - docker/{krill,images.lock.json}

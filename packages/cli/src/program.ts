@@ -23,6 +23,7 @@ import { renewCommand } from './commands/renew.ts';
 import { replaceKeysCommand } from './commands/replace-keys.ts';
 import { reportCommand } from './commands/report.ts';
 import { restoreCommand } from './commands/restore.ts';
+import { revokeOldKeyCommand } from './commands/revoke-old-key.ts';
 import { roasApply, roasExport } from './commands/roas.ts';
 import { restartCommand, startCommand, stopCommand } from './commands/running.ts';
 import { statusCommand } from './commands/status.ts';
@@ -204,6 +205,9 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'accept', membersOnly, [dryRun, yes, noInput, json], acceptCommand).description(
     'publish an update that is held back because it removes many objects',
   );
+  add(program, 'revoke-old-key', membersOnly, [dryRun, yes, noInput, json], revokeOldKeyCommand)
+    .description("end a key rollover now, even if the new key's objects are not published")
+    .argument('<ca>', 'a CA that has activated its new key');
   const local = new Option('--local', 'do not copy it to backup.remote');
   add(program, 'backup', membersOnly, [local, dryRun, yes, noInput, json], backupCommand)
     .description("save Krill's data, and what the cluster cannot make again, in one archive")

@@ -107,6 +107,7 @@ export * from './records/read-record.ts';
 export * from './records/record-schema.ts';
 export * from './records/reissue-records.ts';
 export * from './records/seed-records.ts';
+export * from './records/served-versions.ts';
 export * from './records/stored-records.ts';
 export { knownNetworks } from './services/access.ts';
 export { cachingView } from './services/caching.ts';

@@ -199,6 +199,7 @@ export const agentReports = {
   krillSeen: 'krill-seen',
   /** The other nodes for which krillsync waits. */
   barrierPeers: 'barrier-peers',
+  served: 'served.json',
 } as const;
 
 export const volumeName = 'krillmanager';

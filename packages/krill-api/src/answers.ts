@@ -1,6 +1,6 @@
 // The parts of Krill 0.16's answers that we use.
 
-import type { ResourceSet } from '@krillmanager/core';
+import type { RepositoryVersion, ResourceSet } from '@krillmanager/core';
 
 export interface CaInfo {
   readonly repo_info: { readonly sia_base: string } | null;
@@ -21,6 +21,22 @@ interface ActiveKey {
     readonly key: string;
     readonly validity: { readonly not_after: string };
   };
+}
+
+/** A CA that has activated a new key, and does not have the old one revoked yet. */
+export interface RevocationWait {
+  readonly ca: string;
+  readonly since: string;
+  readonly until: string;
+  /** The repository at `sia_base` has accepted the new key's objects. */
+  readonly accepted: boolean;
+  readonly sia_base: string;
+}
+
+export interface RevocationWaits {
+  readonly waits: readonly RevocationWait[];
+  /** The first version of Krill's repository that has, or will have, all that it has accepted. */
+  readonly version: RepositoryVersion | null;
 }
 
 export interface ChildInfo {

@@ -11,6 +11,7 @@ import type {
   ParentStatus,
   RepositoryDetails,
   RepositoryStats,
+  RevocationWaits,
   RoaUpdate,
 } from './answers.ts';
 import type { KrillTransport } from './transports.ts';
@@ -53,6 +54,10 @@ export function krillApi(send: KrillTransport) {
 
     /** Only with the capability `replacesPostdated`: replaces the objects that are not valid yet. */
     replacePostdated: (ca: string) => post(`cas/${ca}/reissue`),
+
+    /** These two need the capability `delaysRevocation`. */
+    revocationWaits: () => get<RevocationWaits>('bulk/cas/revocation_waits'),
+    revokeOldKey: (ca: string) => post(`cas/${ca}/keys/roll_revoke`),
 
     addCa: (handle: string) => post('cas', { handle }),
     ca: (ca: string) => get<CaInfo>(`cas/${ca}`),

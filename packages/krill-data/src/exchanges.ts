@@ -11,6 +11,8 @@ export interface Exchange {
   /** Neither is set for the repository. To revoke an unexpected key, Krill names only the class. */
   readonly parent?: string;
   readonly resourceClass?: string;
+  /** It calls a repository that the CA leaves or has left. */
+  readonly isFormer: boolean;
 }
 
 const types = ['sync_repo', 'sync_parent', 'resource_class_removed', 'unexpected_key'];
@@ -23,11 +25,12 @@ export const readRunning = async (data: string): Promise<readonly Task[]> =>
 export async function readExchange(
   data: string,
   directory: 'pendingTasks' | 'runningTasks',
-  { name }: Task,
+  { name, kind }: Task,
 ): Promise<Exchange | null> {
   const text = await orWhenMissing('', readText(join(data, layout[directory], name)));
   const { type, ca_handle: ca, parent, rcn: resourceClass } = JSON.parse(text || '{}');
-  return types.includes(type) ? { ca, parent, resourceClass } : null;
+  const isFormer = kind.startsWith('old_repos_');
+  return types.includes(type) ? { ca, parent, resourceClass, isFormer } : null;
 }
 
 /** Gives pending tasks a later time while Krill runs. They keep their order. */

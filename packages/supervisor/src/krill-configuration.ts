@@ -6,6 +6,7 @@ import {
   defaultOf,
   type Ip,
   type KrillSettings,
+  krillNumber,
   krillPortOf,
   messageBytes,
   proxyEnvironment,
@@ -99,10 +100,16 @@ export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
   TOKIO_WORKER_THREADS: String(Math.min(availableParallelism(), 16)),
   // With an arena for each thread, the memory of past messages adds up.
   MALLOC_ARENA_MAX: '4',
+  KRILL_REVOCATION_WAIT_SECONDS: String(3600 * revocationWaitHours({ krill })),
   ...proxyEnvironment(proxy),
   ...krill.environment,
   ...loaderEnvironment(krill),
 });
+
+/** The longest life of a manifest. A hold ends before, and afterwards the old key keeps no ROA valid. */
+const revocationWaitHours = (settings: Pick<ClusterSettings, 'krill'>): number =>
+  krillNumber(settings, 'timing_publish_next_hours', 24) +
+  krillNumber(settings, 'timing_publish_next_jitter_hours', 4);
 
 /** Lets the library of an HSM load, although it was made for an older Debian than the image. */
 function loaderEnvironment({ files = [], environment = {} }: ClusterSettings['krill']) {

@@ -129,3 +129,13 @@ test('an interrupted deletion is reported until it is finished', async () => {
   await rm(ca, { recursive: true });
   await waitUntil(async () => !(await troubles()).includes('ca-half-deleted'), 'its end');
 });
+
+test('a long wait for a revocation is reported', async () => {
+  const answers = answersOfKrill({});
+  const wait = { ca: 'a', since: new Date(0), until: new Date(), accepted: false };
+  answers.set('/api/v1/bulk/cas/revocation_waits', JSON.stringify({ waits: [wait] }));
+  for (const [path, text] of answers) await stage.answers(path, text);
+  await stage.published(answers.get('/rrdp/notification.xml') ?? '');
+  await stage.running();
+  await waitUntil(async () => (await troubles()).includes('"revocation-waits"'), 'the fault');
+});

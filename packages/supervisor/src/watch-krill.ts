@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Fault, fault, messageOf } from '@krillmanager/core';
+import { type Fault, fault, messageOf, repositoryUris } from '@krillmanager/core';
 import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
 import { checkup } from './checkup.ts';
+import { oldKeyRevoker } from './exchanges/revoke-old-keys.ts';
 import { krillCapabilities } from './krill-capabilities.ts';
 import { serviceUriOf } from './krill-configuration.ts';
 import { failedChecks, steadyChecks, unansweredChecks } from './policy.ts';
@@ -23,6 +24,8 @@ export async function watchKrill(
     { api, say, publishes, isRepositoryAlone, places, delayMs, can, serviceUri },
     Date.now(),
   );
+  const repository = publishes ? repositoryUris(settings).rsync : null;
+  const revokeOldKeys = oldKeyRevoker({ api, places, repository, say });
   let answered = 0;
   let empty: readonly string[] = [];
   let halfDeleted: readonly string[] = [];
@@ -30,12 +33,14 @@ export async function watchKrill(
   let troubles: readonly Fault[] = [];
   let deletions: readonly Fault[] = [];
   let others: Awaited<ReturnType<typeof ofOthers>> = { faults: [], notes: [] };
+  let oldKeys: typeof others = { faults: [], notes: [] };
   let searchState: 'due' | 'running' | 'done' = 'due';
   // Checks fail when Krill ends.
   const log = (line: string): void => (over.aborted ? undefined : say(line));
   const answers = failures('Krill', log, unansweredChecks);
   const looks = failures('Krill', log, failedChecks);
   const searches = failures("Krill's files", log, failedChecks);
+  const rollovers = failures('key rollovers', log, unansweredChecks);
   const reports = failures('Krill', log, failedChecks);
 
   const search = async (): Promise<void> => {
@@ -54,6 +59,10 @@ export async function watchKrill(
       // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
       if (searchState === 'due') void search();
     }
+    if (found !== null && can.delaysRevocation)
+      await rollovers.attempt(async () => {
+        oldKeys = await revokeOldKeys();
+      });
     // A starting Krill has its own report.
     if (answered > 0) answers.count(found === null ? 'it does not list its issues' : null);
     deletions = (await findHalfDeleted(places.data, halfDeleted)).map(unfinishedDeletion);
@@ -61,10 +70,17 @@ export async function watchKrill(
     others = await ofOthers();
   };
   const report = async (): Promise<void> => {
-    const unknown = [answers, looks, searches].flatMap((each) => each.faults());
+    const unknown = [answers, looks, searches, rollovers].flatMap((each) => each.faults());
     const ends = await repeatedEnds(places);
-    const faults = [...ends, ...unknown, ...others.faults, ...deletions, ...troubles];
-    await reportTroubles(places, faults, empty, others.notes);
+    const faults = [
+      ...ends,
+      ...unknown,
+      ...others.faults,
+      ...deletions,
+      ...troubles,
+      ...oldKeys.faults,
+    ];
+    await reportTroubles(places, faults, empty, [...others.notes, ...oldKeys.notes]);
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.

@@ -19,7 +19,9 @@ const report = (id: string, serial: number, epoch = 1): PeerReport => ({
 
 async function watched(reports: readonly (PeerReport | Unverified<PeerReport> | null)[]) {
   let nowMs = 0;
+  const records: unknown[] = [];
   const watch = tryTasks(checkPeers, {
+    local: { write: async (_path, text) => void records.push(JSON.parse(String(text))) },
     askPeer: async (ip: Ip) => reports[nodes.indexOf(ip) - 1] ?? null,
     served: { rrdp: async () => version(5) },
     monotonicMs: () => nowMs,
@@ -27,8 +29,23 @@ async function watched(reports: readonly (PeerReport | Unverified<PeerReport> | 
   await watch.look(view);
   nowMs = 30_000;
   await watch.look(view);
-  return watch;
+  return Object.assign(watch, { records });
 }
+
+test.each([null, report('new', 9), { unverified: report('old', 9) }])(
+  "Krill's supervisor is told once what the nodes serve, without a node that answers %j",
+  async (other) => {
+    const { records } = await watched([other, report('old', 4)]);
+    expect(records).toEqual([
+      {
+        nodes: [
+          { ip: nodes[0], ...version(5) },
+          { ip: nodes[2], ...version(4) },
+        ],
+      },
+    ]);
+  },
+);
 
 test.each([
   ['a newer epoch of this cluster', report('old', 5, 2), true],

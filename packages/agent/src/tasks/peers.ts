@@ -1,4 +1,5 @@
 import {
+  agentReports,
   type ClusterRecord,
   type Fault,
   fault,
@@ -8,6 +9,9 @@ import {
   minuteMs,
   ownAddress,
   type PeerReport,
+  paths,
+  readableToAll,
+  type ServedVersions,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
@@ -21,9 +25,11 @@ export function checkPeers({
   monotonicMs,
   shared,
   actions,
-}: Pick<TaskPorts, 'askPeer' | 'served' | 'monotonicMs' | 'shared' | 'actions'>): Task {
+  local,
+}: Pick<TaskPorts, 'askPeer' | 'served' | 'monotonicMs' | 'shared' | 'actions' | 'local'>): Task {
   const trackLag = lagTracker();
   const trackUnverified = unverifiedTracker();
+  const recordServed = servedRecorder(local);
   return {
     name: 'peers',
     roles: membersOnly,
@@ -59,7 +65,8 @@ export function checkPeers({
         monotonicMs(),
       );
       const versions = ours.flatMap((each) => each?.serves ?? []);
-      const lag = trackLag(await served.rrdp(), versions, { count, nowMs: monotonicMs() });
+      const own = await served.rrdp();
+      const lag = trackLag(own, versions, { count, nowMs: monotonicMs() });
       shared.peers = { lag, isOutdated, isForeign: foreignBy(reports) !== null };
       shared.hostnames = Object.fromEntries(
         others.flatMap((ip, at) => {
@@ -70,9 +77,27 @@ export function checkPeers({
       shared.barrierNames = Object.fromEntries(
         others.map((ip, at) => [ip, reports[at]?.barrierName]),
       );
+      await recordServed([
+        ...(own && self ? [{ ip: self, ...own }] : []),
+        ...others.flatMap((ip, at) => {
+          const version = isOurs(reports[at]) && reports[at]?.serves;
+          return version ? [{ ip, ...version }] : [];
+        }),
+      ]);
       const worst = foreignBy([...reports, ...claims]) ?? (lag && lagFault(lag));
       return { faults: worst === null ? unverified : [worst, ...unverified] };
     },
+  };
+}
+
+/** Krill's supervisor lets an old key be revoked only when the nodes serve the new key's objects. */
+function servedRecorder(local: TaskPorts['local']) {
+  let lastText = '';
+  return async (nodes: ServedVersions['nodes']): Promise<void> => {
+    const text = JSON.stringify({ nodes });
+    if (nodes.length === 0 || text === lastText) return;
+    await local.write(`${paths.heartbeats}/${agentReports.served}`, text, readableToAll);
+    lastText = text;
   };
 }
 

@@ -65,6 +65,10 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager restore /var/lib/krill/data',
   ],
   reissue: ['krillmanager reissue --dry-run', 'krillmanager reissue'],
+  'revoke-old-key': [
+    'krillmanager revoke-old-key --dry-run example',
+    'krillmanager revoke-old-key example',
+  ],
   audit: ['krillmanager audit', 'krillmanager audit --json'],
   'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],

@@ -510,6 +510,10 @@ const table = {
     means: 'A CA does not reach its parent or repository',
     manual: 'troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository',
   },
+  'revocation-waits': {
+    means: "A CA keeps its old key, because the new key's objects are not published",
+    manual: 'tasks-in-krill.md#the-old-key-is-not-revoked',
+  },
   'object-refused': {
     means: "Validators refuse RRDP for all CAs, because of one publisher's object",
     manual: 'host-a-customer.md#objects-that-validators-refuse',

@@ -4,13 +4,14 @@ import { paths } from '../paths.ts';
 const patchFor = {
   syncsWrites: 'durable-writes',
   finishesCommands: 'whole-commands',
-  leavesNoStrayLocks: 'safe-names',
+  leavesNoStrayLocks: 'unknown-cas',
   replacesPostdated: 'reissue',
   datesManifests: 'manifest-dates',
   keepsUnsuspended: 'unsuspended-children',
   worksWhileWaiting: 'silent-servers',
   limitsObjects: 'object-limits',
   verifiesFirst: 'verify-first',
+  delaysRevocation: 'revocation-wait',
 } as const;
 
 /** Those that keep data, or keep it published. The others only save time. */

@@ -277,7 +277,7 @@ describe('as the manual says', () => {
       eventually(
         () => cluster.krillc('h1', 'show', '--ca', ca),
         (text) => text.includes(`State: ${wanted}`),
-        2 * minuteMs,
+        4 * minuteMs,
       );
     await cluster.krillc('h1', 'keyroll', 'init', '--ca', ca);
     await state('roll phase 2');

@@ -106,7 +106,7 @@ const shows = (ca: string, text: string) =>
   eventually(
     () => run(`krillc show --ca ${ca}`),
     (shown) => shown.includes(text),
-    2 * minuteMs,
+    4 * minuteMs,
   );
 const vrps = (isWanted: (found: readonly string[]) => boolean) =>
   eventually(

@@ -25,8 +25,10 @@ export interface Wait extends Remote {
 /** Null if it is this Krill, or if Krill does not tell. */
 export async function findRemote(
   { api, serviceUri }: ExchangingKrill,
-  { ca, parent: named, resourceClass }: Exchange,
+  { ca, parent: named, resourceClass, isFormer }: Exchange,
 ): Promise<Remote | null> {
+  // Krill's API has only the present repository.
+  if (isFormer) return { ca, parent: undefined, host: 'its former server' };
   const lookUp = async (): Promise<Remote | null> => {
     const parent =
       named ??

@@ -49,7 +49,12 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     stringify({ ...keys, unix_users, ip: '127.0.0.1', port: 0, ...more }),
   );
   const log: string[] = [];
-  const environment = krillEnvironment(settings);
+  const environment = {
+    ...krillEnvironment(settings),
+    // No supervisor would end the wait.
+    KRILL_REVOCATION_WAIT_SECONDS: '0',
+    ...settings.krill.environment,
+  };
   const krill = startKrill(join(dir, 'krill.conf'), {
     environment,
     onLine: (line) => log.push(line),

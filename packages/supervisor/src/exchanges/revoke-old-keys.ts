@@ -1,0 +1,101 @@
+/*
+ * After "keyroll activate", the patched Krill waits with the old key's revocation. This ends the wait.
+ *
+ * Invariant: the repository has accepted the new key's objects, and for our own one, each node that
+ * answers has served them for the notification's cache time. What is not known counts as not served.
+ * Krill stores the wait and enforces its limit. So a supervisor that starts only counts again.
+ */
+import {
+  type Fault,
+  fault,
+  minuteMs,
+  type RepositoryVersion,
+  type ServedVersions,
+  servedVersionsSchema,
+  timeText,
+} from '@krillmanager/core';
+import { monotonicMs } from '@krillmanager/host';
+import type { KrillApi, RevocationWait } from '@krillmanager/krill-api';
+import type { Places } from '../paths.ts';
+import { readGuarded } from '../records.ts';
+
+/** The `max-age` of our notification. The rsync tree follows sooner. */
+const cacheMs = minuteMs;
+/** We cannot see when a third party serves what it has accepted. */
+const thirdPartyMs = 10 * minuteMs;
+const longWaitMs = 15 * minuteMs;
+
+interface Krill {
+  readonly api: Pick<KrillApi, 'revocationWaits' | 'revokeOldKey'>;
+  readonly places: Pick<Places, 'served'>;
+  /** The rsync URI of the cluster's repository; null if it has none. */
+  readonly repository: string | null;
+  readonly say: (line: string) => void;
+}
+
+interface Progress {
+  /** A version of our repository that has the new key's objects. */
+  version?: RepositoryVersion | null;
+  /** Monotonic. */
+  servedAtMs?: number | undefined;
+}
+
+/** @returns a function to call regularly, which gives the remaining waits for `status` */
+export function oldKeyRevoker({ api, places, repository, say }: Krill, nowMs = monotonicMs) {
+  let progressOf = new Map<string, Progress>();
+  const idOf = ({ ca, since }: RevocationWait): string => `${ca} ${since}`;
+
+  const whyWait = (
+    wait: RevocationWait,
+    latest: RepositoryVersion | null,
+    served: ServedVersions | null,
+  ): string | null => {
+    if (!wait.accepted) return "the repository has not accepted the new key's objects";
+    const progress = progressOf.get(idOf(wait)) ?? {};
+    const isOwn = repository !== null && wait.sia_base.startsWith(repository);
+    // The nodes of a busy repository never serve its latest serial.
+    if (progress.version?.session !== latest?.session) progress.version = latest;
+    const reason = isOwn ? whyUnserved(progress.version, served) : null;
+    progress.servedAtMs = reason === null ? (progress.servedAtMs ?? nowMs()) : undefined;
+    if (progress.servedAtMs === undefined) return reason;
+    const isCached = nowMs() - progress.servedAtMs < (isOwn ? cacheMs : thirdPartyMs);
+    return isCached ? "caches may still have the old key's objects" : null;
+  };
+
+  return async (): Promise<{ faults: Fault[]; notes: string[] }> => {
+    const { waits, version } = await api.revocationWaits();
+    const served = await readGuarded(places.served, servedVersionsSchema).catch(() => null);
+    progressOf = new Map(waits.map(idOf).map((id) => [id, progressOf.get(id) ?? {}]));
+    const oldestFirst = waits.toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since));
+    const byReason = Map.groupBy(oldestFirst, (wait) => whyWait(wait, version, served));
+    for (const { ca } of byReason.get(null) ?? []) {
+      await api.revokeOldKey(ca);
+      say(`CA ${ca} has its old key revoked, because the new key's objects are published`);
+    }
+    return describeWaits(byReason);
+  };
+}
+
+function whyUnserved(version: Progress['version'], served: ServedVersions | null): string | null {
+  if (!version || !served?.nodes.length) return 'it is not known what the nodes serve';
+  const behind = served.nodes
+    .filter(({ session, serial }) => session !== version.session || serial < version.serial)
+    .map(({ ip }) => ip);
+  if (behind.length === 0) return null;
+  return `the new key's objects are held or not served yet on ${behind.join(', ')}`;
+}
+
+function describeWaits(byReason: ReadonlyMap<string | null, readonly RevocationWait[]>) {
+  const faults: Fault[] = [];
+  const notes: string[] = [];
+  for (const [reason, [oldest, ...others]] of byReason) {
+    if (reason === null || oldest === undefined) continue;
+    const { ca, since, until } = oldest;
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+    const what = `Krill's CA ${ca}${more} keeps its old key until ${timeText(Date.parse(until))} at the latest: ${reason}`;
+    const todo = `repair that, or run "krillmanager revoke-old-key ${ca}", which may invalidate its ROAs`;
+    if (Date.now() - Date.parse(since) < longWaitMs) notes.push(what);
+    else faults.push(fault('revocation-waits', what, todo));
+  }
+  return { faults, notes };
+}
