@@ -43,9 +43,9 @@ audit-remedies:
     - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/model/audit-faults}
     - docker/{krill,images.lock.json}
 ca-life:
-  needs: [krill, routinator]
-  minutes: 4
-  proves: A Krill below a second one, krillsync's hold and the audit go through 19 random events, among them bursts, suspensions, reverts and a publisher that misbehaves. rpki-client and Routinator follow over RRDP with their caches, and have to agree with the audit. `KRILLMANAGER_EVENTS=300` gives a longer run
+  needs: [krill, unpatched, routinator]
+  minutes: 7
+  proves: A Krill below a second one, krillsync's hold and the audit go through 19 random events, among them bursts, suspensions, reverts and a publisher that misbehaves. rpki-client and Routinator follow over RRDP with their caches, and have to agree with the audit. Both Krills then roll keys and change repositories with dead or silent servers, and the patched one is never worse. `KRILLMANAGER_EVENTS=300` gives a longer run
   paths:
     - packages/{audit,krillsync/src/checks}
     - docker/{krill,images.lock.json}

@@ -22,6 +22,7 @@ import {
   openCachedValidators,
   refusalsIn,
 } from './testing/cached-validators.ts';
+import { compareKrills, outagesFor } from './testing/compare-krills.ts';
 import { Life } from './testing/life-events.ts';
 import { openIncidents } from './testing/life-incidents.ts';
 import { fullRun, localShell, rsyncShell } from './testing/programs.ts';
@@ -269,4 +270,10 @@ test(
     process.stderr.write(`${JSON.stringify(seen)}\n`);
   },
   (5 + events) * minuteMs,
+);
+
+test.each(outagesFor(seed))(
+  'the patched Krill is no worse in a $change whose $server is $fault from its $step on',
+  (outage) => compareKrills(outage, place()),
+  10 * minuteMs,
 );
