@@ -19,6 +19,7 @@ export interface Plan {
 
 export interface Machine {
   readonly isRoot: boolean;
+  readonly hasKrillClone: boolean;
   /** Null if hosts can run. */
   readonly whyNoHosts: string | null;
 }
@@ -109,9 +110,12 @@ function byNames(options: Options, table: readonly Suite[]): Plan {
   };
 }
 
+const krillClone = 'a clone of NLnetLabs/krill (set KRILLMANAGER_KRILL_CLONE to its directory)';
+
 /** Takes out what cannot run here. A run that is asked for proof must not pass without it. */
 function fitToMachine(plan: Plan, { scope, named }: Options, machine: Machine): Plan {
   const lacks = (suite: Suite): string | null => {
+    if (suite.needs.includes('clone') && !machine.hasKrillClone) return krillClone;
     const reason = suite.needs.includes('hosts') ? machine.whyNoHosts : null;
     if (reason !== null) return `hosts (${reason})`;
     if (suite.needs.includes('root') && !machine.isRoot) return 'root';
@@ -122,8 +126,14 @@ function fitToMachine(plan: Plan, { scope, named }: Options, machine: Machine): 
   const skipped = [...byLack]
     .filter(([lack]) => lack !== null)
     .map(([lack, suites]) => `for lack of ${lack}: ${suites.map(({ name }) => name).join(' ')}`);
-  const maySkip = named.length === 0 && (scope === 'readme' || scope === 'since');
-  if (skipped.length > 0 && !maySkip) {
+  // CI has no clone of Krill. So only a release, or the suite's name, demands one.
+  const maySkip = (lack: string): boolean =>
+    lack === krillClone
+      ? scope !== 'all' &&
+        scope !== 'full' &&
+        !byLack.get(lack)?.some(({ name }) => named.includes(name))
+      : named.length === 0 && (scope === 'readme' || scope === 'since');
+  if ([...byLack.keys()].some((lack) => lack !== null && !maySkip(lack))) {
     const todo = 'scripts/test without options runs what this machine can run';
     throw new Refusal(`suites cannot run here, ${skipped.join('; ')}`, todo, 1);
   }

@@ -140,6 +140,20 @@ test("CI runs the README's tests, and the commit chooses the others and the seed
   expect([first.status, second.status]).toEqual([0, 1]);
 });
 
+test('CI skips a suite that lacks the clone of Krill and says so, but a release does not', () => {
+  clone.commit({
+    'scripts/test.d/suites.yaml': '\ntheirs: { needs: [clone], minutes: 1, proves: t }',
+    'packages/a/src/theirs.lab.test.ts': '',
+  });
+  for (const [line, status] of Object.entries({ '--turn': 0, '--ci': 0, '--all': 1, theirs: 1 })) {
+    const said = expect.stringContaining('set KRILLMANAGER_KRILL_CLONE');
+    expect({ line, ...clone.run(`scripts/test ${line}`) }).toEqual({ line, status, said });
+  }
+  expect(clone.run('scripts/test theirs', { KRILLMANAGER_KRILL_CLONE: '.' }).said).toContain(
+    '✓ theirs',
+  );
+});
+
 test('CI fails in a shallow clone, which would always get the same turn', () => {
   clone.write('.git/shallow', `${clone.commit()}\n`);
   expect(clone.run('.ci/run').said).toMatch(/git fetch --unshallow.*\n8 passed, 1 failed$/s);

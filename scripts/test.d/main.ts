@@ -103,7 +103,11 @@ function whyNoHosts(): string | null {
 async function main(): Promise<number> {
   const options = parseOptions(process.argv.slice(2), process.env);
   const table = readSuites();
-  const machine = { isRoot: process.getuid?.() === 0, whyNoHosts: whyNoHosts() };
+  const machine = {
+    isRoot: process.getuid?.() === 0,
+    whyNoHosts: whyNoHosts(),
+    hasKrillClone: Boolean(process.env['KRILLMANAGER_KRILL_CLONE']),
+  };
   const plan = choose(options, table, readProofs(), machine);
   console.log(describePlan(plan));
   const tally = options.isDry ? null : await runPlan(options, plan);

@@ -52,10 +52,13 @@ const [begin, end] = ['<!-- suites -->', '<!-- end of suites -->'];
 
 /** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */
 test('the manual has the table of all suites', () => {
-  const shown = { root: 'root', krill: 'Krill', hosts: 'hosts', vm: 'VM' } as Record<
-    string,
-    string
-  >;
+  const shown = {
+    root: 'root',
+    krill: 'Krill',
+    hosts: 'hosts',
+    vm: 'VM',
+    clone: 'a clone of Krill',
+  } as Record<string, string>;
   const rows = suites.map((suite) => {
     const { name, needs, releases, minutes, proves } = suite;
     const wants = [

@@ -16,6 +16,7 @@ const row = z.strictObject({
       'routinator',
       'pebble',
       'syft',
+      'clone',
     ]),
   ),
   releases: z.array(z.string()).default([]),

@@ -2,6 +2,7 @@
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
 #           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
+#           clone: KRILLMANAGER_KRILL_CLONE names a clone of Krill
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
@@ -88,6 +89,12 @@ interrupted-krill:
     - packages/krill-data/src/{start,check-data,empty-files,tasks}
     - packages/supervisor/src/testing/kill-at-write
     - docker/{krill,images.lock.json}
+krills-own-tests:
+  needs: [root, clone]
+  minutes: 10
+  proves: Krill's unit and functional tests pass [with our patches](#krills-own-tests), and so do the tests in the patches
+  paths:
+    - "{docker/krill/patches,docker/images.lock.json,scripts/krill-tests}"
 lifetimes:
   needs: [root, krill]
   minutes: 1
