@@ -78,7 +78,7 @@ function findLostPoints(
   least: number,
 ) {
   return [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
-    .filter(([point, objects]) => vanished.has(point) && sizeOfPoint(objects) >= least)
+    .filter(([point, objects]) => vanished.has(point) && payloadsOf(objects).size >= least)
     .map(([point]) => point);
 }
 
@@ -94,22 +94,9 @@ function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: Readon
     .filter(({ payloads }) => payloads.length > 0);
 }
 
-/** A CA's payloads or its files, whichever are more. As in krillsync, manifest and CRL count. */
-function sizeOfPoint(objects: readonly PublishedObject[]): number {
-  const manifestAndCrl = 2;
-  return Math.max(payloadsOf(objects).size, objects.length + manifestAndCrl);
-}
-
-/** The publication points of which neither a file name nor a payload is left. */
+/** The publication points of which no file name is left. */
 function vanishedPoints(served: Snapshot, offered: Snapshot) {
-  const offeredPayloads = payloadsOf(offered.objects);
   const manifests = [...served.names].filter((uri) => uri.endsWith('.mft'));
-  const survivingObjects = served.objects.filter(({ payloads }) =>
-    payloads.some((key) => offeredPayloads.has(key)),
-  );
-  const survivingUris = [
-    ...served.names.intersection(offered.names),
-    ...survivingObjects.map(({ uri }) => uri),
-  ];
+  const survivingUris = [...served.names.intersection(offered.names)];
   return new Set(manifests.map(directoryOf)).difference(new Set(survivingUris.map(directoryOf)));
 }

@@ -124,7 +124,10 @@ test('a removal is a loss, except for what a new ROA covers', async () => {
 });
 
 test('a CA that vanishes is a loss, unless it has expired or has no certificate', async () => {
-  const given = { offered: snapshotOf(first, seller), limits: { percent: 20, least: 3 } };
+  const given = { offered: snapshotOf(first, seller), limits: { percent: 20, least: 1 } };
+  // Its manifest and its CRL are no payloads.
+  const limits = { percent: 20, least: 2 };
+  expect(await review(first, first, { ...given, limits })).toMatchObject({ isHarmless: true });
   const points = [`${repository}${customer}/0/`];
   expect(await review(first, first, given)).toMatchObject({ isHarmless: false, points });
   const later = { ...given, nowMs: Date.now() + 2 * dayMs };

@@ -18,9 +18,9 @@ import { versionFiles } from '../update/rrdp-directory.ts';
 import { describeHeld, isHoldExpired, mayPublish } from './hold.ts';
 import { readHeld, writeHeld } from './hold-files.ts';
 import { buildHoldRecord, type HeldVersion } from './hold-record.ts';
-import { type RemovalRule, requiresHold } from './hold-rule.ts';
+import type { RemovalRule } from './hold-rule.ts';
 import { InterimReady, interimDirectory, writeInterim } from './interim-version.ts';
-import { findRemoval } from './removal.ts';
+import { findLargeRemoval } from './removal.ts';
 import { type Change, tryReadServed } from './removal-change.ts';
 import { planRenewals } from './renewals.ts';
 import { comparePoints } from './renewals-points.ts';
@@ -47,8 +47,8 @@ export async function enforceHold(
 ): Promise<string | undefined> {
   const { stateDir } = setup;
   const [served, offered] = [change.before.notification, change.after.notification];
-  const removal = await findRemoval(setup, change, rule);
-  if (mayPublish(setup, rule, [served, offered], removal)) return undefined;
+  const removal = await findLargeRemoval(setup, change, rule);
+  if (!removal || mayPublish(setup, rule, [served, offered], removal)) return undefined;
   const previousRecord = readHeld(stateDir);
   const baseRecord = buildHoldRecord(offered, removal, previousRecord, setup.now());
   const decisionPerCa = rule.passesRenewals
@@ -130,8 +130,8 @@ async function holdExceptRenewals(
     interimVersion,
   );
   // The interim version may already contain the large removal. Then nothing is left to hold.
-  const remainingRemoval = await findRemoval(setup, { ...change, before: interimFiles }, rule);
-  if (!requiresHold(remainingRemoval, rule)) {
+  const remainingRemoval = await findLargeRemoval(setup, { ...change, before: interimFiles }, rule);
+  if (!remainingRemoval) {
     // A CA is released because its manifest expires soon, or because the update removes objects
     // that validators refuse. Only the first case has an expiry time to report.
     const endsByExpiry = plan.expiry !== undefined && plan.expiry - margin <= now;

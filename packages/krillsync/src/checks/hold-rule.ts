@@ -2,7 +2,7 @@
  * Defines which removals of RPKI objects are so large that krillsync holds the update, and keeps
  * serving the old version.
  *
- * Invariant: the loss of a whole CA with `least` objects or payloads requires a hold, however small
+ * Invariant: the loss of a whole CA with `least` payloads requires a hold, however small
  * its share of the repository.
  */
 
@@ -10,7 +10,7 @@
 export interface RemovalRule {
   /** It is held if relying parties lose more than this share. */
   readonly percent: number;
-  /** `percent` applies from this many losses on. A lost CA needs this many objects or payloads. */
+  /** `percent` applies from this many losses on. A lost CA needs this many payloads. */
   readonly least: number;
   /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
   readonly marginSeconds?: number | undefined;
@@ -25,7 +25,7 @@ export interface Removal {
   readonly removed: number;
   /** Publication points (URI) that lose all their objects, i.e. a whole CA's. */
   readonly points: readonly string[];
-  /** Undefined if only names were compared, e.g. because few of them disappear. */
+  /** Undefined in a record of an earlier release, which compared only names. */
   readonly losses?: readonly Loss[] | undefined;
 }
 

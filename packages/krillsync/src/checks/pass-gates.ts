@@ -15,7 +15,7 @@ import type { State } from '../update/state.ts';
 import { enforceHold } from './enforce-hold.ts';
 import { describeHeld } from './hold.ts';
 import { exceedsShare, type RemovalRule } from './hold-rule.ts';
-import { findRemoval } from './removal.ts';
+import { findLargeRemoval } from './removal.ts';
 import { type Change, tryReadServed } from './removal-change.ts';
 
 /** Without `--max-removal` nothing is held, but a removal of this size is logged. */
@@ -73,8 +73,8 @@ async function checkRemoval(setup: Setup, change: Change): Promise<string | unde
   if (maxRemoval) return enforceHold(setup, maxRemoval, change);
   // An error in the served files is only logged, because this update may repair them.
   return tryReadServed(setup, async () => {
-    const removal = await findRemoval(setup, change, moreThanHalf);
-    if (!exceedsShare(removal, moreThanHalf)) return undefined;
+    const removal = await findLargeRemoval(setup, change, moreThanHalf);
+    if (!removal || !exceedsShare(removal, moreThanHalf)) return undefined;
     const description = describeHeld({ ...offered, ...removal }, moreThanHalf);
     return `published, although --max-removal ${moreThanHalf.percent} would hold it: ${description}`;
   });

@@ -17,7 +17,9 @@ export interface Change {
   readonly state: State;
 }
 
-export const isManifest = (uri: string): boolean => uri.endsWith('.mft');
+/** Manifests and CRLs are no loss. They have other names after a CA has changed its key. */
+export const hasPayloads = (uri: string): boolean => !/\.(mft|crl)$/.test(uri);
+
 /** Logs a warning and returns undefined if the served files are invalid. */
 export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
   try {

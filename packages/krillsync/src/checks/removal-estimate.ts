@@ -1,9 +1,8 @@
 /**
- * Cheaply estimates how many payloads (VRPs, ASPAs, router keys and CA certificates) an update
- * removes from the served version, `before`. A publication point has vanished if it had a manifest
- * and keeps none of its URIs.
+ * Cheaply tells whether an update may lose so many payloads of the served version that it is held.
+ * A publication point has vanished if it had a manifest and keeps none of its URIs.
  *
- * Invariant: only objects whose URIs disappear are parsed. A ROA that stays is judged by its size.
+ * Invariant: it never underestimates the loss, and never overestimates what is served.
  */
 
 import { directoryOf } from '@krillmanager/core/validator-limits';
@@ -11,64 +10,56 @@ import { readPayloads } from '../objects/read-payloads.ts';
 import { eachObject } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
+import type { RemovalRule } from './hold-rule.ts';
 import { KeyTable } from './key-table.ts';
-import { isManifest, tryReadServed } from './removal-change.ts';
+import { hasPayloads, tryReadServed } from './removal-change.ts';
 
-/** A ROA payload takes at least six bytes, which are eight characters in base64. */
-const minPayloadChars = 8;
-/** A ROA may become this much shorter when it is signed again. */
-const roaSlackChars = 64;
+/** What the update does to a served object. */
+export type FateOf = (uri: string, base64: Buffer) => 'unchanged' | 'replaced' | 'withdrawn';
 
-/** The size of each object, in characters of base64. */
-export async function readSizeByUri({ stop }: Setup, files: VersionFiles): Promise<KeyTable> {
-  const sizeByUri = new KeyTable();
-  const { snapshot } = files.notification;
-  await eachObject(files.pathOf(snapshot), snapshot.uri, stop, (uri, body) => {
-    sizeByUri.set(uri, body.length);
-  });
-  return sizeByUri;
-}
-
-export async function estimateLoss(setup: Setup, before: VersionFiles, offeredSizeByUri: KeyTable) {
+export async function estimateLoss(
+  setup: Setup,
+  served: VersionFiles,
+  fateOf: FateOf,
+  { least, percent }: RemovalRule,
+) {
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
-  const offeredObjects = offeredSizeByUri.size;
   const counts = { of: 0, removed: 0 };
-  let lostPayloads = 0;
-  const countServedObject = (uri: string, body: Buffer) => {
-    const offeredSize = offeredSizeByUri.get(uri);
+  let maxLoss = 0;
+  const path = served.pathOf(served.notification.snapshot);
+  const scan = (visit: (uri: string, base64: Buffer) => void) =>
+    tryReadServed(setup, () => eachObject(path, path, setup.stop, visit));
+  await scan((uri, base64) => {
+    const fate = fateOf(uri, base64);
+    const loss = fate === 'unchanged' ? 0 : payloadsOf(uri, base64).length;
     const point = points.get(directoryOf(uri)) ?? emptyPoint();
-    counts.of += 1;
-    point.objects += 1;
-    point.hasManifest ||= isManifest(uri);
-    if (offeredSize === undefined) {
-      // Parsing is slow, and a loss that is already large needs no exact estimate.
-      const isLossAlreadyLarge = lostPayloads > offeredObjects;
-      const payloads = isLossAlreadyLarge ? 1 : countPayloads(uri, body);
-      counts.removed += 1;
-      point.lostPayloads += payloads;
-      lostPayloads += payloads;
-    } else {
-      point.keptObjects += 1;
-      if (uri.endsWith('.roa')) lostPayloads += estimateLostPayloads(body.length - offeredSize);
-    }
     points.set(directoryOf(uri), point);
-  };
-  const servedPath = before.pathOf(before.notification.snapshot);
-  await tryReadServed(setup, () =>
-    eachObject(servedPath, servedPath, setup.stop, countServedObject),
-  );
-  const vanishedPoints = new Map(
-    [...points].filter(([, point]) => point.hasManifest && point.keptObjects === 0),
-  );
-  return { counts, lostPayloads, vanishedPoints };
+    point.hasManifest ||= uri.endsWith('.mft');
+    point.keepsUri ||= fate !== 'withdrawn';
+    point.maxLoss += loss;
+    maxLoss += loss;
+    counts.of += 1;
+    counts.removed += Number(fate === 'withdrawn');
+  });
+  const vanishedPoints = [...points]
+    .filter(([, point]) => point.hasManifest && !point.keepsUri && point.maxLoss >= least)
+    .map(([uri]) => uri);
+  if (maxLoss < least || vanishedPoints.length > 0)
+    return { counts, vanishedPoints, mayBeLarge: maxLoss >= least };
+
+  // Parsing is slow, so it ends once enough payloads are served to make the loss a small share.
+  const servedPayloads = new KeyTable();
+  const isLargeShare = () => maxLoss * 100 > servedPayloads.size * percent;
+  await scan((uri, base64) => {
+    if (isLargeShare()) for (const key of payloadsOf(uri, base64)) servedPayloads.set(key);
+  });
+  return { counts, vanishedPoints, mayBeLarge: isLargeShare() };
 }
 
-const emptyPoint = () => ({ objects: 0, keptObjects: 0, lostPayloads: 0, hasManifest: false });
+const emptyPoint = () => ({ maxLoss: 0, hasManifest: false, keepsUri: false });
 
-/** An object whose payloads cannot be read counts as one. */
-const countPayloads = (uri: string, body: Buffer): number =>
-  readPayloads(uri, Buffer.from(body.toString('latin1'), 'base64'))?.keys.length ?? 1;
-
-/** The most payloads that a ROA can have lost, if its base64 has shrunk by this many characters. */
-const estimateLostPayloads = (fewerChars: number): number =>
-  fewerChars <= roaSlackChars ? 0 : Math.ceil(fewerChars / minPayloadChars);
+/** An object without readable payloads counts as one payload, which its URI identifies. */
+function payloadsOf(uri: string, base64: Buffer): readonly string[] {
+  if (!hasPayloads(uri)) return [];
+  return readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64'))?.keys ?? [uri];
+}

@@ -65,11 +65,11 @@ describe.each(['deltas', 'names', 'new session'])('an update (%s)', (way) => {
     ['removes the only ROA of a CA', () => withdraw('small', 1, isRoa), null],
     ['removes a CA of three objects', () => withdraw('small', 3), null],
     ['removes nine objects', () => withdraw('large', 9, isRoa), null],
-    ['removes a fifth of the objects', () => withdraw('large', 24, isRoa), null],
+    ['removes a fifth of the payloads', () => withdraw('large', 23, isRoa), null],
     [
       'removes more than a fifth',
-      () => withdraw('large', 25, isRoa),
-      'would remove 25 of 123 objects (more than 20 %)',
+      () => withdraw('large', 24, isRoa),
+      'would remove 24 of 123 objects (more than 20 %)',
     ],
     [
       "removes all of a CA's objects",

@@ -1,72 +1,78 @@
 /**
- * Measures what an update removes, so that krillsync can hold one that removes too much. There are
- * three stages, each more expensive than the last: read the deltas, compare the URIs of both
- * snapshots, and compare their payloads (VRPs, ASPAs, router keys and CA certificates). The first
- * two stop early if the removal is small.
+ * Measures what an update removes, so that krillsync can hold one that removes too much. Counting
+ * all payloads (VRPs, ASPAs, router keys and CA certificates) is slow. So it first finds the changed
+ * objects, and assumes that all their payloads are lost.
  *
- * Invariant: only the comparison of payloads reports a large removal. So objects that merely move
- * to other URIs, as in a key rollover, are not lost.
+ * Invariant: that shortcut only passes what the exact count would pass, if the deltas are true.
  */
 
 import { statSync } from 'node:fs';
+import { crc32 } from 'node:zlib';
 import { sourceLimits } from '../limits.ts';
 import { chainFrom, planUpdate } from '../rrdp/plan-update.ts';
-import { countPublishes } from '../rrdp/scan-file.ts';
+import { countPublishes, eachObject } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
-import { exceedsShare, type Removal, type RemovalRule } from './hold-rule.ts';
-import { type Change, isManifest } from './removal-change.ts';
-import { estimateLoss, readSizeByUri } from './removal-estimate.ts';
+import { type Removal, type RemovalRule, requiresHold } from './hold-rule.ts';
+import { KeyTable } from './key-table.ts';
+import { type Change, hasPayloads } from './removal-change.ts';
+import { estimateLoss, type FateOf } from './removal-estimate.ts';
 import { comparePayloads } from './removal-payloads.ts';
 
 /**
- * @returns how many URIs are `removed`, out `of` all served ones. Only the last stage fills in the
- *   lost publication `points`, and the `losses` for each kind of payload.
+ * @returns undefined if the rule does not hold the update.
+ * @throws KrillsyncError if the offered snapshot is invalid.
  */
-export async function findRemoval(
+export async function findLargeRemoval(
   setup: Setup,
   change: Change,
   rule: RemovalRule,
-): Promise<Removal> {
-  const { before } = change;
+): Promise<Removal | undefined> {
+  const { before, after } = change;
   const { namesFreeBytes: smallSnapshotBytes } = { ...sourceLimits, ...setup.limits };
   const isSmallSnapshot =
     statSync(before.pathOf(before.notification.snapshot)).size < smallSnapshotBytes;
-  // A small snapshot is cheap to compare, so the shortcut through the deltas is not needed.
-  if (isSmallSnapshot) return compareSnapshots(setup, change, rule, 'payloads');
-  const smallRemoval = await findSmallRemovalByDeltas(setup, change, rule);
-  return smallRemoval ?? compareSnapshots(setup, change, rule, 'uris');
+  // A small snapshot is cheap to compare, so its deltas need not be trusted.
+  const byDeltas = isSmallSnapshot ? undefined : await compareByDeltas(setup, change);
+  if (byDeltas?.isTrivial) return undefined;
+  const fateOf = byDeltas?.fateOf ?? (await compareBySnapshot(setup, after));
+  const { counts, vanishedPoints, mayBeLarge } = await estimateLoss(setup, before, fateOf, rule);
+  if (!mayBeLarge) return undefined;
+  const losses = await comparePayloads(setup, change, vanishedPoints, rule.least);
+  const removal = { ...counts, ...losses };
+  return requiresHold(removal, rule) ? removal : undefined;
 }
 
-/** Stage 1. Returns undefined unless the deltas prove that the removal is small. */
-async function findSmallRemovalByDeltas(setup: Setup, change: Change, rule: RemovalRule) {
+/** @returns undefined if the deltas are missing, or cannot be trusted. */
+async function compareByDeltas(setup: Setup, change: Change) {
   const { before, after } = change;
   const [served, offered] = [before.notification, after.notification];
   const plan = planUpdate(served, offered);
   const deltas = chainFrom(served, offered);
   // Deltas are not trusted after a session reset, or if the source has rewritten its history.
   if (plan.do !== 'update' || !plan.trustsDeltas || !deltas?.length) return undefined;
-  const withdrawnUris = new Set<string>();
+  const fateByUri = new Map<string, ReturnType<FateOf>>();
   let netGrowth = 0;
   for (const delta of deltas) {
     await after.scanDelta(delta, {
       publish: ({ text: uri }, _content, replacedHash) => {
-        withdrawnUris.delete(uri);
+        if (replacedHash !== undefined || fateByUri.has(uri)) fateByUri.set(uri, 'replaced');
         if (replacedHash === undefined) netGrowth += 1;
       },
       withdraw: ({ text: uri }) => {
-        withdrawnUris.add(uri);
+        fateByUri.set(uri, 'withdrawn');
         netGrowth -= 1;
       },
     });
   }
-  // A withdrawn manifest may mean that a whole CA disappears.
-  if ([...withdrawnUris].some(isManifest)) return undefined;
   const totalObjects = await countObjects(setup, change, before);
   // Deltas can be wrong, so they count only if they explain the change in the number of objects.
   if (totalObjects + netGrowth !== (await countObjects(setup, change, after))) return undefined;
-  const removal = { of: totalObjects, removed: withdrawnUris.size, points: [] };
-  return exceedsShare(removal, rule) ? undefined : removal;
+  const changedObjects = [...fateByUri.keys()].filter(hasPayloads).length;
+  // Without `--max-removal`, only a warning is at stake. That is not worth a scan at each update.
+  const negligibleObjects = setup.maxRemoval ? 0 : totalObjects / 10;
+  const fateOf: FateOf = (uri) => fateByUri.get(uri) ?? 'unchanged';
+  return { fateOf, isTrivial: changedObjects <= negligibleObjects };
 }
 
 /**
@@ -81,32 +87,16 @@ async function countObjects({ stop }: Setup, { after, state }: Change, files: Ve
   return fileRecord?.publishes ?? (await countPublishes(files.pathOf(snapshot), stop));
 }
 
-/**
- * Stage 2. Estimates the loss from the URIs that disappear and the ROAs that shrink. If the
- * estimate is large, it continues with stage 3.
- * @param lossUnit what to count as lost when estimating the share. Large snapshots use 'uris', the
- *   same measure as in stage 1. That ignores ROAs that only shrink.
- * @throws KrillsyncError if the offered snapshot is invalid.
- */
-async function compareSnapshots(
-  setup: Setup,
-  change: Change,
-  { least, percent }: RemovalRule,
-  lossUnit: 'payloads' | 'uris',
-): Promise<Removal> {
-  const offeredSizeByUri = await readSizeByUri(setup, change.after);
-  const { counts, lostPayloads, vanishedPoints } = await estimateLoss(
-    setup,
-    change.before,
-    offeredSizeByUri,
-  );
-  const losesWholeCa = [...vanishedPoints.values()].some((point) => point.lostPayloads >= least);
-  const loss = lossUnit === 'payloads' ? lostPayloads : counts.removed;
-  // The total of payloads is unknown without parsing all objects, so the object count stands in.
-  const losesLargeShare = loss >= least && loss * 100 > counts.of * percent;
-  if (!losesWholeCa && !losesLargeShare) return { ...counts, points: [] };
-  return {
-    ...counts,
-    ...(await comparePayloads(setup, change, offeredSizeByUri, vanishedPoints, least)),
+/** A checksum suffices, because a hold guards against accidents. */
+async function compareBySnapshot({ stop }: Setup, offered: VersionFiles): Promise<FateOf> {
+  const checksumByUri = new KeyTable();
+  const { snapshot } = offered.notification;
+  await eachObject(offered.pathOf(snapshot), snapshot.uri, stop, (uri, body) => {
+    checksumByUri.set(uri, crc32(body));
+  });
+  return (uri, body) => {
+    const checksum = checksumByUri.get(uri);
+    if (checksum === undefined) return 'withdrawn';
+    return checksum === crc32(body) ? 'unchanged' : 'replaced';
   };
 }
