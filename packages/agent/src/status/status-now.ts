@@ -7,13 +7,14 @@ import {
   krillPortOf,
   krillUid,
   type NodeStatus,
+  parseServedRanges,
 } from '@krillmanager/core';
 import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillmanager/host';
 import type { Machine } from '../machine/machine.ts';
 import { failureOf, isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { nodeStatus } from './node-status.ts';
-import { hasServices, type ServingWatch } from './serving-watch.ts';
+import { hasServices, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
 import {
   readCaReport,
@@ -62,8 +63,9 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     // A disk that fails may never answer.
     Promise.race([machine.brick.report(), sleep(dockerMs, undefined, { ref: false })]),
     leadsSwarm(machine, view),
+    readSyncHealth(),
   ]);
-  const [held, containers, copies, rsync, brick, leads] = rest;
+  const [held, containers, copies, rsync, brick, leads, syncHealth] = rest;
   const isUnlisted = containers === null && serving.krillAnswers && (await listensAsKrill(view));
   const status = nodeStatus({
     ...found,
@@ -85,6 +87,7 @@ export async function statusNow(machine: Machine, found: Found): Promise<NodeSta
     ...status,
     hostname: hostname(),
     rsync,
+    ...parseServedRanges(syncHealth),
     ...(containers !== null && { leadsSwarm: leads }),
     ...(isUnlisted && { runsUnlistedKrill: true }),
     ...(ca && { ca }),

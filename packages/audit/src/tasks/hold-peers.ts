@@ -14,16 +14,33 @@ export const servesAtLeast = (
 const toleranceMs = 5000;
 
 /**
- * Whether most other nodes already serve the update that this node holds.
+ * Whether the other nodes have rightly published the update that this node holds.
  *
  * A node that was down sees many small removals as one large one, and holds what the others have
  * published. A node that joined during the hold publishes without comparing, so it has no vote.
+ *
+ * A node that was down may also have missed both the addition and the removal, and a silent node may
+ * hold. So without a majority of all nodes, one voter must have served the same version as this node.
  */
-export function isServedByMajority(held: HeldUpdate, self: Ip, statusByNode: Answers): boolean {
+export function isPublishedByPeers(
+  held: HeldUpdate,
+  nodes: readonly Ip[],
+  self: Ip,
+  statusByNode: Answers,
+): boolean {
   const joinedDuringHold = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
     held.since !== undefined && servingSinceMs > Date.parse(held.since) - toleranceMs;
   const voters = [...statusByNode].filter(([ip, node]) => ip !== self && !joinedDuringHold(node));
-  return 2 * voters.filter(([, node]) => servesAtLeast(node, held)).length > voters.length;
+  const supporters = voters.flatMap(([, node]) => (servesAtLeast(node, held) ? [node] : []));
+  if (2 * supporters.length <= voters.length) return false;
+  if (2 * supporters.length > nodes.length) return true;
+  const { session, serial = null } = statusByNode.get(self) ?? {};
+  return (
+    serial !== null &&
+    supporters
+      .flatMap(({ servedRanges = [] }) => servedRanges)
+      .some((range) => range.session === session && range.from <= serial && serial <= range.to)
+  );
 }
 
 /**

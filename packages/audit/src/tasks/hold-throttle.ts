@@ -17,7 +17,8 @@ export function throttledAcceptor({
   files,
   clock,
   actions,
-}: Pick<AuditTaskPorts, 'files' | 'clock' | 'actions'>) {
+  served,
+}: Pick<AuditTaskPorts, 'files' | 'clock' | 'actions' | 'served'>) {
   let lastAcceptance = { serial: 0, atMs: -Infinity };
   return async (held: HeldUpdate, because: string): Promise<void> => {
     // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
@@ -25,7 +26,9 @@ export function throttledAcceptor({
     const wasJustAccepted =
       lastAcceptance.serial === held.serial && isFresh(clock.now() - lastAcceptance.atMs, minuteMs);
     if (wasJustAccepted) return;
-    await acceptUpdate(files, held);
+    const version = await served.rrdp();
+    const maxServedSerial = version?.session === held.session ? version.serial : 0;
+    await acceptUpdate(files, { ...held, maxServedSerial });
     lastAcceptance = { serial: held.serial, atMs: clock.now() };
     actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
   };

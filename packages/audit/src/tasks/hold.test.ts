@@ -221,3 +221,24 @@ test('a hold and its end are one event each', async () => {
   await pass(40);
   expect(nodes[0].keeper.actions.recorded).toEqual(['hold', 'hold-end']);
 });
+
+test.each([
+  ['has skipped what the first one serves', 5, 6],
+  ['has served it, too', 6, 7],
+  ['is of an earlier release', undefined, 6],
+])('one node is silent, and the one with the update %s', async (_what, to, serial) => {
+  const { nodes, pass } = holdingCluster();
+  nodes[1].isUp = false;
+  const servedRanges = to && [{ session: 's', from: 1, to }];
+  Object.assign(nodes[2], { serial: 7, servedRanges });
+  expect(await pass(10)).toEqual([serial, 6, 7]);
+});
+
+test('the review of a node that is behind does not release silent nodes that serve more', async () => {
+  const { nodes, pass, find } = holdingCluster();
+  [nodes[0].serial, nodes[1].isUp, nodes[2].isUp] = [2, false, false];
+  find({ isHarmless: true });
+  await pass(0.1);
+  const acceptance = await nodes[0].keeper.ports.files.read(onVolume.accepted);
+  expect(JSON.parse(acceptance ?? '')).toMatchObject({ serial: 7, maxServedSerial: 2 });
+});

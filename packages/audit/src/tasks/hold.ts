@@ -1,7 +1,7 @@
 /**
  * krillsync holds back an update that removes many ROAs. This task of the agent reports such a hold
  * in `status`, and accepts the update automatically in three cases (ADR 34):
- * 1. Most other nodes already serve it.
+ * 1. The other nodes have rightly published it.
  * 2. A review finds it harmless, because it removes little that routers still use.
  * 3. New or repaired payloads (VRPs, ASPAs, keys) have waited behind it for `hold.maxDelayMinutes`.
  *   A running `restore` postpones this deadline with a lease.
@@ -31,7 +31,7 @@ import type { Task } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import { readLeaseEndMs } from '../restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
-import { electDecider, isServedByMajority } from './hold-peers.ts';
+import { electDecider, isPublishedByPeers } from './hold-peers.ts';
 import { belongsToHold, type HoldRecord, holdSchema } from './hold-record.ts';
 import { reviewEveryMs, throttledAcceptor, throttledReviewer } from './hold-throttle.ts';
 import type { AuditTaskPorts } from './ports.ts';
@@ -92,7 +92,7 @@ export function watchHold(ports: HoldPorts): Task {
       storedRecord && belongsToHold(storedRecord, held, await served.rrdp()) ? storedRecord : null;
     leaseEndMs = await readLeaseEndMs(ports);
     const statusByNode = await statusOfAll(settings.nodes, ports.agents);
-    if (isServedByMajority(held, self, statusByNode))
+    if (isPublishedByPeers(held, settings.nodes, self, statusByNode))
       return accept(held, 'the other nodes serve it');
     if (electDecider(settings.nodes, self, statusByNode) !== self) return;
     if (clock.now() < deadlineAtMs() - leadMs) return reviewIfDue(held);

@@ -159,8 +159,9 @@ async function requestRsyncSwitch({ session, serial }: RepositoryVersion, files:
 /**
  * The nodes hold back an update that removes many objects. This releases such an update, through a
  * file that krillsync reads once a second on each node.
+ * With `maxServedSerial`, nodes that serve a later serial of that session keep holding.
  */
 export const acceptUpdate = (
   files: Pick<VolumeFiles, 'write'>,
-  update: HeldUpdate,
+  update: HeldUpdate & { readonly maxServedSerial?: number },
 ): Promise<void> => files.write(onVolume.accepted, JSON.stringify(update), readableToAll);

@@ -36,6 +36,12 @@ export interface NodeStatus {
   readonly pause?: Pause;
   /** Since when it has served this cluster's repository; absent if the agent is of an earlier release. */
   readonly servingSinceMs?: number;
+  /** The serials that its krillsync remembers to have served; absent with an earlier release. */
+  readonly servedRanges?: readonly {
+    readonly session: string;
+    readonly from: number;
+    readonly to: number;
+  }[];
   /** Set after `krillmanager drain`: load balancers send no clients, and Krill runs elsewhere. */
   readonly drained?: true;
   /** All drained nodes, by the settings that this node has; absent if there is none. */

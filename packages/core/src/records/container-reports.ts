@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Fault } from '../model/fault.ts';
 import type { HeldUpdate } from '../model/held-update.ts';
-import type { KrillRefusal } from '../model/node-status.ts';
+import type { KrillRefusal, NodeStatus } from '../model/node-status.ts';
 import { field } from './record-schema.ts';
 
 /**
@@ -33,6 +33,13 @@ export const parseHeldUpdate = reportOf<HeldUpdate>(() =>
     losses: part(field.list({ what: field.text, lost: count(), of: count() })),
     since: part(field.text),
     endsAt: part(field.text),
+  }),
+);
+
+/** From krillsync's `health.json`. */
+export const parseServedRanges = reportOf<Pick<NodeStatus, 'servedRanges'>>(() =>
+  field.object({
+    servedRanges: part(field.list({ session: field.text, from: count(), to: count() })),
   }),
 );
 

@@ -14,6 +14,8 @@ export interface HeldVersion extends Version, Removal {
   readonly expiresAt?: string | undefined;
   readonly endsAt?: string | undefined;
   readonly interim?: Interim | undefined;
+  /** Of an acceptance that was decided by what one node serves: that node's serial. */
+  readonly maxServedSerial?: number | undefined;
 }
 
 /**
@@ -74,6 +76,7 @@ export function parseHoldRecord(text: string): HeldVersion | undefined {
     points,
     losses: hasValidLosses ? losses : undefined,
     since,
+    maxServedSerial: isCount(record.maxServedSerial) ? record.maxServedSerial : undefined,
     interim: isInterim(record.interim) ? record.interim : undefined,
   };
   const { expiresAt, endsAt } = record;

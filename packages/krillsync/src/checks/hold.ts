@@ -33,9 +33,14 @@ export function mayPublish(
   // would hide that an acceptance is used up, so compare with the source's version it is based on.
   const versions = [readHeld(stateDir)?.interim?.base ?? served, offered] as const;
   const acceptances = [readAccepted(stateDir), barrier.accepted?.()];
+  // A node that is behind cannot judge the loss of objects that it has never seen.
+  const appliesHere = ({ session, maxServedSerial = Infinity }: HeldVersion): boolean =>
+    served.session !== session || served.serial <= maxServedSerial;
   return acceptances.some(
     (acceptance) =>
-      acceptance !== undefined && acceptanceCovers(acceptance, rule, versions, removal),
+      acceptance !== undefined &&
+      appliesHere(acceptance) &&
+      acceptanceCovers(acceptance, rule, versions, removal),
   );
 }
 

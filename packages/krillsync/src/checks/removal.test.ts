@@ -155,7 +155,7 @@ describe('an accepted update', () => {
       const held = await hold();
       repository.publish(uri('large/more.roa'), 'more').commit();
       if (where === 'here') expect(accept(node.setup().stateDir)).toMatchObject({ serial: 2 });
-      else accepted = held;
+      else accepted = { ...held, maxServedSerial: 1 };
       await update();
       expect(shows()).toBe(true);
     },
@@ -175,6 +175,7 @@ describe('an accepted update', () => {
   test.each<[string, (held: HeldVersion) => HeldVersion]>([
     ['another session', (held) => ({ ...held, session: '00000000-0000-4000-8000-000000000000' })],
     ['a later version', (held) => ({ ...held, serial: held.serial + 1 })],
+    ['those of a node that serves less', (held) => ({ ...held, maxServedSerial: 0 })],
     ['the removal of fewer', (held) => ({ ...held, removed: 5 })],
     ["another CA's", (held) => ({ ...held, points: ['rsync://repo.example.net/repo/large/'] })],
   ])('does not permit other removals: %s', async (_what, change) => {

@@ -4,6 +4,7 @@ import type { BarrierReport } from '../barrier/barrier.ts';
 import { type Fault, messageOf } from '../krillsync-error.ts';
 import { healthFreshMs } from '../limits.ts';
 import type { KnownTree } from '../update/state.ts';
+import type { ServedRange } from './served-ranges.ts';
 
 /** The health of a running `krillsync --watch`. Times are ISO 8601. */
 export interface Health {
@@ -15,6 +16,8 @@ export interface Health {
   readonly objects?: number | null;
   /** When this process first served that serial. */
   readonly since: string | null;
+  /** Oldest first. Empty without `--max-removal`. */
+  readonly servedRanges: readonly ServedRange[];
   readonly error: string | null;
   readonly fault: Fault | null;
   /** The beginning of the present series of errors. */
@@ -44,6 +47,16 @@ export function writeHealth(stateDir: string, health: Health): void {
   const temporary = join(stateDir, '.health.json.new');
   writeFileSync(temporary, `${JSON.stringify(health)}\n`, { mode: 0o644 });
   renameSync(temporary, healthPath(stateDir));
+}
+
+/** Those of the previous process. */
+export function readServedRanges(stateDir: string): readonly ServedRange[] {
+  try {
+    const { servedRanges } = JSON.parse(readFileSync(healthPath(stateDir), 'utf8'));
+    return Array.isArray(servedRanges) ? servedRanges : [];
+  } catch {
+    return [];
+  }
 }
 
 /** @returns why `krillsync --watch` is not healthy, or undefined if it is. */

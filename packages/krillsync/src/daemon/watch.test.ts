@@ -77,6 +77,26 @@ describe('watch', () => {
     });
   });
 
+  test('remembers across restarts which serials it has served under the hold', async () => {
+    const repository = new RrdpRepository({ dir: scene.sourceDir });
+    const maxRemoval = { percent: 20, least: 10 };
+    const rangesAfter = async (serials: number, changes: Partial<Setup> = { maxRemoval }) => {
+      for (let n = 0; n < serials; n += 1)
+        repository.publish('rsync://repo.example.net/repo/a.crl', `${repository.serial}`).commit();
+      const stop = new AbortController();
+      const setup = scene.node().setup({ stop: stop.signal, ...changes });
+      await watch(setup, { pollMs: 1, updated: () => stop.abort() });
+      return health().servedRanges;
+    };
+    await rangesAfter(1);
+    await rangesAfter(1);
+    expect(await rangesAfter(2)).toMatchObject([
+      { from: 1, to: 2 },
+      { from: 4, to: 4 },
+    ]);
+    expect(await rangesAfter(1, {})).toEqual([]);
+  });
+
   test('finds the first manifest within a minute, if its first tree had none', async () => {
     const repository = new RrdpRepository({ dir: scene.sourceDir });
     repository.commit();

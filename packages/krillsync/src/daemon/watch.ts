@@ -13,6 +13,7 @@ import {
   verifyEveryMs,
 } from '../limits.ts';
 import { type Validity, validityOf } from '../objects/next-update.ts';
+import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { listModules } from '../source/list-modules.ts';
@@ -22,7 +23,8 @@ import { catchUpTree } from '../update/catch-up-tree.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { readState } from '../update/state.ts';
 import { update } from '../update/update.ts';
-import { type Health, writeHealth } from './health.ts';
+import { type Health, readServedRanges, writeHealth } from './health.ts';
+import { withServedVersion } from './served-ranges.ts';
 
 export interface Watching {
   readonly pollMs: number;
@@ -61,11 +63,14 @@ function createWatcher(setup: Setup, watching: Watching) {
   const { pollMs, monotonicMs = () => performance.now() } = watching;
   const isoNow = (): string => isoTime(now());
   const served = readServed(setup.rrdpDir, notification, log)?.notification;
+  const rangesWith = (ranges: Health['servedRanges'], version: Version | undefined) =>
+    setup.maxRemoval && version ? withServedVersion(ranges, version) : [];
   let health: Omit<Health, 'at' | 'barrier'> = {
     ok: true,
     session: served?.session ?? null,
     serial: served?.serial ?? null,
     since: served ? isoNow() : null,
+    servedRanges: rangesWith(readServedRanges(stateDir), served),
     error: null,
     fault: null,
     errorSince: null,
@@ -124,7 +129,8 @@ function createWatcher(setup: Setup, watching: Watching) {
   };
 
   const onInterim: Setup['onInterim'] = (version) => {
-    health = { ...health, ...version, since: isoNow() };
+    const servedRanges = rangesWith(health.servedRanges, version);
+    health = { ...health, ...version, servedRanges, since: isoNow() };
     validityFoundAt = -Infinity;
   };
 
@@ -140,7 +146,8 @@ function createWatcher(setup: Setup, watching: Watching) {
     const since = isNew ? isoNow() : before.since;
     const well = { ok: true, error: null, fault: null, errorSince: null };
     const tree = rsync && readState(stateDir).trees.get(currentTree(rsync.dir) ?? '');
-    health = { ...before, ...well, session, serial, objects, since, skipped: tree?.skipped };
+    const version = { session, serial, servedRanges: rangesWith(before.servedRanges, result) };
+    health = { ...before, ...well, ...version, objects, since, skipped: tree?.skipped };
     if (result.result === 'updated') log.info('serving a new state', result);
     if (isNew || error !== null) reportHealth();
   };

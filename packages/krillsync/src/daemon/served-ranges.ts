@@ -1,0 +1,26 @@
+/**
+ * The versions that this node has served, as ranges of serials. They tell a node that holds an update
+ * whether this one has published it from the same starting point, or has only missed the removal.
+ *
+ * Invariant: a range may be forgotten, but never contains a serial that was skipped.
+ */
+
+import type { Version } from '../rrdp/rrdp-root.ts';
+
+export interface ServedRange {
+  readonly session: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+const maxRanges = 100;
+
+export function withServedVersion(
+  ranges: readonly ServedRange[],
+  { session, serial }: Version,
+): readonly ServedRange[] {
+  const last = ranges.at(-1);
+  if (last?.session === session && (serial === last.to || serial === last.to + 1))
+    return ranges.with(-1, { ...last, to: serial });
+  return [...ranges, { session, from: serial, to: serial }].slice(-maxRanges);
+}
