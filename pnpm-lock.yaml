@@ -375,6 +375,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krillsync':
+        specifier: workspace:*
+        version: link:../krillsync
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1

@@ -5,9 +5,12 @@ groups:
       # What relying parties get.
       - alert: KrillManagerContentEnds
         # The limit follows timing_publish_hours_before_next. Releases before 1.1.0 may not give it.
+        # PublishersExpiring covers a repository with only third parties.
         expr: >-
           krillmanager_content_end_timestamp_seconds - time()
           < (krillmanager_manifest_warning_seconds or 0 * krillmanager_content_end_timestamp_seconds + 4 * 3600)
+          unless on (cluster, instance) (krillmanager_third_party_publishers > 0
+          unless on (cluster, instance) krillmanager_own_manifest_expiry_timestamp_seconds)
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -20,12 +23,29 @@ groups:
           min by (cluster) (
           krillmanager_valid_until_timestamp_seconds - time() < 4 * 3600
           unless krillmanager_valid_until_timestamp_seconds - time() >= krillmanager_manifest_warning_seconds)
+          unless on (cluster) krillmanager_third_party_publishers > 0
+          or min by (cluster, publisher) (
+          krillmanager_own_manifest_expiry_timestamp_seconds - time() < 4 * 3600
+          unless krillmanager_own_manifest_expiry_timestamp_seconds - time()
+          >= ignoring (publisher) group_left krillmanager_manifest_warning_seconds)
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Relying parties get a CA whose content expires in {{ humanizeDuration $value }}"
-          todo: 'See "krillc issues" for the CA that does not publish, or ask its publisher.'
+          summary: "Relying parties get a CA whose content expires in {{ humanizeDuration $value }}{{ with $labels.publisher }}: {{ . }}{{ end }}"
+          todo: '"krillmanager publishers" names it. Ask its operator, or see "krillc issues" for a CA of this Krill.'
           manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
+      - alert: KrillManagerPublishersExpiring
+        # If many stop renewing at once, the cause is probably here.
+        expr: >-
+          max by (cluster) (krillmanager_publishers{state="expiring"}) >= 3
+          > max by (cluster) (krillmanager_publishers{state="current"}) / 10
+          and on (cluster) krillmanager_third_party_publishers > 0
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} publishers have not renewed their manifests"
+          todo: 'See "krillmanager publishers", and whether Krill can be reached from outside.'
+          manual: "docs/publishers.md#third-parties"
       - alert: KrillManagerRoasInvalid
         # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
         # The last part is for releases before 1.1.0, which may name no CA.
@@ -151,6 +171,8 @@ groups:
         expr: >-
           time() - max by (cluster, publisher) (krill_repo_last_update{publisher!="ta"} and krill_repo_objects > 0)
           > 25 * 3600
+          and on (cluster, publisher) (krillmanager_own_manifest_expiry_timestamp_seconds
+          or (krill_repo_objects unless on (cluster) krillmanager_third_party_publishers > 0))
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -11,7 +11,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   docker: 'core',
   host: 'core',
   'krill-api': 'core host',
-  'krill-data': 'core host',
+  'krill-data': 'core krillsync/objects host',
   tasks: 'core host',
   supervisor: 'core host krill-api krill-data',
   tls: 'core host tasks',

@@ -189,6 +189,13 @@ suspended-child:
   paths:
     - packages/{supervisor/src/suspensions,krill-data/src/child-certificates}
     - docker/{krill,images.lock.json}
+withdrawals:
+  needs: [krill]
+  minutes: 1
+  proves: With a real Krill, a third party's own withdrawal passes the hold, and the operator's removals do not. A stranger named `ta` harms nobody
+  paths:
+    - packages/{supervisor/src/publishers,core/src/model/publishers,krill-data/src/withdrawals}
+    - docker/{krill,images.lock.json}
 unpatched:
   needs: [root, krill, unpatched, routinator]
   minutes: 1

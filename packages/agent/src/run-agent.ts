@@ -36,11 +36,12 @@ import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
 import type { Machine } from './machine/machine.ts';
 import { prepareHost } from './machine/prepare-host.ts';
+import { lagAfterMs } from './reconcile/lag.ts';
 import { type FailedObservation, loopWatchdog, runLoop, type Tick } from './reconcile/loop.ts';
 import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { WakeUp } from './reconcile/wake-up.ts';
-import { watchKrillKill } from './reconcile/watch-krill-kill.ts';
+import { watchHeldUpdate, watchKrillKill } from './reconcile/watch-reports.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
 import { serviceChecks, watchServices } from './status/service-health.ts';
@@ -131,7 +132,9 @@ export async function runAgent(
     () => wakeUp.request(),
   );
   const probes = openProbes(machine, release, reverts.check);
-  const serving = servingWatch(machine, keptContext());
+  const serving = servingWatch(machine, keptContext(), () =>
+    (shared.peers.lag?.forMs ?? 0) < lagAfterMs ? shared.publishers : null,
+  );
   const freshness = watchFreshness({
     ...machine,
     serving,
@@ -227,6 +230,7 @@ export async function runAgent(
       )
       .finally(() => wakeUp.request());
   });
+  const endHoldWatch = watchHeldUpdate(() => wakeUp.request());
   log.info({ release: release.release }, 'agent started');
   await runLoop({
     ports,
@@ -249,6 +253,7 @@ export async function runAgent(
   endKeeping();
   endListing();
   endWatching();
+  endHoldWatch();
   services.close();
   await link.close();
   server.close();

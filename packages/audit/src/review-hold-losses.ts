@@ -3,11 +3,11 @@
  * lose if the offered snapshot replaced the served one, and the new valid ones that are waiting. A
  * point is a publication point: the directory of one CA.
  *
- * Invariant: a removed payload is no loss if it is already invalid, or if a new valid ROA covers
- * its prefix.
+ * Invariant: a removed payload is no loss if it is already invalid, if a new valid ROA covers
+ * its prefix, or if a third party has withdrawn it.
  */
 
-import type { HeldLoss, HoldReview } from '@krillmanager/core';
+import { type HeldLoss, type HoldReview, publisherAt } from '@krillmanager/core';
 import { exceedsShare } from '@krillmanager/krillsync/objects';
 import { directoryOf } from './published-files.ts';
 import { prefixCoverTest, publishedRoa } from './roa-text.ts';
@@ -26,6 +26,9 @@ export interface LossContext extends ValidityContext {
    * whole CA disappears with them.
    */
   readonly limits: { readonly percent: number; readonly least: number };
+  /** The URIs of the objects that third parties have withdrawn or replaced themselves. */
+  readonly withdrawnUris: ReadonlySet<string>;
+  readonly publisherNames?: ReadonlySet<string>;
 }
 
 const maxReportedPoints = 100;
@@ -39,12 +42,13 @@ const payloadsOf = (objects: readonly PublishedObject[], kind?: string): Readonl
 export function comparePayloads(
   served: Snapshot,
   offered: Snapshot,
-  { limits, ...context }: LossContext,
+  { limits, withdrawnUris, publisherNames = new Set(), ...context }: LossContext,
 ) {
   const validServed = served.objects.filter(validityTest(served, context));
   const validOffered = offered.objects.filter(validityTest(offered, context));
   const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
-  const objectsWithLosses = withoutCoveredVrps(lostObjects(validServed, offered), newVrps);
+  const protectedObjects = validServed.filter(({ uri }) => !withdrawnUris.has(uri));
+  const objectsWithLosses = withoutCoveredVrps(lostObjects(protectedObjects, offered), newVrps);
   const losses = countLossesByKind(served, objectsWithLosses);
   const points = findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least);
   const [example] = payloadsOf(objectsWithLosses, roaPayloads);
@@ -54,10 +58,28 @@ export function comparePayloads(
     isHarmless: points.length === 0 && !exceedsShare(removal, limits),
     losses,
     points: points.toSorted().slice(0, maxReportedPoints),
+    publishers: rankPublishers(objectsWithLosses, context.uri, publisherNames),
     example: example === undefined ? null : publishedRoa(example),
     waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
   };
   return { review, objectsWithLosses };
+}
+
+/** A publisher that is no longer listed is known by its directory. */
+function rankPublishers(
+  objects: readonly PublishedObject[],
+  base: string,
+  names: ReadonlySet<string>,
+) {
+  const publisherOf = ({ uri }: PublishedObject): string =>
+    publisherAt(uri, base, names) ??
+    /^[-\w]{1,255}(?=\/)/.exec(uri.slice(base.length))?.[0] ??
+    'ta';
+  return [...Map.groupBy(objects, publisherOf)]
+    .map(([name, itsObjects]) => ({ name, loss: payloadsOf(itsObjects).size }))
+    .toSorted((a, b) => b.loss - a.loss)
+    .slice(0, maxReportedPoints)
+    .map(({ name }) => name);
 }
 
 function countLossesByKind(served: Snapshot, objectsWithLosses: readonly PublishedObject[]) {

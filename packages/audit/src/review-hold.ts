@@ -8,14 +8,14 @@
  */
 
 import type { HoldReview } from '@krillmanager/core';
-import { listCas, readCertifiedKeys } from '@krillmanager/krill-data';
+import { findWithdrawals, listCas, readCertifiedKeys } from '@krillmanager/krill-data';
 import { openPublished, Unverifiable } from './published-files.ts';
 import { type Certificate, readCertificate } from './read-objects.ts';
 import { comparePayloads, type LossContext } from './review-hold-losses.ts';
 import type { Shell } from './shell.ts';
-import { type PublishedObject, readSnapshot } from './snapshot-payloads.ts';
+import { lostObjects, type PublishedObject, readSnapshot } from './snapshot-payloads.ts';
 
-export interface ReviewInput extends Omit<LossContext, 'certificates'> {
+export interface ReviewInput extends Omit<LossContext, 'certificates' | 'withdrawnUris'> {
   /** The paths of the snapshot that is served, and of the one that Krill offers. */
   readonly served: string;
   readonly offered: string;
@@ -23,6 +23,8 @@ export interface ReviewInput extends Omit<LossContext, 'certificates'> {
   readonly data: string;
   /** Fetches certificates from the parents' repositories. Null means that none is fetched. */
   readonly shell: Shell | null;
+  /** The publishers whose own withdrawals are no loss. */
+  readonly thirdParties?: ReadonlySet<string>;
 }
 
 /** Null means that the parent has withdrawn the key's certificate. */
@@ -36,10 +38,12 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   const offered = await readSnapshot(input.offered);
   const served = await readSnapshot(input.served);
   const certificates = await readKrillCertificates(input.data);
-  const { review, objectsWithLosses } = comparePayloads(served, offered, {
-    ...input,
-    certificates,
-  });
+  const withdrawnUris = await findThirdPartyWithdrawals(
+    lostObjects(served.objects, offered),
+    input,
+  );
+  const context = { ...input, certificates, withdrawnUris };
+  const { review, objectsWithLosses } = comparePayloads(served, offered, context);
   if (review.isHarmless || input.shell === null) return review;
 
   // Krill has no certificate of other publishers, or of a CA that has lost all its resources. The
@@ -49,7 +53,18 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
   const fetchedCertificates = await fetchCertificates(issuersToFetch, input.shell);
   if (issuersToFetch.size === 0) return review;
   const allCertificates = new Map([...certificates, ...fetchedCertificates]);
-  return comparePayloads(served, offered, { ...input, certificates: allCertificates }).review;
+  return comparePayloads(served, offered, { ...context, certificates: allCertificates }).review;
+}
+
+async function findThirdPartyWithdrawals(
+  objects: readonly PublishedObject[],
+  { data, thirdParties }: ReviewInput,
+): Promise<ReadonlySet<string>> {
+  if (!thirdParties?.size) return new Set();
+  const hashByUri = new Map(objects.map(({ uri, sha256 }) => [uri, sha256]));
+  // Changes that cannot be read are no evidence. The review still has to find what is waiting.
+  const withdrawals = await findWithdrawals(data, hashByUri).catch(() => []);
+  return new Set([...withdrawals].flatMap(([uri, name]) => (thirdParties.has(name) ? [uri] : [])));
 }
 
 /** The URI of each issuer's certificate that neither Krill nor our repository has, by key ID. */

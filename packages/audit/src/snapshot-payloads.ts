@@ -4,6 +4,7 @@
  * clients get now, and the offered one is the update.
  */
 
+import { hash } from 'node:crypto';
 import { eachObject, manifestTimes, readPayloads } from '@krillmanager/krillsync/objects';
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { containsAll } from './resources.ts';
@@ -16,6 +17,7 @@ export const roaPayloads = 'ROA payloads';
 
 export interface PublishedObject {
   readonly uri: string;
+  readonly sha256: string;
   /** The kind of its payloads, such as "ROA payloads" or "ASPAs". */
   readonly what: string;
   readonly payloads: readonly string[];
@@ -45,7 +47,7 @@ export async function readSnapshot(path: string) {
     }
     // An object without readable payloads counts as one payload, which its URI identifies.
     const { what = 'other objects', keys = [uri] } = readPayloads(uri, der) ?? {};
-    objects.push({ uri, what, payloads: keys, certificate });
+    objects.push({ uri, sha256: hash('sha256', der), what, payloads: keys, certificate });
   });
   return { objects, names, manifestEndsMs };
 }

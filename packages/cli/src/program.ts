@@ -17,6 +17,7 @@ import { leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
 import { type LoadRrdp, probeCommand } from './commands/probe.ts';
+import { publishersCommand } from './commands/publishers.ts';
 import { recoverCommand } from './commands/recover.ts';
 import { reissueCommand } from './commands/reissue.ts';
 import { renewCommand } from './commands/renew.ts';
@@ -225,6 +226,9 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'audit', membersOnly, [json], auditCommand).description(
     'check that relying parties get exactly the ROAs that are configured',
   );
+  add(program, 'publishers', membersOnly, [json], publishersCommand)
+    .description("list the repository's publishers and their states, those with problems first")
+    .argument('[name]', 'show only this publisher, and what to do');
   add(program, 'compare-copies', membersOnly, [dryRun, json], compareCopiesCommand).description(
     'find files in which the bricks differ, and repair them from the other replicas',
   );

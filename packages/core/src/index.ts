@@ -54,6 +54,7 @@ export type * from './model/node-facts.ts';
 export * from './model/node-status.ts';
 export * from './model/notification.ts';
 export * from './model/prefixes.ts';
+export * from './model/publishers.ts';
 export * from './model/release-change.ts';
 export * from './model/repository-uris.ts';
 export * from './model/role.ts';

@@ -151,6 +151,7 @@ export const onVolume = {
   reissueOrder: 'krill/guard/reissue-order.json',
   /** The supervisor's progress with it. */
   reissue: 'krill/guard/reissue.json',
+  publisherList: 'krill/guard/publishers.json',
   krillState: 'krill/guard/state.json',
   krillPermit: 'krill/guard/permit.json',
   krillSentinel: 'krill/guard/cluster.json',

@@ -31,6 +31,11 @@ export function krillApi(send: KrillTransport) {
       (await get<{ publishers: readonly { handle: string }[] }>('pubd/publishers')).publishers.map(
         ({ handle }) => handle,
       ),
+    /** Krill sends the content of these objects, too, so the answer may be large. */
+    publishedUris: async (publisher: string) =>
+      (
+        await get<{ current_files: readonly { uri: string }[] }>(`pubd/publishers/${publisher}`)
+      ).current_files.map(({ uri }) => uri),
     /**
      * Writes the files of the present serial. Krill has no call for that, but does it after each
      * deletion. No object can match this one, because no repository has that reserved name.

@@ -76,3 +76,7 @@ export function describeObject(uri: string): string {
 /** A test bed has a CA of that name, and the key of its own trust anchor. */
 export const isTestBed = async (data: string): Promise<boolean> =>
   (await listCas(data)).includes('testbed') && existsSync(join(data, layout.anchorSigner));
+
+/** Such a Krill publishes under the name "ta". */
+export const hasTrustAnchor = async (data: string): Promise<boolean> =>
+  (await orWhenMissing(null, stat(join(data, layout.anchorProxy, 'ta')))) !== null;

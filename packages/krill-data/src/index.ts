@@ -3,6 +3,7 @@ export {
   findHalfDeleted,
   findLostCas,
   hasDeletedAllCas,
+  hasTrustAnchor,
   isTestBed,
   listCas,
 } from './cas.ts';
@@ -52,3 +53,4 @@ export {
   readSchedulersTime,
 } from './tasks.ts';
 export { byVersion, readKrillVersion } from './version.ts';
+export { findWithdrawals } from './withdrawals.ts';

@@ -129,7 +129,7 @@ const longestName = 512;
  * Leaves out the objects' content, which is Base64. With 100,000 objects and their deltas, the whole
  * file can be longer than a string may be.
  */
-async function readWithoutObjects(file: string): Promise<string> {
+export async function readWithoutObjects(file: string): Promise<string> {
   const parts: Buffer[] = [];
   const chunks: AsyncIterable<string> = createReadStream(file, {
     encoding: 'utf8',

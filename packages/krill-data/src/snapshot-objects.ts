@@ -1,6 +1,9 @@
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { buffer as readAll } from 'node:stream/consumers';
 import { mebibyte, snapshotPath } from '@krillmanager/core';
+import { objectMaxBytes } from '@krillmanager/core/validator-limits';
+import { manifestTimes } from '@krillmanager/krillsync/objects';
 import { layout } from './layout.ts';
 
 export interface SnapshotObject {
@@ -10,6 +13,8 @@ export interface SnapshotObject {
   /** Where its element begins and ends in the file. */
   readonly start: number;
   readonly end: number;
+  /** Of a readable manifest. */
+  readonly times?: ReturnType<typeof manifestTimes>;
 }
 
 export interface OpenSnapshot extends AsyncDisposable {
@@ -39,6 +44,12 @@ export async function openSnapshot(data: string, notification: string): Promise<
   const close = () => file.close().catch(() => undefined);
   try {
     const objects = await listObjects(read({ start: 0, end: (await file.stat()).size }));
+    for (const [at, object] of objects.entries()) {
+      const isCutManifest = object.uri.endsWith('.mft') && object.end - object.start > headBytes;
+      if (!isCutManifest || object.bytes > 2 * objectMaxBytes) continue;
+      const [, base64 = ''] = (await readAll(read(object))).toString('latin1').split('\n');
+      objects[at] = { ...object, times: timesIn(base64) };
+    }
     return { objects, read, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
@@ -46,10 +57,17 @@ export async function openSnapshot(data: string, notification: string): Promise<
   }
 }
 
+const timesIn = (base64: string) => manifestTimes(Buffer.from(base64, 'base64'));
+
 /** Krill writes each tag, and the base64 of each object, on a line of its own. */
 export async function listObjects(chunks: AsyncIterable<Buffer> | Iterable<Buffer>) {
   const objects: SnapshotObject[] = [];
-  let element: { uri: string; bytes: number; start: number } | null = null;
+  let element: {
+    uri: string;
+    bytes: number;
+    start: number;
+    times?: SnapshotObject['times'];
+  } | null = null;
   let isComplete = false;
   await eachLine(chunks, ({ head, tail, start, end }) => {
     const indent = head.findIndex((byte) => byte !== space);
@@ -57,6 +75,7 @@ export async function listObjects(chunks: AsyncIterable<Buffer> | Iterable<Buffe
     if (head[indent] !== lessThan && element !== null) {
       const padding = tail.endsWith('==') ? 2 : Number(tail.endsWith('='));
       element.bytes = ((end - start - indent) / 4) * 3 - padding;
+      if (element.uri.endsWith('.mft')) element.times = timesIn(head.toString('latin1', indent));
       return;
     }
     const tag = head.toString('latin1', indent);

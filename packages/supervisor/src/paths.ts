@@ -23,6 +23,7 @@ export function placesBelow(root: string) {
     childRepair: join(guard, 'child-repair.json'),
     /** Exists while the deltas of a session may have objects that validators refuse. */
     refusedDeltas: join(guard, 'refused-deltas.json'),
+    publisherList: join(guard, 'publishers.json'),
     /** Copies of the publishers' objects that were removed, because validators refuse them. */
     removed: join(krill, 'removed'),
     trustAnchor: join(krill, 'ta'),

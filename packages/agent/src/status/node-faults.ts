@@ -1,4 +1,5 @@
 import {
+  awaitsReview,
   type ContainerState,
   type Fault,
   type FaultCode,
@@ -78,7 +79,10 @@ function contentFaults({ view, content, held, ageing }: StatusSources): readonly
     ifAny('certificate-dates', content.certificateProblem, 'see "krillmanager certs"'),
     ifAny('rsyncd-fails', content.rsyncProblem, seeLogs('rsyncd')),
     // If an update is held, krillsync is behind for that reason.
-    held === null ? behind : heldFault(held, self ?? 'this node'),
+    held === null ? behind : null,
+    held && !awaitsReview(held, view.memory.settings, view.nowMs)
+      ? heldFault(held, self ?? 'this node')
+      : null,
     expired,
   ];
 }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { fault, inNoSwarm, type NodeStatus } from '@krillmanager/core';
+import { fault, inNoSwarm, type NodeStatus, usualSettings } from '@krillmanager/core';
 import { h1, settings } from '@krillmanager/tasks/testing/settled-view';
 import { failedAction } from '../reconcile/attempts.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
@@ -204,3 +204,31 @@ test.each([
     told,
   );
 });
+
+test.each([
+  [true, 5, false, []],
+  [true, 5, true, ['update-held']],
+  [true, 61, false, ['update-held']],
+  [false, 5, false, ['update-held']],
+])(
+  'with independent publishers (%s), a hold of %i s with a review (%s) is %j',
+  (independent, seconds, isReviewed, codes) => {
+    const nowMs = Date.UTC(2026, 0, 1);
+    const since = new Date(nowMs - seconds * 1000).toISOString();
+    const review = { isHarmless: false, losses: [], points: [], example: null, waiting: 0 };
+    const memory = {
+      ...settled.memory,
+      settings: {
+        ...usualSettings,
+        ...settings,
+        krill: { mode: 'repository' as const },
+        publishers: { independent },
+      },
+    };
+    const { faults } = statusOf(
+      { memory, nowMs },
+      { held: { ...held, since, ...(isReviewed && { review }) } },
+    );
+    expect(faults?.map(({ code }) => code)).toEqual(codes);
+  },
+);

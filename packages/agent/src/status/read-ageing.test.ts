@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
+import type { AssessedPublisher } from '@krillmanager/core';
 import { readReport } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { ageingOf } from './read-ageing.ts';
+import { ageingOf, withoutPublishersAgeing } from './read-ageing.ts';
 
 const nowMs = Date.UTC(2026, 0, 2, 12);
 const ago = (seconds: number): string => new Date(nowMs - seconds * 1000).toISOString();
@@ -90,4 +91,18 @@ test('a mirror that has never reached its origin says so at once, and a new node
   writeFileSync(join(dir, 'health.json'), JSON.stringify(health));
   expect((await readAgeing(nowMs, dir, undefined, true)).behind?.code).toBe('nothing-new');
   expect((await readAgeing(nowMs, dir)).behind).toBeNull();
+});
+
+const thirdParty = { isOwn: false, manifests: {} } as AssessedPublisher;
+
+test.each<[string, boolean, object, readonly AssessedPublisher[] | null]>([
+  ["is a third party's", false, {}, [thirdParty, { ...thirdParty, isOwn: true, manifests: null }]],
+  ["is partly the operator's", true, {}, [thirdParty, { ...thirdParty, isOwn: true }]],
+  ['has unknown publishers', true, {}, null],
+  ['cannot be updated', true, { error }, [thirdParty]],
+  ['was not compared with Krill lately', true, { sourceSeenAt: ago(600) }, [thirdParty]],
+])('expired content that %s is a fault: %s', (_what, isFault, change, publishers) => {
+  const health = { error: null, sourceSeenAt: ago(5), expiresAt: ago(0), ...change };
+  const ageing = withoutPublishersAgeing(ageingOf(health, nowMs), health, nowMs, publishers);
+  expect(ageing.expired).toEqual(isFault ? expired : null);
 });

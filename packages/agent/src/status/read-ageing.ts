@@ -1,4 +1,11 @@
-import { count, type Fault, fault, hourMs, printable } from '@krillmanager/core';
+import {
+  type AssessedPublisher,
+  count,
+  type Fault,
+  fault,
+  hourMs,
+  printable,
+} from '@krillmanager/core';
 import { volumeFault } from '@krillmanager/tasks';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
@@ -43,6 +50,25 @@ export function ageingOf(
   };
 }
 
+/**
+ * A current node serves what the publishers have sent, so its ageing is theirs. The notes about them
+ * have their names, and only the expiry of the operator's own manifests is a fault.
+ * @param publishers null if they are not known, or if other nodes serve something newer
+ */
+export function withoutPublishersAgeing(
+  ageing: Ageing,
+  health: Health,
+  nowMs: number,
+  publishers: readonly AssessedPublisher[] | null,
+): Ageing {
+  const isCurrent =
+    health['error'] === null && Math.abs(nowMs - timeOf(health['sourceSeenAt'])) < lastingMs;
+  if (!isCurrent || publishers === null) return ageing;
+  const { endsSoon: _e, partlyExpired: _p, ...ofNode } = ageing;
+  const hasOwnManifest = publishers.some(({ isOwn, manifests }) => isOwn && manifests !== null);
+  return hasOwnManifest ? ofNode : { ...ofNode, expired: null };
+}
+
 type Health = Readonly<Record<string, unknown>>;
 
 function behind(
@@ -74,8 +100,10 @@ const expired = ({ expiresAt }: Health, nowMs: number): Fault | null =>
       )
     : null;
 
+const askPublisher = 'If this node is current, ask the publisher of that directory';
+
 function endsSoon(
-  { validUntil, expiresAt }: Health,
+  { validUntil, expiresAt, nextManifest }: Health,
   nowMs: number,
   warningMs: number,
 ): Pick<Ageing, 'endsSoon'> {
@@ -83,8 +111,10 @@ function endsSoon(
   const isFirstLate = leftMs < Math.min(warningMs, usualWarningMs);
   const isLastLate = timeOf(expiresAt) - nowMs < warningMs;
   if (!(leftMs > 0 && (isFirstLate || isLastLate))) return {};
-  const text = `a manifest that is served expires at ${isoTime(validUntil)}, and its CA has not renewed it yet`;
-  return { endsSoon: `${text}: see "krillc issues", or ask its publisher` };
+  const path = typeof nextManifest === 'string' ? `: ${printable(nextManifest)}` : '';
+  return {
+    endsSoon: `a manifest that is served expires at ${isoTime(validUntil)}${path}. ${askPublisher}`,
+  };
 }
 
 function partlyExpired(health: Health, nowMs: number): Pick<Ageing, 'partlyExpired'> {
@@ -95,7 +125,7 @@ function partlyExpired(health: Health, nowMs: number): Pick<Ageing, 'partlyExpir
       ? 'a manifest that is served has'
       : `${Number(count)} manifests that are served have`;
   return {
-    partlyExpired: `${what} expired, last ${printable(last)}: relying parties ignore what its CA publishes. See "krillc issues", or ask its publisher`,
+    partlyExpired: `${what} expired, last ${printable(last)}: relying parties ignore what its CA publishes. ${askPublisher}`,
   };
 }
 

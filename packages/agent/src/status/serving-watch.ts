@@ -1,11 +1,17 @@
-import { type ClusterSettings, krillPortOf, manifestWarningMs, paths } from '@krillmanager/core';
+import {
+  type AssessedPublisher,
+  type ClusterSettings,
+  krillPortOf,
+  manifestWarningMs,
+  paths,
+} from '@krillmanager/core';
 import { readReport, tcpAnswers } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { selfOf } from '@krillmanager/tasks';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
-import { ageingOf } from './read-ageing.ts';
+import { ageingOf, withoutPublishersAgeing } from './read-ageing.ts';
 import { type ServedContent, servedContent, servedFrontDoor } from './served-content.ts';
 import type { Serving } from './status-sources.ts';
 
@@ -35,6 +41,7 @@ export type ServingWatch = ReturnType<typeof servingWatch>;
 export function servingWatch(
   { local, clock }: Pick<Machine, 'local' | 'clock'>,
   contextOf: ContextOf,
+  publishers: () => readonly AssessedPublisher[] | null,
 ) {
   const readTrusted = lastIfLate(async () => {
     // NGINX's certificate is verified by the cluster's authority, or is itself trusted.
@@ -50,8 +57,11 @@ export function servingWatch(
       ? servedFrontDoor(domains.krill, trust, ports)
       : servedContent(domains.rrdp, trust, ports, { uris, rsync });
   };
-  const readAgeing = async (settings: ClusterSettings, { role }: View) =>
-    ageingOf(await readSyncHealth(), clock.now(), manifestWarningMs(settings), role === 'mirror');
+  const readAgeing = async (settings: ClusterSettings, { role }: View) => {
+    const [health, nowMs] = [await readSyncHealth(), clock.now()];
+    const ageing = ageingOf(health, nowMs, manifestWarningMs(settings), role === 'mirror');
+    return withoutPublishersAgeing(ageing, health, nowMs, publishers());
+  };
 
   let last: Serving | null = null;
   return {

@@ -23,6 +23,7 @@ import { checkServedCertificate } from '@krillmanager/tls/tasks/served-certifica
 import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';
 import { eventsBetween } from '../status/history-events.ts';
+import { publisherMetrics } from '../status/publisher-metrics.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkAddress } from './address.ts';
 import { checkClock, doubtClock } from './clock.ts';
@@ -43,6 +44,7 @@ import { keepLink } from './link.ts';
 import { resolveOrigins } from './origins.ts';
 import { checkPeers } from './peers.ts';
 import { pruneRecords } from './prune.ts';
+import { watchPublishers } from './publishers.ts';
 import { followRelease, readInstallation } from './release.ts';
 import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
 import { checkRsyncModules } from './rsync-modules.ts';
@@ -79,6 +81,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   comparisonTasks,
   auditTasks,
   watchHold,
+  watchPublishers,
   checkRsyncTree,
   checkRsyncConnections,
   checkRsyncModules,
@@ -129,7 +132,7 @@ export async function startTasks(given: Omit<TaskPorts, 'isChosen' | 'collectEve
   return {
     look,
     collectEvents,
-    metrics: () => [...metrics(), ...actions.metrics()],
+    metrics: () => [...metrics(), ...actions.metrics(), ...publisherMetrics(shared.publishers)],
     /** Their part of the node's status. */
     sources: () => {
       const { faults, notes, status } = findings();

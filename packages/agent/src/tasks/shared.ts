@@ -1,4 +1,4 @@
-import type { Installation } from '@krillmanager/core';
+import type { AssessedPublisher, Installation } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import { newShared as sharedBySubjects } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
@@ -30,6 +30,8 @@ export const newShared = () => ({
   },
   /** The names of their markers at the barrier, by address. */
   barrierNames: {} as Readonly<Record<string, string | undefined>>,
+  /** Null if they are not known. */
+  publishers: null as readonly AssessedPublisher[] | null,
   disks: [] as readonly DiskRoom[],
   installation: null as Installation | null,
   history: null as History | null,

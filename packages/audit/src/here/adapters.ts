@@ -1,17 +1,13 @@
 import { join } from 'node:path';
 import type { ClusterSettings, Containers, HoldReview } from '@krillmanager/core';
-import { notificationName, onVolume, paths, repositoryUris } from '@krillmanager/core';
-import {
-  readSnapshotPath,
-  servedBelow,
-  viewWithoutLinks,
-  withWorkDirectory,
-} from '@krillmanager/host';
+import { notificationName, paths } from '@krillmanager/core';
+import { servedBelow, viewWithoutLinks, withWorkDirectory } from '@krillmanager/host';
 import { probeSelf } from '../follow/probe-self.ts';
 import { reviewHold } from '../review-hold.ts';
 import { makeDirectory } from '../shell.ts';
 import { auditHere } from './audit-here.ts';
 import { rrdpProbeContainer, rsyncContainer } from './containers.ts';
+import { readReviewInput } from './review-input.ts';
 
 /**
  * Connects three checks to this server's real paths and containers: the audit of Krill's CAs, the
@@ -28,15 +24,11 @@ export const auditAdapters = (containers: Pick<Containers, 'runOnce'>) => ({
   reviewHeld: (settings: ClusterSettings, asksParents: boolean): Promise<HoldReview> =>
     withWorkDirectory(paths.state, async (workDirectory) => {
       // Krill or krillsync could plant a symlink, so root reads through `nosymfollow` mounts.
-      const data = join(await viewWithoutLinks(paths.volume), onVolume.krillData);
+      const volume = await viewWithoutLinks(paths.volume);
+      const publish = await viewWithoutLinks(paths.publish);
       return reviewHold({
-        served: await readSnapshotPath(join(await viewWithoutLinks(paths.publish), 'rrdp')),
-        offered: await readSnapshotPath(join(data, 'repo/rrdp')),
-        data,
-        uri: repositoryUris(settings).rsync,
-        limits: settings.hold,
+        ...(await readReviewInput(settings, { volume, publish })),
         shell: asksParents ? rsyncContainer(containers, join(workDirectory, 'fetched')) : null,
-        nowMs: Date.now(),
       });
     }),
 

@@ -20,7 +20,8 @@ export function throttledAcceptor({
   served,
 }: Pick<AuditTaskPorts, 'files' | 'clock' | 'actions' | 'served'>) {
   let lastAcceptance = { serial: 0, atMs: -Infinity };
-  return async (held: HeldUpdate, because: string): Promise<void> => {
+  /** @param because null if no event is to be recorded */
+  return async (held: HeldUpdate, because: string | null): Promise<void> => {
     // A stopped krillsync keeps reporting its hold. All nodes share one acceptance file, so
     // repeating this acceptance too often would overwrite those of other nodes.
     const wasJustAccepted =
@@ -30,7 +31,8 @@ export function throttledAcceptor({
     const maxServedSerial = version?.session === held.session ? version.serial : 0;
     await acceptUpdate(files, { ...held, maxServedSerial });
     lastAcceptance = { serial: held.serial, atMs: clock.now() };
-    actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
+    if (because !== null)
+      actions.record('hold-end', `the held serial ${held.serial} is published, because ${because}`);
   };
 }
 

@@ -242,3 +242,16 @@ test('the review of a node that is behind does not release silent nodes that ser
   const acceptance = await nodes[0].keeper.ports.files.read(onVolume.accepted);
   expect(JSON.parse(acceptance ?? '')).toMatchObject({ serial: 7, maxServedSerial: 2 });
 });
+
+test.each([
+  [defaultsVersion, []],
+  [5, ['hold', 'hold-end']],
+])(
+  'with defaults %i, an update that passes its review has the events %j',
+  async (version, events) => {
+    const { nodes, pass, find } = holdingCluster({ defaultsVersion: version });
+    find({ isHarmless: true });
+    await pass(2);
+    expect(nodes[0].keeper.actions.recorded).toEqual(events);
+  },
+);

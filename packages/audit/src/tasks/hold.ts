@@ -14,6 +14,7 @@
 import { join } from 'node:path';
 import { backupBefore } from '@krillmanager/backup/retention/kept-backup';
 import {
+  awaitsReview,
   type ClusterSettings,
   type HeldUpdate,
   holdDelayMinutes,
@@ -50,6 +51,8 @@ export function watchHold(ports: HoldPorts): Task {
   let record: HoldRecord | null = null;
   let maxDelayMs = 0;
   let leaseEndMs = 0;
+  /** An update that passes its first review was no hold for the operator, and leaves no events. */
+  let isReported = false;
   const recordEvents = holdEventRecorder(ports);
   const reviewer = throttledReviewer(ports);
   const accept = throttledAcceptor(ports);
@@ -72,7 +75,8 @@ export function watchHold(ports: HoldPorts): Task {
     if (isReviewCurrent || reviewer.isInCooldown(atMs)) return;
     const review = await reviewer.run(atMs);
     notes = [];
-    if (review.isHarmless) return accept(held, 'it removes few payloads that routers still need');
+    if (review.isHarmless)
+      return accept(held, isReported ? 'it removes few payloads that routers still need' : null);
     const hasWaitingPayloads = review.waiting > 0;
     const payloadArrivedAtMs = hasWaitingPayloads ? estimateArrivalMs(record, held, atMs) : null;
     record = {
@@ -108,7 +112,10 @@ export function watchHold(ports: HoldPorts): Task {
       const { settings } = view.memory;
       const self = selfOf(view);
       const held = await served.held();
-      await recordEvents(held);
+      const reviewedHold = held && { ...held, ...(record && { review: record.review }) };
+      isReported =
+        reviewedHold !== null && (isReported || !awaitsReview(reviewedHold, settings, clock.now()));
+      await recordEvents(isReported ? reviewedHold : null);
       if (held === null || settings === null || self === null || settings.stopped) {
         record = null;
         notes = [];

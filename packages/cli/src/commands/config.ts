@@ -11,6 +11,7 @@ import {
   defaultsVersion,
   describeMissingDefaults,
   exitCodes,
+  hasIndependentPublishers,
   healsFast,
   holdDelayMinutes,
   holdPassesRenewals,
@@ -60,6 +61,7 @@ export async function configShow(context: Context): Promise<number> {
         },
         krill: { ...given.krill, bgp, removeRefusedObjects },
         hold: { ...given.hold, maxDelayMinutes, passRenewals },
+        publishers: { ...given.publishers, independent: hasIndependentPublishers(settings) },
       }
     : given;
   context.print(configuration, configurationYaml(configuration));

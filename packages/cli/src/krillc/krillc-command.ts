@@ -2,6 +2,8 @@ import { createReadStream, statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import {
+  awaitsReview,
+  type ClusterSettings,
   type ContainerSpec,
   describeFault,
   heldFault,
@@ -82,7 +84,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
-    await warnOfHold(context);
+    await warnOfHold(context, settings);
     return code;
   } finally {
     proxy.close();
@@ -91,11 +93,13 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
 }
 
 /** Krill answers "Ok" to a change that relying parties do not get. */
-async function warnOfHold({ machine, say }: Context): Promise<void> {
+async function warnOfHold({ machine, say }: Context, settings: ClusterSettings): Promise<void> {
   const local = await readHeldUpdate();
   if (local === null) return;
   const own = await ownStatus(machine.agents).catch(() => null);
-  const found = heldFault(own?.held ?? local, 'this node');
+  const held = own?.held ?? local;
+  if (awaitsReview(held, settings, machine.clock.now())) return;
+  const found = heldFault(held, 'this node');
   say(`! Publication is held, and all changes wait: ${describeFault(found)}`);
 }
 

@@ -69,6 +69,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager revoke-old-key --dry-run example',
     'krillmanager revoke-old-key example',
   ],
+  publishers: ['krillmanager publishers', 'krillmanager publishers example-isp --json'],
   audit: ['krillmanager audit', 'krillmanager audit --json'],
   'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],

@@ -4,7 +4,7 @@ const groups = {
   'for setup': ['init', 'edit', 'config', 'upgrade', 'leave'],
   'for monitoring': ['status', 'probe', 'logs', 'events', 'report'],
   'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain', 'pause', 'resume'],
-  'for ROAs and CAs': ['roas', 'krillc', 'audit', 'accept', 'revoke-old-key'],
+  'for ROAs and CAs': ['roas', 'krillc', 'audit', 'publishers', 'accept', 'revoke-old-key'],
   'for backup and recovery': ['backup', 'restore', 'reissue', 'recover', 'compare-copies'],
   'for TLS and keys': ['certs', 'renew', 'replace-keys'],
   'about this program': ['help', 'version'],

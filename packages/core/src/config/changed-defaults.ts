@@ -145,6 +145,14 @@ export const changedDefaults = {
     effect: 'Requests wait for Krill during a restart or a failover',
     page: 'requests-to-krill.md#while-krill-is-away',
   },
+  independentPublishers: {
+    since: 6,
+    ...switchedOn,
+    keys: ['publishers.independent'],
+    effect: "A third party's withdrawal is not held, and its expiry raises no alert",
+    page: 'publishers.md#third-parties',
+    exceptModes: ['third-party'],
+  },
 } as const satisfies Record<string, ChangedDefault>;
 
 type Table = typeof changedDefaults;
@@ -192,3 +200,6 @@ export const waitForKrillSeconds = (settings: Settings<'serving'>): number =>
 
 export const healsFast = (settings: Settings<'storage'>): boolean =>
   settings.storage.fastHeal ?? defaultOf('fastHeal', settings);
+
+export const hasIndependentPublishers = (settings: Settings<'publishers'>): boolean =>
+  settings.publishers?.independent ?? defaultOf('independentPublishers', settings);

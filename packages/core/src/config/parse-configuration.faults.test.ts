@@ -24,7 +24,7 @@ colour: 1
       'km.yaml:7:9 krill.roas: expected a whole number from 1 to 100, found "many"',
       'km.yaml:9:9 tls.mode: expected "private", "acme" or "own", found "none"',
       'km.yaml:11:19 rsync.maxConnections: expected a whole number from 1 to 10000, found 1.5',
-      'km.yaml:12:1 colour: is not known here; known are domains, uris, nodes, storage, managers, krill, publication, serving, tls, ports, access, proxy, nginx, rsync, retention, hold, limits, backup, log',
+      'km.yaml:12:1 colour: is not known here; known are domains, uris, nodes, storage, managers, krill, publication, serving, tls, ports, access, proxy, nginx, rsync, retention, hold, publishers, limits, backup, log',
     ]);
   });
 

@@ -336,6 +336,27 @@ export const configurationSchema = z.strictObject({
         'a hold ends this long after a new or repaired payload began to wait behind it; 0 for no limit; if not set, 30 in a new cluster, and 0 in one that was formed before 1.1.0',
       ),
   }),
+  publishers: z
+    .strictObject({
+      independent: z
+        .boolean()
+        .optional()
+        .describe(
+          "a third party's own withdrawals are not held, and its expiring manifests raise no alert; if not set, on in a new cluster, and off in one that release 1.3 or earlier formed",
+        ),
+      own: z
+        .array(
+          z
+            .string()
+            .regex(/^[-\w/\\]{1,255}$/)
+            .meta({ title: "a publisher's handle" }),
+        )
+        .optional()
+        .describe(
+          'publishers that are no third parties, because they are your CAs on other servers',
+        ),
+    })
+    .optional(),
   limits: section({
     krillMiB: memory('Krill with its rsync tree', 2048),
     krillRsyncTreeMiB: memory("Krill's own rsync tree, a part of `krillMiB`", 1024),

@@ -56,12 +56,11 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
   // Or that such a node serves what it has, or that requests do not wait for Krill.
   const { stayCurrent: _c, waitForKrillSeconds: _w, ...serving } = settings.serving ?? {};
-  return unknownIn(
-    { ...servicesOf(settings), krill, hold, storage, serving },
-    [],
-    [schema],
-  ).flatMap(({ path, value, isChoice }) =>
-    isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
+  // Or that it takes every publisher for the operator's own.
+  const { publishers: _p, ...services } = servicesOf(settings);
+  return unknownIn({ ...services, krill, hold, storage, serving }, [], [schema]).flatMap(
+    ({ path, value, isChoice }) =>
+      isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
   );
 }
 

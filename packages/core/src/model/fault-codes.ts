@@ -528,6 +528,10 @@ const table = {
     means: "A publisher will fill Krill's memory or the disk if it keeps growing",
     manual: 'host-a-customer.md#a-publisher-that-keeps-growing',
   },
+  'repository-too-large': {
+    means: "All publishers together nearly fill Krill's memory",
+    manual: 'host-a-customer.md#a-publisher-that-keeps-growing',
+  },
   'roas-invalid': {
     means: 'Relying parties do not get the ROAs that a CA has configured',
     manual: 'audit.md#roas-are-missing-or-left-over',

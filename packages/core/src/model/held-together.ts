@@ -28,6 +28,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
   }
   const losses = largestOfEach(all.flatMap((held) => held.losses ?? []));
   const [endsAt] = all.flatMap((held) => held.endsAt ?? []).toSorted();
+  const review = all.find((held) => held.review)?.review;
   const update = {
     session: first.held.session,
     serial: Math.min(...all.map(({ serial }) => serial)),
@@ -36,7 +37,7 @@ export function heldTogether(answers: Answers): HeldTogether | null {
     points: [...new Set(all.flatMap(({ points }) => points))].toSorted(),
     ...(losses.length > 0 && { losses }),
     ...(endsAt !== undefined && { endsAt }),
-    ...(first.held.review && { review: first.held.review }),
+    ...(review && { review }),
   };
   return { update, nodes: holding.map(({ ip }) => ip) };
 }

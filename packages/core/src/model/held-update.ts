@@ -1,5 +1,8 @@
+import { hasIndependentPublishers } from '../config/changed-defaults.ts';
+import type { ClusterSettings } from './cluster.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
+import { listNames } from './publishers.ts';
 
 /** An update that krillsync holds until it is accepted. It removes many objects. */
 export interface HeldUpdate {
@@ -34,11 +37,26 @@ export interface HoldReview {
   readonly isHarmless: boolean;
   readonly losses: readonly HeldLoss[];
   readonly points: readonly string[];
+  /** Those that lose payloads, the largest loss first. At most 100; absent with an earlier agent. */
+  readonly publishers?: readonly string[];
   /** One of the lost ROAs, as krillc takes it. */
   readonly example: string | null;
   /** The number of new or repaired payloads that relying parties do not get. */
   readonly waiting: number;
 }
+
+/** An agent has reviewed a held update within this time, unless something fails. */
+export const holdReviewSeconds = 60;
+
+/** A third party's withdrawal looks like a mistake until it is reviewed. So it is not reported yet. */
+export const awaitsReview = (
+  { since = '', review }: HeldUpdate,
+  settings: Pick<ClusterSettings, 'publishers' | 'defaultsVersion'> | null,
+  nowMs: number,
+): boolean =>
+  review === undefined &&
+  hasIndependentPublishers(settings ?? {}) &&
+  Math.abs(nowMs - Date.parse(since)) < holdReviewSeconds * 1000;
 
 /** "12 of 300 ROA payloads would vanish, such as …" */
 export function describeHeldUpdate(update: HeldUpdate): string {
@@ -52,6 +70,7 @@ export function describeHeldUpdate(update: HeldUpdate): string {
     `${lost.join(' and ') || `${removed} of ${of} objects`} would vanish`,
     ...(review?.example ? [`such as ${review.example}`] : []),
     ...(points.length > 0 ? [`with all of ${points[0]}${others}`] : []),
+    ...(review?.publishers?.length ? [`published by ${listNames(review.publishers)}`] : []),
   ].join(', ');
 }
 

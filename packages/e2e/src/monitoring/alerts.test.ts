@@ -73,6 +73,20 @@ const one = (name: string, value: string, labels = ''): Series => ({
   [`krillmanager_${name}{cluster="c",instance="a"${labels}}`]: value,
 });
 
+const expiring = (count: number) => one('publishers', steady(count), ',state="expiring"');
+const ownManifest = (seconds: number) =>
+  one('own_manifest_expiry_timestamp_seconds', steady(seconds), ',publisher="ours"');
+/** Third parties that expire or have gone. */
+const hosting: Series = {
+  ...one('third_party_publishers', steady(3800)),
+  ...one('publishers', steady(3600), ',state="current"'),
+  ...expiring(20),
+  ...one('valid_until_timestamp_seconds', steady(60)),
+  ...one('manifest_warning_seconds', steady(4 * 3600)),
+  ...publisher('gone', 3, 99),
+};
+const allExpired = one('content_end_timestamp_seconds', steady(0));
+
 /** Each fault, the only alert that it raises, and after how many minutes at the latest. */
 const faults: readonly (readonly [alert: string, fault: Series, minutes: number])[] = [
   ['ContentEnds', one('content_end_timestamp_seconds', steady(5 * 3600)), 70],
@@ -97,6 +111,10 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
   ],
   ['RoasNotChecked', onEach('krillmanager_audit_timestamp_seconds', steady(-5 * 3600)), 67],
   ['PublisherSilent', publisher('gone', 3, 25), 17],
+  ['PublishersExpiring', { ...hosting, ...expiring(400) }, 17],
+  ['ManifestEnds', { ...hosting, ...ownManifest(5 * 3600) }, 80],
+  ['ContentEnds', { ...hosting, ...allExpired, ...ownManifest(0) }, 6],
+  ['PublisherSilent', { ...hosting, ...ownManifest(day), ...publisher('ours', 3, 25) }, 17],
   ['ChildSilent', child('gone', 48), 17],
   ['NotReady', one('ready', steady(0)), 3],
   ['RequestsFail', one('requests_total', '0+60x210', ',file="delta",status="502"'), 10],
@@ -173,6 +191,7 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
         expected(firing, minutes, `KrillManager${alert}`),
       ]),
     ),
+    scenario('third parties', { ...healthy, ...hosting, ...allExpired }, [expected(firing, 200)]),
     scenario('a drained server is off', { ...healthy, ...drainedAway }, [expected(firing, 200)]),
     // Krill renews an hour before the end.
     scenario('short-lived manifests', { ...healthy, ...shortManifests }, [

@@ -27,6 +27,8 @@ export interface Health {
   readonly followsPeers?: true | undefined;
   /** Until when the served objects stay valid without an update. Null if it is unknown. */
   readonly validUntil: string | null;
+  /** The path of the manifest that expires then. */
+  readonly nextManifest?: string | undefined;
   /** When the last manifest expires. After that, no served object is valid. */
   readonly expiresAt: string | null;
   /** Manifests that their CAs no longer renew. Undefined if there are none. */

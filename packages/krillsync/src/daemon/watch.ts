@@ -183,6 +183,7 @@ function createWatcher(setup: Setup, watching: Watching) {
     health = {
       ...health,
       validUntil: validity ? isoTime(validity.until * 1000) : null,
+      nextManifest: validity?.nextManifest,
       expiresAt: validity ? isoTime(validity.end * 1000) : null,
       expiredManifests: last === undefined ? undefined : { count, last },
     };

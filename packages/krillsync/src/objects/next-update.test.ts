@@ -51,12 +51,14 @@ describe('the nextUpdate of a manifest', () => {
       until: expected,
       end: newYear,
       expired: 1,
+      nextManifest: 'a/b/x.mft',
       lastExpired: 'a/abandoned.mft',
     });
     expect(await at('2026-12-25')).toEqual({
       until: newYear,
       end: newYear,
       expired: 2,
+      nextManifest: 'a/y.mft',
       lastExpired: 'a/b/x.mft',
     });
     expect(await at('2027-02-01')).toEqual({

@@ -42,6 +42,8 @@ export interface Validity {
   readonly expired: number;
   /** The manifest that expired last, as a path in the tree. */
   readonly lastExpired?: string;
+  /** The one that expires next. */
+  readonly nextManifest?: string | undefined;
 }
 
 /** @param now in seconds since 1970. @returns undefined if there is no manifest. */
@@ -53,6 +55,7 @@ export async function validityOf(
   let next = Infinity;
   let end = -Infinity;
   let expired = 0;
+  let nextManifest: string | undefined;
   let last: { readonly time: number; readonly path: string } | undefined;
   for await (const { directory, entries } of walkTree(root, stop)) {
     for (const entry of entries) {
@@ -61,8 +64,8 @@ export async function validityOf(
       const time = manifestNextUpdate(readFileSync(path));
       if (time === undefined) continue;
       end = Math.max(end, time);
-      if (time > now) next = Math.min(next, time);
-      else {
+      if (time > now && time < next) [next, nextManifest] = [time, relative(root, path)];
+      if (time <= now) {
         expired += 1;
         if (time > (last?.time ?? -Infinity)) last = { time, path };
       }
@@ -70,7 +73,7 @@ export async function validityOf(
   }
   if (end === -Infinity) return undefined;
   const lastExpired = last && { lastExpired: relative(root, last.path) };
-  return { until: Math.min(next, end), end, expired, ...lastExpired };
+  return { until: Math.min(next, end), end, expired, nextManifest, ...lastExpired };
 }
 
 /**

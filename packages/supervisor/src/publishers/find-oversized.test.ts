@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { mebibyte, usualSettings } from '@krillmanager/core';
-import { findOversized, type Room } from './find-oversized.ts';
+import { findOutgrown, findOversized, type Room } from './find-oversized.ts';
+import { publisherFindings } from './publisher-faults.ts';
 
 const room: Room = { limits: usualSettings.limits, freeBytes: 20_000 * mebibyte, serials: 10 };
 const roas = (objects: number) => ({ objects, size: objects * 1800 });
@@ -31,4 +32,22 @@ test('it is named earlier if the disk is small, or if its snapshots come often',
 
 test('small publishers are not blamed for a disk that something else has filled', () => {
   expect(named(roas(100), { freeBytes: 0 })).toEqual([]);
+});
+
+test('if all together outgrow a limit, none is blamed, and the advice ends the fault', () => {
+  const equals = (length: number) =>
+    Object.fromEntries(Array.from({ length }, (_, n) => [`c${n}`, roas(2300)]));
+  expect(findOutgrown(equals(15), room.limits)).toBeUndefined();
+  expect(findOversized(equals(44), room)).toEqual([]);
+  const outgrown = findOutgrown(equals(44), room.limits);
+  const faultsIf = (isOwn: boolean) =>
+    publisherFindings(
+      { refused: [], removals: [], oversized: [], outgrown: outgrown && { ...outgrown, isOwn } },
+      0,
+    ).faults;
+  expect(faultsIf(false)).toMatchObject([
+    { code: 'repository-too-large', todo: expect.stringContaining('limits.krillMiB to 3584') },
+  ]);
+  expect(faultsIf(true)).toEqual([]);
+  expect(findOutgrown(equals(44), { ...room.limits, krillMiB: 3584 })).toBeUndefined();
 });

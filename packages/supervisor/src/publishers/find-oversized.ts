@@ -31,24 +31,49 @@ const diskBytes = ({ size }: Size, serials: number): number => 3 * size * (seria
 /** With less, no publisher is the cause of a shortage. */
 const minBytes = 16 * mebibyte;
 
+/** Nor is one that has less than this share of what all need. */
+const minShare = 0.2;
+/** The whole repository is reported from this share of a limit on. */
+const fullShare = 0.8;
+
+const totalOf = (publishers: RepositoryStats['publishers'], cost: (each: Size) => number): number =>
+  Object.values(publishers).reduce((sum, each) => sum + cost(each), 0);
+
+const memoryCosts = [
+  ['krillMiB', memoryBytes],
+  ['krillRsyncTreeMiB', treeBytes],
+] as const;
+
 /** The publishers that would not fit any more if they grew to three times their size, largest first. */
 export function findOversized(
   publishers: RepositoryStats['publishers'],
   { limits, freeBytes, serials }: Room,
 ): readonly Oversized[] {
-  const all = Object.entries(publishers);
-  const left = (limit: number, cost: (each: Size) => number): number =>
-    all.reduce((rest, [, each]) => rest - cost(each), limit * mebibyte);
-  const resources = [
-    ['krillMiB', left(limits.krillMiB, memoryBytes), memoryBytes],
-    ['krillRsyncTreeMiB', left(limits.krillRsyncTreeMiB, treeBytes), treeBytes],
-    ['disk', freeBytes, (each: Size) => diskBytes(each, serials)],
-  ] as const;
-  return all
+  const diskCost = ['disk', (each: Size) => diskBytes(each, serials)] as const;
+  const resources = [...memoryCosts, diskCost].map(([fills, cost]) => {
+    const total = totalOf(publishers, cost);
+    const room = fills === 'disk' ? freeBytes : limits[fills] * mebibyte - total;
+    return { fills, cost, maxCost: Math.max(minBytes, minShare * total, room / 2) };
+  });
+  return Object.entries(publishers)
     .toSorted(([, a], [, b]) => memoryBytes(b) - memoryBytes(a))
     .flatMap(([publisher, each]) => {
-      const [fills] =
-        resources.find(([, room, cost]) => cost(each) > Math.max(minBytes, room / 2)) ?? [];
+      const fills = resources.find(({ cost, maxCost }) => cost(each) > maxCost)?.fills;
       return fills ? [{ publisher, objects: each.objects, size: each.size, fills }] : [];
     });
+}
+
+export type Outgrown = NonNullable<ReturnType<typeof findOutgrown>>;
+
+/** The limits that all publishers together nearly fill; undefined if there is none. */
+export function findOutgrown(publishers: RepositoryStats['publishers'], limits: Room['limits']) {
+  const needs = memoryCosts
+    .map(([key, cost]) => ({ key, mebibytes: totalOf(publishers, cost) / mebibyte }))
+    .filter(({ key, mebibytes }) => mebibytes > fullShare * limits[key]);
+  if (needs.length === 0) return undefined;
+  return {
+    needs,
+    objects: totalOf(publishers, ({ objects }) => objects),
+    size: totalOf(publishers, ({ size }) => size),
+  };
 }

@@ -6,10 +6,16 @@ const base = 'rsync://h/repo/';
 const publishers = new Set(['ta', 'a', 'a/b', 'ab']);
 const good = ['top.mft', 'a/0/a.roa', 'a/0/a.roa.1', 'a/b/0/b.roa', 'ab/0/c.roa'];
 
-function find(paths: readonly string[], at = base) {
+function find(paths: readonly string[], at = base, ofAnchor: readonly string[] = []) {
   const uris = [...good, ...paths].map((path) => (path.includes('://') ? path : at + path));
   const objects = uris.map((uri) => ({ uri, bytes: 1000, start: 0, end: 0 }));
-  return findRefused(objects, at, publishers);
+  return findRefused(
+    objects,
+    at,
+    publishers,
+    undefined,
+    new Set(ofAnchor.map((path) => at + path)),
+  );
 }
 
 const planFor = (...paths: readonly string[]) =>
@@ -35,6 +41,20 @@ test.each<[string, readonly string[], unknown]>([
   ['no directory with another publisher', many('a'), [['a', many('a').slice(0, 20), 20]]],
 ])('it removes %s', (_, paths, plan) => {
   expect(planFor(...paths)).toEqual(plan);
+});
+
+test.each<[string, readonly string[], readonly string[]]>([
+  ['its hidden directory', ['.partial/t.roa'], ['.partial/']],
+  ["its file in another's directory", ['ab/.x/y'], ['ab/.x/y']],
+  ["not another's directory", many('ab/0'), many('ab/0').slice(0, 20)],
+  ['not the whole repository', [...many('x'), '.y'], many('x').slice(0, 20)],
+  ['not the file that it uses as a directory', ['ab/0/c.roa/x'], ['ab/0/c.roa/x']],
+  ['not the directory that it uses as a file', ['ab/0/'], []],
+  ['not a URI that another has, too', ['ab/0/c.roa'], []],
+])('of a stranger named "ta", it removes %s', (_, paths, targets) => {
+  expect(find(paths, base, paths)).toMatchObject([
+    { publisher: 'ta', targets: targets.map((path) => base + path) },
+  ]);
 });
 
 test("nothing is removed if the repository's own URI is the cause", () => {

@@ -1,3 +1,4 @@
+import { publisherAt } from '@krillmanager/core';
 import {
   clashTest,
   directoryOf,
@@ -31,14 +32,33 @@ const knownUriLength = 2048;
 /**
  * @param base the rsync URI of the repository
  * @param publishers their handles, which are their directories below `base`
+ * @param anchorUris the objects of a publisher named "ta", which can write into all directories
  */
 export function findRefused(
   objects: readonly SnapshotObject[],
   base: string,
   publishers: ReadonlySet<string>,
   maxUriLength?: number,
+  anchorUris: ReadonlySet<string> = new Set(),
 ): readonly Refused[] {
   const isInTheWay = clashTest(objects.map(({ uri }) => directoryOf(uri)));
+  // If "ta" uses the name of another publisher's file for a directory, "ta" has to give way.
+  const otherUris = new Set(anchorUris.size > 0 ? objects.map(({ uri }) => uri) : []).difference(
+    anchorUris,
+  );
+  const isInOthersWay =
+    anchorUris.size > 0 ? clashTest([...otherUris].map(directoryOf)) : isInTheWay;
+  const whyClashing = (uri: string): string | undefined => {
+    const isAnchors = anchorUris.has(uri);
+    if (
+      isAnchors &&
+      [...uri.matchAll(/\//g)].some(({ index }) => otherUris.has(uri.slice(0, index)))
+    )
+      return "is below another publisher's file";
+    return (isAnchors ? isInTheWay : isInOthersWay)(uri)
+      ? 'has the name of a directory'
+      : undefined;
+  };
   const seen = new Set<string>();
   const repeated = new Set<string>();
   for (const { uri } of objects) {
@@ -46,13 +66,13 @@ export function findRefused(
   }
   const reasonOf = ({ uri, bytes }: SnapshotObject): string | undefined => {
     if (repeated.has(uri)) return 'is also published by a publisher above it';
-    const why = whyRefused(uri, bytes, maxUriLength);
-    return why ?? (isInTheWay(uri) ? 'has the name of a directory' : undefined);
+    return whyRefused(uri, bytes, maxUriLength) ?? whyClashing(uri);
   };
   const refused = objects.filter((object) => reasonOf(object) !== undefined);
   if (refused.length === 0) return [];
 
-  const ownerOf = ({ uri }: SnapshotObject): string => publisherAt(uri, base, publishers);
+  const ownerOf = ({ uri }: SnapshotObject): string =>
+    anchorUris.has(uri) ? 'ta' : (publisherAt(uri, base, publishers) ?? 'ta');
   const owned = Map.groupBy(objects, ownerOf);
   const nested = [...publishers].filter((handle) => handle.includes('/'));
   // If the repository's own URI is refused, no removal helps.
@@ -61,16 +81,25 @@ export function findRefused(
     const all = owned.get(publisher) ?? [];
     const below = (target: string) =>
       all.filter(({ uri }) => (isDirectory(target) ? uri.startsWith(target) : uri === target));
-    const inside = nested.filter((other) => other.startsWith(`${publisher}/`));
+    const inside =
+      publisher === 'ta'
+        ? [...publishers].filter((other) => other !== 'ta')
+        : nested.filter((other) => other.startsWith(`${publisher}/`));
+    const isSharedDirectory = (target: string): boolean =>
+      isDirectory(target) &&
+      (target.length <= base.length ||
+        (publisherAt(target, base, publishers) ?? 'ta') !== publisher ||
+        inside.some((other) => `${other}/`.startsWith(target.slice(base.length))) ||
+        (publisher !== 'ta' && [...anchorUris].some((uri) => uri.startsWith(target))));
     // Krill deletes by URI, whoever has published it.
     const isItsOwn = (target: string): boolean =>
       !isHopeless &&
-      target.length > base.length + publisher.length &&
-      !inside.some(
-        (other) => isDirectory(target) && `${other}/`.startsWith(target.slice(base.length)),
-      ) &&
+      publishers.has(publisher) &&
+      !isSharedDirectory(target) &&
       !below(target).some(({ uri }) => repeated.has(uri));
-    const single = [...new Set(bad.map(({ uri }) => targetOf(uri)))];
+    const single = [
+      ...new Set(bad.map(({ uri }) => (isSharedDirectory(targetOf(uri)) ? uri : targetOf(uri)))),
+    ];
     const whole = single.length > targetsMaxCount ? [commonDirectory(single)].filter(isItsOwn) : [];
     const targets = whole.length > 0 ? whole : single.slice(0, targetsMaxCount).filter(isItsOwn);
     const [first] = bad as [SnapshotObject];
@@ -100,19 +129,14 @@ export function findLarge(
   const large = objects
     .filter(({ bytes }) => bytes >= objectWarningBytes && bytes <= objectMaxBytes)
     .toSorted((a, b) => b.bytes - a.bytes)
-    .map(({ uri, bytes }) => ({ uri, bytes, publisher: publisherAt(uri, base, publishers) }));
+    .map(({ uri, bytes }) => ({
+      uri,
+      bytes,
+      publisher: publisherAt(uri, base, publishers) ?? 'ta',
+    }));
   return [...Map.groupBy(large, ({ publisher }) => publisher).values()].flatMap((all) =>
     all.slice(0, 1),
   );
-}
-
-/** A handle may contain slashes, so the longest one counts. A trust anchor publishes at the top. */
-function publisherAt(uri: string, base: string, publishers: ReadonlySet<string>): string {
-  const path = uri.slice(base.length, base.length + 256);
-  for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
-    if (publishers.has(path.slice(0, end))) return path.slice(0, end);
-  }
-  return 'ta';
 }
 
 const isDirectory = (uri: string): boolean => uri.endsWith('/');

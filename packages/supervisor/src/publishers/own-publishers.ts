@@ -11,6 +11,7 @@ export async function findOwnPublishers(
 ): Promise<ReadonlyMap<string, string>> {
   const cas = await api.cas();
   const own = new Map(cas.map((ca) => [ca, ca]));
+  if (Object.keys(publishers).every((name) => name === 'ta' || own.has(name))) return own;
   // Asking only these saves a call for each CA of a large Krill.
   for (const ca of cas.filter((each) => !publishers[each]?.objects)) {
     const directory = (await api.ca(ca)).repo_info?.sia_base;
@@ -18,3 +19,9 @@ export async function findOwnPublishers(
   }
   return own;
 }
+
+/** A handle with a slash cannot publish any more. If it is empty, its directory is another publisher's. */
+export const directoryOwners = ({ publishers }: RepositoryStats): ReadonlySet<string> =>
+  new Set(
+    Object.keys(publishers).filter((name) => !name.includes('/') || publishers[name]?.objects),
+  );

@@ -4,12 +4,13 @@ import {
   type Fault,
   fault,
   hourMs,
+  listNames,
   mebibyte,
   onVolume,
   paths,
 } from '@krillmanager/core';
 import { objectMaxBytes } from '@krillmanager/core/validator-limits';
-import type { Oversized } from './find-oversized.ts';
+import type { Outgrown, Oversized } from './find-oversized.ts';
 import type { LargeObject, Refused } from './find-refused.ts';
 import type { Removal } from './removed-objects.ts';
 import type { Restriction } from './restrict-publishers.ts';
@@ -28,6 +29,8 @@ export interface Found {
   readonly refused: readonly (Refused & { readonly obstacle: Obstacle })[];
   readonly removals: readonly Removal[];
   readonly oversized: readonly (Oversized & { readonly isOwn: boolean })[];
+  /** `isOwn`: most objects belong to CAs of this Krill. */
+  readonly outgrown?: (Outgrown & { readonly isOwn: boolean }) | undefined;
   readonly large?: readonly LargeObject[];
   readonly restrictions?: ReadonlyMap<string, Restriction>;
 }
@@ -35,11 +38,10 @@ export interface Found {
 /** Long enough for an alert. After that it is a note, so that one slip does not hide other faults. */
 const removalFaultMs = hourMs;
 const removalNoteMs = 7 * dayMs;
-const shownCount = 5;
 
 /** One fault of each kind, so that many publishers do not crowd out Krill's other problems. */
 export function publisherFindings(found: Found, nowMs: number) {
-  const { refused, removals, oversized, large = [], restrictions } = found;
+  const { refused, removals, oversized, outgrown, large = [], restrictions } = found;
   const done = removals
     .map((removal) => lastIncident(removal, restrictions?.get(removal.publisher)))
     .filter(({ publisher }) => !refused.some((each) => each.publisher === publisher))
@@ -53,16 +55,32 @@ export function publisherFindings(found: Found, nowMs: number) {
   const notes = [
     ...together(old, ({ finding }) => finding),
     ...together(own, oversizedFault),
+    ...(outgrown?.isOwn ? [outgrownFault(outgrown)] : []),
     ...together(large, largeFault),
   ];
   return {
     faults: [
       ...together(refused, refusedFault),
       ...together(outside, oversizedFault),
+      ...(outgrown && !outgrown.isOwn ? [outgrownFault(outgrown)] : []),
       ...together(fresh, ({ finding }) => finding),
     ],
     notes: notes.map(({ what, todo }) => `${what}; ${todo}`),
   };
+}
+
+/** By publisher: the object that is refused or has just been removed, and why. */
+export function refusalsOf({ refused, removals, restrictions }: Found, nowMs: number) {
+  const refusedMessages = [...(restrictions ?? [])].flatMap(([publisher, { refusal }]) =>
+    refusal ? [{ publisher, uri: refusal.uri, why: refusal.reason }] : [],
+  );
+  const freshRemovals = removals.filter(({ atMs }) => nowMs - atMs < removalFaultMs);
+  return new Map(
+    [...freshRemovals, ...refusedMessages, ...refused].map(({ publisher, uri, why }) => [
+      publisher,
+      `${shortened(uri)} ${why}`,
+    ]),
+  );
 }
 
 function together<T extends { readonly publisher: string }>(
@@ -71,9 +89,8 @@ function together<T extends { readonly publisher: string }>(
 ): readonly Fault[] {
   if (first === undefined) return [];
   const { what, ...rest } = word(first);
-  const names = others.slice(0, shownCount).map(({ publisher }) => publisher);
-  const more = others.length > shownCount ? ` and ${others.length - shownCount} more` : '';
-  const also = names.length > 0 ? `. The same goes for ${names.join(', ')}${more}` : '';
+  const names = others.map(({ publisher }) => publisher);
+  const also = names.length > 0 ? `. The same goes for ${listNames(names)}` : '';
   return [{ ...rest, what: `${what}${also}` }];
 }
 
@@ -105,8 +122,8 @@ const remedies: Readonly<Record<Obstacle & string, (refused: Refused) => string>
     `${byHand(refused)}. With krill.removeRefusedObjects: true, such objects are removed automatically`,
   own: ({ publisher }) =>
     `it belongs to a CA of this Krill, so it is not removed: spread the ROAs of ${publisher} over more CAs, or roll its key if it is a CRL`,
-  shared: () =>
-    'its removal would take objects of another publisher: see "krillc pubserver publishers list"',
+  shared: ({ publisher }) =>
+    `its removal would take objects of another publisher: let ${publisher} withdraw it, or see "krillmanager publishers"`,
   paused: (refused) => `its removal waits for "krillmanager resume": ${byHand(refused)}`,
   budget: (refused) => `its removal waits for some minutes: ${byHand(refused)}`,
   pending: () => "it is being removed, and is gone with one of Krill's next serials",
@@ -163,5 +180,16 @@ export function oversizedFault(oversized: Found['oversized'][number]): Fault {
     'publisher-too-large',
     `the publisher ${publisher} has ${count(objects, 'object')} with ${Math.ceil(size / mebibyte)} MiB, and will fill ${room} if it keeps growing`,
     isOwn ? more : `if that size is right, ${more}. If not, run ${expel(publisher)}`,
+  );
+}
+
+function outgrownFault({ objects, size, needs }: Outgrown): Fault {
+  const raises = needs.map(
+    ({ key, mebibytes }) => `limits.${key} to ${512 * Math.ceil((1.5 * mebibytes) / 512)}`,
+  );
+  return fault(
+    'repository-too-large',
+    `the whole repository has ${count(objects, 'object')} with ${Math.ceil(size / mebibyte)} MiB, and is outgrowing Krill's memory`,
+    `raise ${raises.join(' and ')} with "krillmanager edit", if the servers have that much memory`,
   );
 }

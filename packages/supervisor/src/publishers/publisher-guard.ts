@@ -10,29 +10,41 @@ import {
   messageOf,
   minuteMs,
   removesRefusedObjects,
+  sessionAndSerial,
 } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
-import { type OpenSnapshot, openSnapshot, readNotification } from '@krillmanager/krill-data';
+import {
+  hasTrustAnchor,
+  type OpenSnapshot,
+  openSnapshot,
+  readNotification,
+  type SnapshotObject,
+} from '@krillmanager/krill-data';
 import { unlessAborted } from '../abortable.ts';
 import { actionsOf, lastActions } from '../actions.ts';
 import type { Places } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
-import { findOversized } from './find-oversized.ts';
+import { findOutgrown, findOversized } from './find-oversized.ts';
 import { findLarge, findRefused, type Refused } from './find-refused.ts';
-import { findOwnPublishers } from './own-publishers.ts';
+import { directoryOwners, findOwnPublishers } from './own-publishers.ts';
 import {
   type Found,
   type Obstacle,
   oversizedFault,
   publisherFindings,
+  refusalsOf,
   removedFault,
 } from './publisher-faults.ts';
+import { publisherListWriter } from './publisher-list.ts';
 import { refusedDeltas } from './refused-deltas.ts';
 import { dropFormerPublishers, keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
 import { restrictPublishers } from './restrict-publishers.ts';
 
 export interface Guarded extends Pick<Supervision, 'api' | 'say'> {
-  readonly places: Pick<Places, 'data' | 'removed' | 'refusedDeltas' | 'actions' | 'pause'>;
+  readonly places: Pick<
+    Places,
+    'data' | 'removed' | 'refusedDeltas' | 'publisherList' | 'actions' | 'pause'
+  >;
   readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
   readonly can: Pick<KrillCapabilities, 'limitsObjects'>;
   /** How long Krill may collect changes for one serial. */
@@ -49,7 +61,7 @@ const restMs = minuteMs;
 /**
  * Keeps one publisher from harming the others (ADR 37). It removes objects for which validators
  * refuse the whole repository, and lets Krill refuse that publisher's next ones. It names publishers
- * that outgrow Krill's memory or the disk.
+ * that outgrow Krill's memory or the disk, and keeps the list of all.
  */
 export class PublisherGuard {
   readonly #given: Guarded;
@@ -63,6 +75,10 @@ export class PublisherGuard {
   /** By publisher: the notification at which a removal began. Further calls are the same action. */
   readonly #removing = new Map<string, string>();
   readonly #deltas: ReturnType<typeof refusedDeltas>;
+  readonly #writeList: ReturnType<typeof publisherListWriter>;
+  #manifests: readonly SnapshotObject[] = [];
+  /** The publishers of this Krill's CAs and trust anchor, as of the last statistics. */
+  #localNames: ReadonlySet<string> = new Set();
   #isSessionOverBudget = false;
   #serials: readonly { readonly atMs: number; readonly serial: number }[] = [];
 
@@ -70,6 +86,7 @@ export class PublisherGuard {
     this.#given = given;
     this.#over = over;
     this.#deltas = refusedDeltas(given, over);
+    this.#writeList = publisherListWriter(given, over);
   }
 
   get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
@@ -104,7 +121,7 @@ export class PublisherGuard {
 
   /** Checks Krill's latest snapshot once. A removal is confirmed by the next look. */
   async look(): Promise<void> {
-    const { api, places } = this.#given;
+    const { places, say } = this.#given;
     const notification = await readNotification(places.data);
     if (notification === null) return;
     const isChecked = notification === this.#checked.notification;
@@ -112,19 +129,35 @@ export class PublisherGuard {
     if (isChecked && !isPending && performance.now() - this.#checked.atMs < restMs) return;
     const isClean = isChecked && this.#found.refused.length === 0;
     // A Krill that has just started knows no restrictions, and a large snapshot takes long to read.
-    if (this.#checked.notification === '') await this.#restrict(await api.repositoryStats());
+    if (this.#checked.notification === '') await this.#restrict(await this.#readStats());
     await using snapshot = isClean ? null : await openSnapshot(places.data, notification);
-    const stats = await api.repositoryStats();
+    const stats = await this.#readStats();
     const oversized = await this.#oversized(stats);
-    this.#found = { ...this.#found, oversized };
+    this.#found = { ...this.#found, oversized, outgrown: this.#outgrown(stats) };
     const refused = snapshot === null ? [] : await this.#removeAll(snapshot, stats, notification);
     this.#found = { ...this.#found, refused };
     await this.#restrict(stats);
+    this.#manifests = snapshot?.objects.filter(({ times }) => times) ?? this.#manifests;
+    await this.#writeList({
+      version: sessionAndSerial(notification),
+      stats,
+      manifests: this.#manifests,
+      localNames: this.#localNames,
+      refusals: refusalsOf(this.#found, Date.now()),
+    }).catch((error: unknown) => say(`cannot list the publishers: ${messageOf(error)}`));
     const outcome = await this.#deltas.drop(refused.map(({ publisher }) => publisher));
     this.#isSessionOverBudget = outcome === 'over-budget';
     this.#checked = { notification, atMs: performance.now() };
     if (defaultOf('pruneCopies', this.#given.settings))
       await dropFormerPublishers(places.removed, this.#found.removals, stats.publishers);
+  }
+
+  async #readStats(): Promise<RepositoryStats> {
+    const { api, places } = this.#given;
+    const stats = await api.repositoryStats();
+    const anchor = (await hasTrustAnchor(places.data)) ? ['ta'] : [];
+    this.#localNames = new Set([...anchor, ...(await findOwnPublishers(api, stats)).keys()]);
+    return stats;
   }
 
   /** A publisher is restricted as long as it has a recorded removal. A failure stops no removal. */
@@ -136,11 +169,9 @@ export class PublisherGuard {
     if (!can.limitsObjects || !removesRefusedObjects(settings)) return;
     if (removals.length + known.size === 0) return;
     try {
-      const customers: string[] = [];
-      for (const { publisher } of removals) {
-        if (known.has(publisher) || !(await this.#isOwn(publisher, stats)))
-          customers.push(publisher);
-      }
+      const customers = removals
+        .map(({ publisher }) => publisher)
+        .filter((name) => !this.#localNames.has(name));
       const maxUriLength = defaultOf('maxUriLength', settings);
       const restrictions = await restrictPublishers(api, customers, stats, maxUriLength);
       this.#found = { ...this.#found, restrictions };
@@ -162,7 +193,7 @@ export class PublisherGuard {
     const found = [];
     for (const each of findOversized(publishers, room)) {
       const known = this.#found.oversized.find(({ publisher }) => publisher === each.publisher);
-      const named = { ...each, isOwn: known?.isOwn ?? (await this.#isOwn(each.publisher, stats)) };
+      const named = { ...each, isOwn: this.#localNames.has(each.publisher) };
       // The log still names it if the next message is too much for Krill.
       if (!known) say(oversizedFault(named).what);
       found.push(named);
@@ -170,10 +201,33 @@ export class PublisherGuard {
     return found;
   }
 
+  #outgrown({ publishers }: RepositoryStats): Found['outgrown'] {
+    const outgrown = findOutgrown(publishers, this.#given.settings.limits);
+    const ownObjects = [...this.#localNames].reduce(
+      (sum, name) => sum + (publishers[name]?.objects ?? 0),
+      0,
+    );
+    return outgrown && { ...outgrown, isOwn: 2 * ownObjects > outgrown.objects };
+  }
+
   async #removeAll(snapshot: OpenSnapshot, stats: RepositoryStats, notification: string) {
-    const publishers = new Set(Object.keys(stats.publishers));
+    const publishers = directoryOwners(stats);
     const maxUriLength = defaultOf('maxUriLength', this.#given.settings);
-    const all = findRefused(snapshot.objects, stats.rsync_base, publishers, maxUriLength);
+    const find = (anchorUris: readonly string[]) =>
+      findRefused(
+        snapshot.objects,
+        stats.rsync_base,
+        publishers,
+        maxUriLength,
+        new Set(anchorUris),
+      );
+    const byDirectory = find([]);
+    // A stranger named "ta" can write into any directory, so only Krill knows which objects it has.
+    const hasForeignAnchor = publishers.has('ta') && !this.#localNames.has('ta');
+    const all =
+      hasForeignAnchor && byDirectory.length > 0
+        ? find(await this.#given.api.publishedUris('ta'))
+        : byDirectory;
     this.#found = {
       ...this.#found,
       large: findLarge(snapshot.objects, stats.rsync_base, publishers),
@@ -185,7 +239,7 @@ export class PublisherGuard {
     const found = [];
     for (const refused of all) {
       const obstacle =
-        (await this.#obstacle(refused, stats, notification)) ??
+        this.#obstacle(refused, stats, notification) ??
         (await this.#remove(snapshot, refused, stats, notification).catch((error: unknown) => ({
           failure: messageOf(error).slice(0, 200),
         })));
@@ -194,10 +248,11 @@ export class PublisherGuard {
     return found;
   }
 
-  async #obstacle(refused: Refused, stats: RepositoryStats, notification: string) {
+  #obstacle(refused: Refused, stats: RepositoryStats, notification: string) {
     const { settings, delayMs } = this.#given;
     const { publisher, targets, objects, size } = refused;
-    if (await this.#isOwn(publisher, stats)) return 'own';
+    // Without its manifest, a CA of the operator would lose its ROAs at all validators.
+    if (this.#localNames.has(publisher)) return 'own';
     if (targets.length === 0) return 'shared';
     if (!removesRefusedObjects(settings)) return 'off';
     const now = stats.publishers[publisher];
@@ -239,10 +294,5 @@ export class PublisherGuard {
     if (!isBegun) actions.record('object-remove', removedFault(removal).what);
     this.#removing.set(refused.publisher, notification);
     return 'pending';
-  }
-
-  /** Without its manifest, a CA of the operator would lose its ROAs at all validators. */
-  async #isOwn(publisher: string, stats: RepositoryStats): Promise<boolean> {
-    return publisher === 'ta' || (await findOwnPublishers(this.#given.api, stats)).has(publisher);
   }
 }

@@ -1,12 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { auditFindings, describeFault, fault, type NodeStatus, noAudit } from '@krillmanager/core';
+import {
+  type AssessedPublisher,
+  auditFindings,
+  describeFault,
+  fault,
+  type NodeStatus,
+  noAudit,
+} from '@krillmanager/core';
 import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import { metricsText } from '@krillmanager/host/files/metrics-text';
 import { requestCounts } from '@krillmanager/logs/request-counts';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { openAutomation } from '../../events/automation.ts';
+import { publisherMetrics } from '../../status/publisher-metrics.ts';
 import { nodeMetrics } from './node-metrics.ts';
 
 const status = {
@@ -54,6 +62,21 @@ test('the audit names CA and reason, and since when it cannot check', async () =
   expect(text).toContain('krillmanager_audit_unchecked_timestamp_seconds 7\n');
 });
 
+test('publishers are counted by state, and only the own ones are named', async () => {
+  const manifests = { validUntilMs: 7000 };
+  const publishers = [
+    { name: 'ours', state: 'current', isOwn: true, manifests },
+    { name: 'theirs', state: 'expired', isOwn: false, manifests },
+  ] as AssessedPublisher[];
+  expect((await metricsText(publisherMetrics(publishers))).match(/^krill.* [1-9]$/gm)).toEqual([
+    'krillmanager_publishers{state="expired"} 1',
+    'krillmanager_publishers{state="current"} 1',
+    'krillmanager_third_party_publishers 1',
+    'krillmanager_own_manifest_expiry_timestamp_seconds{publisher="ours"} 7',
+  ]);
+  expect(publisherMetrics(null)).toEqual([]);
+});
+
 test.each(['alerts.yml', 'dashboard.json'])(
   '%s uses only metrics that nodes have',
   async (file) => {
@@ -67,6 +90,7 @@ test.each(['alerts.yml', 'dashboard.json'])(
     const all = [
       ...actions.metrics(),
       ...nodeMetrics(found),
+      ...publisherMetrics([]),
       ...requestCounts(clock, tmpdir()).metrics(),
     ];
     const names = new Set(all.map(({ name }) => name));

@@ -5,7 +5,7 @@ import { placesBelow } from '@krillmanager/supervisor/paths';
 import { reportKilled } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { watchKrillKill } from './watch-krill-kill.ts';
+import { watchKrillKill } from './watch-reports.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -10,11 +10,17 @@ const pollEveryMs = 500;
  * its locks on the volume. Without this, the agent could take 10 s to notice the volume's failure.
  * @returns a function that stops the watch
  */
-export function watchKrillKill(onKill: () => void, directory: string = paths.supervisor) {
-  const file = join(directory, supervisorReports.killed);
+export const watchKrillKill = (onKill: () => void, directory: string = paths.supervisor) =>
+  watchReport(join(directory, supervisorReports.killed), onKill);
+
+/** The same when krillsync holds an update, because all changes wait for its review. */
+export const watchHeldUpdate = (onHold: () => void) =>
+  watchReport(join(paths.publish, 'state/held.json'), onHold);
+
+function watchReport(file: string, onWrite: () => void) {
   watchFile(file, { interval: pollEveryMs, persistent: false }, ({ ino }) => {
     // Zero: the file does not exist.
-    if (ino !== 0) onKill();
+    if (ino !== 0) onWrite();
   });
   return (): void => unwatchFile(file);
 }

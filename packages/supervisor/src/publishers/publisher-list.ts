@@ -1,0 +1,132 @@
+/**
+ * Keeps the list of publishers on the volume, for commands, agents and the review of holds.
+ *
+ * Invariant: no CA of this Krill is listed as remote, not even after its deletion. Krill records a
+ * CA's withdrawals like those of a third party, so only this list tells them apart.
+ */
+
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  dayMs,
+  isFresh,
+  type Publisher,
+  type PublisherList,
+  parseOrNull,
+  publisherAt,
+  publisherListEveryMs,
+  publisherListSchema,
+  type RepositoryVersion,
+} from '@krillmanager/core';
+import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
+import type { RepositoryStats } from '@krillmanager/krill-api';
+import { layout, type SnapshotObject } from '@krillmanager/krill-data';
+import type { Places } from '../paths.ts';
+import type { Supervision } from '../supervision.ts';
+import { directoryOwners } from './own-publishers.ts';
+
+/** Longer than Krill keeps the record of a withdrawal. */
+const rememberedMs = 2 * dayMs;
+
+interface Observation {
+  readonly version: RepositoryVersion;
+  readonly stats: RepositoryStats;
+  /** From the snapshot. Krill's statistics leave out those that Krill cannot parse. */
+  readonly manifests: readonly SnapshotObject[];
+  /** Found after `stats`. */
+  readonly localNames: ReadonlySet<string>;
+  readonly refusals: ReadonlyMap<string, string>;
+}
+
+export function publisherListWriter(
+  {
+    api,
+    places,
+  }: Pick<Supervision, 'api'> & { readonly places: Pick<Places, 'data' | 'publisherList'> },
+  over: AbortSignal,
+) {
+  let list: PublisherList | null = null;
+  /** The time of the directory of all CAs changes when one is added or deleted. */
+  let lastCasStamp: number | undefined;
+
+  return async ({
+    version,
+    stats,
+    manifests,
+    localNames,
+    refusals,
+  }: Observation): Promise<void> => {
+    list ??= parseOrNull(
+      await orWhenMissing(null, readText(places.publisherList)),
+      publisherListSchema,
+    );
+    const nowMs = Date.now();
+    const names = new Set(await api.publishers());
+    const casStamp = (await orWhenMissing(null, stat(join(places.data, layout.cas))))?.mtimeMs ?? 0;
+    const formerByName = new Map(list?.publishers.map((each) => [each.name, each]));
+    const owners = directoryOwners(stats);
+    const manifestsByName = Map.groupBy(
+      manifests,
+      ({ uri }) => publisherAt(uri, stats.rsync_base, owners) ?? 'ta',
+    );
+
+    const describe = (name: string): Publisher => {
+      const former = formerByName.get(name);
+      const { objects = 0, size: bytes = 0 } = stats.publishers[name] ?? {};
+      // An empty publisher may be left from a CA that was deleted before this list saw it.
+      const isNoLeftover = objects > 0 || (former === undefined && casStamp === lastCasStamp);
+      return {
+        name,
+        ...(localNames.has(name)
+          ? { origin: 'local' }
+          : originWithoutCa(former, isNoLeftover, nowMs)),
+        ...(!names.has(name) && { removedAtMs: former?.removedAtMs ?? nowMs }),
+        objects,
+        bytes,
+        manifests: summariseManifests(manifestsByName.get(name) ?? [], nowMs),
+        refusal: refusals.get(name) ?? null,
+      };
+    };
+    const publishers = [...names.union(formerByName)]
+      .toSorted()
+      .map(describe)
+      .filter(({ removedAtMs = nowMs }) => nowMs - removedAtMs < rememberedMs);
+
+    const next = { ...version, atMs: nowMs, publishers };
+    const text = JSON.stringify(next);
+    const isStored =
+      list !== null &&
+      isFresh(nowMs - list.atMs, publisherListEveryMs) &&
+      text === JSON.stringify({ ...list, atMs: nowMs });
+    if (!isStored) {
+      await writeDurably(places.publisherList, text, { mode: 0o600, wanted: over });
+      list = next;
+    }
+    lastCasStamp = casStamp;
+  };
+}
+
+function originWithoutCa(
+  former: Publisher | undefined,
+  isNoLeftover: boolean,
+  nowMs: number,
+): Pick<Publisher, 'origin' | 'caDeletedAtMs'> {
+  const { origin = 'unknown', caDeletedAtMs = nowMs } = former ?? {};
+  if (origin !== 'local') return { origin: isNoLeftover ? 'remote' : origin };
+  return nowMs - caDeletedAtMs < rememberedMs ? { origin, caDeletedAtMs } : { origin: 'remote' };
+}
+
+function summariseManifests(
+  manifests: readonly SnapshotObject[],
+  nowMs: number,
+): Publisher['manifests'] {
+  const times = manifests.flatMap((manifest) => manifest.times ?? []);
+  const expiries = times.map(({ nextUpdate }) => 1000 * nextUpdate).toSorted((a, b) => a - b);
+  const [expiresAtMs] = expiries;
+  if (expiresAtMs === undefined) return null;
+  return {
+    issuedAtMs: times.reduce((latest, { thisUpdate }) => Math.max(latest, 1000 * thisUpdate), 0),
+    expiresAtMs,
+    validUntilMs: expiries.find((atMs) => atMs > nowMs) ?? expiries.at(-1) ?? expiresAtMs,
+  };
+}
