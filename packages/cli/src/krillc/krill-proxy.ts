@@ -28,6 +28,8 @@ interface KrillProxyOptions {
   /** Milliseconds before a request without a connection is sent again. 1 s by default. */
   readonly againMs?: number;
   readonly port?: number;
+  /** Why a request must not reach Krill; null if it may. */
+  readonly whyRefused?: (path: string, body: Buffer) => string | null;
 }
 
 /** Opens a socket that forwards requests to Krill as its administrator. Only root can use it. */
@@ -57,7 +59,9 @@ const attempts = krillStopSeconds + 15;
 
 async function forward(from: IncomingMessage, to: ServerResponse, options: KrillProxyOptions) {
   const body = await readBody(from);
-  if (body === null) return fail(to, tooLarge, 413);
+  if (body === null) return fail(to, tooLarge, 413, 'too-large');
+  const refusal = options.whyRefused?.(from.url ?? '', body);
+  if (refusal) return fail(to, refusal, 400, 'refused');
   for (let attempt = 1; ; attempt += 1) {
     const node = await options.find();
     // krillc has given up, and told the operator that the call has failed.
@@ -131,10 +135,9 @@ const connected = (
     socket.on('error', ({ message }) => reject(new NotSent(message)));
   });
 
-function fail(to: ServerResponse, message: string, status = 503): void {
+function fail(to: ServerResponse, message: string, status = 503, label = 'krill-away'): void {
   if (to.headersSent) return void to.destroy();
   to.writeHead(status, { 'content-type': 'application/json' });
-  const label = status === 413 ? 'too-large' : 'krill-away';
   to.end(JSON.stringify({ label, msg: message }));
 }
 

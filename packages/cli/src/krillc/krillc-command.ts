@@ -21,7 +21,7 @@ import {
   waitForKrillSeconds,
   writable,
 } from '@krillmanager/core';
-import { localStore, readHeldUpdate } from '@krillmanager/host';
+import { localStore, readHeldUpdate, readSmallFile } from '@krillmanager/host';
 import { recordKrillc } from '../events/record-command.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
@@ -29,6 +29,7 @@ import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { asksForUser, configUser } from './hash-password.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
+import { explainRequest, whyNotEnrolled } from './publisher-request.ts';
 
 /**
  * Runs krillc in a temporary container. krillc connects to our socket, which adds the
@@ -72,6 +73,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     port: krillPortOf(settings),
     token: token.trim(),
     authority,
+    whyRefused: (path, body) => whyNotEnrolled(path, body, argv),
   });
   const copies = `${paths.run}/krillc-${process.pid}`;
   try {
@@ -84,6 +86,16 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
+    const [file, ...otherFiles] = files;
+    if (
+      code !== 0 &&
+      argv.join(' ').includes('publishers add') &&
+      file &&
+      otherFiles.length === 0
+    ) {
+      const explanation = await readSmallFile(file).then(explainRequest, () => null);
+      if (explanation !== null) say(`! The request ${explanation}`);
+    }
     await warnOfHold(context, settings);
     return code;
   } finally {
