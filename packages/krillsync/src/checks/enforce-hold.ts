@@ -109,7 +109,7 @@ async function holdExceptRenewals(
   { since: heldSince, interim: lastInterim }: HeldVersion,
 ): Promise<HoldDecision | undefined> {
   // The default only satisfies the type: the command line refuses this mode without a margin.
-  const { marginSeconds: margin = 0 } = rule;
+  const { marginSeconds: margin = 0, graceSeconds: grace = 0 } = rule;
   const served = change.before.notification;
   const snapshots = [snapshotPathOf(change.before), snapshotPathOf(change.after)] as const;
   const points = await tryReadServed(setup, () => comparePoints(...snapshots, setup.stop));
@@ -120,7 +120,7 @@ async function holdExceptRenewals(
   const lastInterimAt = isLastInterimServed ? secondsOf(lastInterim.at) : undefined;
   const since = secondsOf(heldSince) ?? now;
   // The plan batches releases by `lastInterimAt`, because each makes all clients fetch a snapshot.
-  const plan = planRenewals(points, margin, { now, since, lastInterimAt });
+  const plan = planRenewals(points, margin, { now, since, grace, lastInterimAt });
   const holdTimes = holdTimesFor(plan.expiry, margin);
   if (plan.isOver || plan.releasedPoints.size === 0) return { ...holdTimes, isOver: plan.isOver };
 

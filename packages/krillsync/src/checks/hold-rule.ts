@@ -16,6 +16,8 @@ export interface RemovalRule {
   readonly marginSeconds?: number | undefined;
   /** CAs whose manifests expire within the margin are published, and the others stay held. */
   readonly passesRenewals?: boolean | undefined;
+  /** Such CAs wait for this long after the hold began, unless their manifests expire meanwhile. */
+  readonly graceSeconds?: number | undefined;
 }
 
 export interface Removal {

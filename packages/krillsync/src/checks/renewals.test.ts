@@ -75,6 +75,22 @@ test("a customer's short-lived manifest does not end the hold, and its renewal i
   expectServes(node, repository);
 });
 
+test.each([
+  ['02:00', '02:01', false],
+  ['02:59', '03:00', true],
+])(
+  'with a grace period from %s to %s, a renewal is served at once: %s',
+  async (from, to, isServed) => {
+    const changes = { maxRemoval: { ...maxRemoval, graceSeconds: 60 } };
+    renew('brief', '05:00');
+    mistake();
+    await heldAt(from, changes);
+    expect(serves('brief', '05:00')).toBe(isServed);
+    await heldAt(to, changes);
+    expect(serves('brief', '05:00')).toBe(true);
+  },
+);
+
 test('without the option, it ends the hold as before', async () => {
   mistake();
   await updateAt('00:00', { maxRemoval: { ...maxRemoval, passesRenewals: false } });

@@ -16,6 +16,8 @@ interface Times {
   readonly now: number;
   /** When the hold began. */
   readonly since: number;
+  /** An acceptance within this many seconds saves all relying parties two snapshots. */
+  readonly grace: number;
   readonly lastInterimAt: number | undefined;
 }
 
@@ -78,12 +80,16 @@ function findHoldEnd(points: readonly PointChange[], margin: number, since: numb
 function isInterimDue(
   duePoints: readonly PointChange[],
   isUrgent: boolean,
-  { now, lastInterimAt }: Times,
+  { now, since, grace, lastInterimAt }: Times,
 ): boolean {
-  if (lastInterimAt === undefined) return true;
+  const expiries = duePoints.flatMap((point) => point.expiries);
+  if (lastInterimAt === undefined) {
+    const expiresSoon = expiries.some((expiry) => expiry > since && expiry < now + 2 * grace);
+    return isUrgent || expiresSoon || Math.abs(now - since) >= grace;
+  }
   // The absolute value keeps a clock that was set back from prolonging this pause.
   if (Math.abs(now - lastInterimAt) < minPauseSeconds) return false;
-  const firstExpiry = earliest(duePoints.flatMap(({ expiries }) => expiries));
+  const firstExpiry = earliest(expiries);
   return isUrgent || now >= (lastInterimAt + firstExpiry) / 2;
 }
 

@@ -128,6 +128,11 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       '--hold-pass-renewals',
       'with --hold-margin: publish only the CAs whose manifests expire, and keep holding the others',
     )
+    .option(
+      '--hold-grace <seconds>',
+      'with --hold-pass-renewals: let renewals wait this long for an acceptance, if they can (default: 0)',
+      wholeNumber(0),
+    )
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'compare all that is served with its hashes')
     .option('--repair', 'with --verify: repair what is damaged')

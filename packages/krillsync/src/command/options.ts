@@ -167,7 +167,9 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
 }
 
 function removalRuleOf(flags: Flags): RemovalRule | undefined {
-  const { maxRemoval, maxRemovalLeast, holdMargin, holdPassRenewals } = flags;
+  const { maxRemoval, maxRemovalLeast, holdMargin, holdPassRenewals, holdGrace } = flags;
+  if (holdGrace !== undefined && !holdPassRenewals)
+    throw usage('--hold-grace needs --hold-pass-renewals');
   if (holdPassRenewals && holdMargin === undefined) {
     throw usage('--hold-pass-renewals needs --hold-margin');
   }
@@ -182,6 +184,7 @@ function removalRuleOf(flags: Flags): RemovalRule | undefined {
     least: maxRemovalLeast ?? 1,
     marginSeconds: holdMargin,
     passesRenewals: holdPassRenewals,
+    graceSeconds: holdGrace,
   };
 }
 
