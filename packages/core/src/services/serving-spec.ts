@@ -1,9 +1,11 @@
 import {
+  hasIndependentPublishers,
   holdPassesRenewals,
   staysCurrent,
   waitForKrillSeconds,
 } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
+import { holdReviewSeconds } from '../model/held-update.ts';
 import { notificationName, notificationUri } from '../model/repository-uris.ts';
 import { mebibyte } from '../model/units.ts';
 import { agentReports, krillsyncUid, onVolume, paths } from '../paths.ts';
@@ -176,6 +178,9 @@ function holdOptions(settings: ClusterSettings): readonly string[] {
     `--max-removal-least=${least}`,
     `--hold-margin=${marginHours * 3600}`,
     ...(holdPassesRenewals(settings) ? ['--hold-pass-renewals'] : []),
+    ...(holdPassesRenewals(settings) && hasIndependentPublishers(settings)
+      ? [`--hold-grace=${holdReviewSeconds}`]
+      : []),
   ];
 }
 
