@@ -59,6 +59,7 @@ export * from './model/release-change.ts';
 export * from './model/repository-uris.ts';
 export * from './model/role.ts';
 export * from './model/secret.ts';
+export * from './model/serial-interval.ts';
 export { type CheckedServer, checkForStatus } from './model/server-checks.ts';
 export * from './model/server-faults.ts';
 export * from './model/storage-trust.ts';

@@ -11,7 +11,9 @@ import {
   messageBytes,
   proxyEnvironment,
   repositoryUris,
+  serialSeconds,
   settingsForKrill,
+  usualObjectBytes,
 } from '@krillmanager/core';
 import { snapshotBytes } from '@krillmanager/krill-data';
 import { type KrillKeys, withSecrets } from './krill-secrets.ts';
@@ -122,14 +124,7 @@ function loaderEnvironment({ files = [], environment = {} }: ClusterSettings['kr
   };
 }
 
-/**
- * Each serial means a new snapshot on every node, which keeps it for two hours. A snapshot of this
- * size is made once a second at most, and one of twice the size every two seconds.
- */
-const snapshotBytesPerSecond = 2_000_000;
-
-/** The size of an object in a snapshot, and the number of objects of a CA beside its ROAs. */
-const objectBytes = 2500;
+/** The number of objects of a CA beside its ROAs. */
 const ownObjects = 3;
 
 /** The minimum of seconds between two serials. A single change is published at once. */
@@ -140,7 +135,7 @@ export async function secondsBetweenSerials(
 ): Promise<number> {
   const makesTestbed = as !== 'run' && krill.mode === 'testbed';
   const bytes = makesTestbed
-    ? krill.cas * (krill.roas + ownObjects) * objectBytes
+    ? krill.cas * (krill.roas + ownObjects) * usualObjectBytes
     : await snapshotBytes(places.data);
-  return Math.floor(bytes / snapshotBytesPerSecond);
+  return serialSeconds({ krill }, bytes);
 }

@@ -4,12 +4,12 @@ import {
   type ClusterSettings,
   type Containers,
   hardwareSigners,
-  krillNumber,
   manifestWarningMs,
   notificationName,
   onVolume,
   paths,
   repositoryUris,
+  serialSeconds,
   UserError,
 } from '@krillmanager/core';
 import {
@@ -19,7 +19,7 @@ import {
   viewWithoutLinks,
   withWorkDirectory,
 } from '@krillmanager/host';
-import { krillsRsyncTree } from '@krillmanager/krill-data';
+import { krillsRsyncTree, snapshotBytes } from '@krillmanager/krill-data';
 import { type AuditInput, auditCas } from '../audit-cas.ts';
 import { awaitTree } from './await-tree.ts';
 import { rsyncContainer, validatorContainer } from './containers.ts';
@@ -56,7 +56,7 @@ export const auditHere =
           hint: 'see "krillmanager status"',
         });
       }
-      const own = await locateOwnRepository(settings);
+      const own = await locateOwnRepository(settings, data);
       return auditCas({
         ...options,
         data,
@@ -76,7 +76,10 @@ export const auditHere =
  * `tree` is null if this node serves none yet.
  * @returns null if Krill publishes only at a third party
  */
-async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInput['own']> {
+async function locateOwnRepository(
+  settings: ClusterSettings,
+  data: string,
+): Promise<AuditInput['own']> {
   const { krill, domains, uris } = settings;
   if (krill.mode === 'third-party') return null;
   const served = servedBelow(paths.publish);
@@ -101,7 +104,7 @@ async function locateOwnRepository(settings: ClusterSettings): Promise<AuditInpu
     uri: repositoryUris(settings).rsync,
     tree: treePath && join(treePath, ...pathInModule),
     outdated,
-    serialMs: 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0),
+    serialMs: 1000 * serialSeconds(settings, await snapshotBytes(data)),
     ...(krill.mode === 'testbed' && { anchor }),
   };
 }

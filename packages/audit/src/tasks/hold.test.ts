@@ -255,3 +255,10 @@ test.each([
     expect(nodes[0].keeper.actions.recorded).toEqual(events);
   },
 );
+
+test("a backup from within a large repository's serial interval may lack the ROAs already", async () => {
+  const { note, nodes, pass } = holdingCluster();
+  Object.assign(note, { since: at(6), of: 100_000 });
+  await pass(7);
+  expect(nodes[0].shown().backup).toContain('110000');
+});

@@ -3,12 +3,13 @@ import {
   type ClusterSettings,
   field,
   type HeldUpdate,
-  krillNumber,
   onVolume,
   paths,
   recallRecord,
   recordOf,
   rootOnly,
+  serialSeconds,
+  usualObjectBytes,
 } from '@krillmanager/core';
 import type { ServedFiles } from '@krillmanager/host';
 import { backupsIn } from './list-backups.ts';
@@ -61,11 +62,11 @@ const noticeMs = 10_000;
 
 /** The name of this node's last backup that still has what a held update removes. */
 export async function backupBefore(
-  { since }: HeldUpdate,
+  { since, of: objects }: HeldUpdate,
   settings: ClusterSettings,
   ports: ListPorts,
 ): Promise<string | undefined> {
-  const serialMs = 1000 * krillNumber(settings, 'rrdp_delta_interval_min_seconds', 0);
+  const serialMs = 1000 * serialSeconds(settings, objects * usualObjectBytes);
   const beforeMs = Date.parse(since ?? '') - noticeMs - serialMs;
   const made = await backupsIn(ports, settings.backup.directory);
   return made.findLast(({ at }) => Date.parse(at) < beforeMs)?.name;

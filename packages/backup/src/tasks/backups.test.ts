@@ -105,7 +105,7 @@ test('a backup is made every day, after an hour at first, and the newest stay', 
 test('the last backup from before a hold stays until the hold ends', async () => {
   const { after, state, spared } = keeper(nodes[1], { everyHours: 1, keep: 1, remote: 's3:b' });
   await after(1);
-  state.held = { since: '2026-12-23T01:30:00Z' } as HeldUpdate;
+  state.held = { since: '2026-12-23T01:30:00Z', of: 100 } as HeldUpdate;
   await after(1);
   await after(1);
   expect(spared.at(-1)).toContain('backup-20261223-010000.tgz');

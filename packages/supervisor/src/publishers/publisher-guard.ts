@@ -9,6 +9,7 @@ import {
   type KrillCapabilities,
   messageOf,
   minuteMs,
+  outgrownIntervalNotes,
   removesRefusedObjects,
   sessionAndSerial,
 } from '@krillmanager/core';
@@ -76,6 +77,7 @@ export class PublisherGuard {
   readonly #removing = new Map<string, string>();
   readonly #deltas: ReturnType<typeof refusedDeltas>;
   readonly #writeList: ReturnType<typeof publisherListWriter>;
+  #snapshotBytes = 0;
   #manifests: readonly SnapshotObject[] = [];
   /** The publishers of this Krill's CAs and trust anchor, as of the last statistics. */
   #localNames: ReadonlySet<string> = new Set();
@@ -91,6 +93,8 @@ export class PublisherGuard {
 
   get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
     const { faults, notes } = publisherFindings(this.#found, Date.now());
+    const { settings, delayMs } = this.#given;
+    notes.push(...outgrownIntervalNotes(settings, this.#snapshotBytes, delayMs / 1000));
     const { count, why } = this.#failures;
     const unknown = `it is not known whether validators take all objects of publishers: ${why}`;
     const waiting = [
@@ -137,6 +141,7 @@ export class PublisherGuard {
     const refused = snapshot === null ? [] : await this.#removeAll(snapshot, stats, notification);
     this.#found = { ...this.#found, refused };
     await this.#restrict(stats);
+    if (snapshot) this.#snapshotBytes = snapshot.objects.at(-1)?.end ?? 0;
     this.#manifests = snapshot?.objects.filter(({ times }) => times) ?? this.#manifests;
     await this.#writeList({
       version: sessionAndSerial(notification),
