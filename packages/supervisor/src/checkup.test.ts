@@ -73,11 +73,23 @@ describe('a serial that Krill has not written is published again, repeatedly if 
     expect(seen).toEqual(counts);
   });
 
-  test('in the same session, if no CA can issue a manifest', async () => {
-    look = checkup({ ...options, isRepositoryAlone: true }, startedMs);
+  test('in the same session, if there is no CA', async () => {
     krill({ recorded: 11, written: 10, at: before });
     await looks(2);
     expect(asked).toEqual(['/api/v1/pubd/delete']);
+  });
+
+  test.each([
+    [0, '/api/v1/pubd/delete'],
+    [2, '/api/v1/bulk/cas/force_publish'],
+  ])('if the only CA has %i objects here, by %s', async (objects, path) => {
+    krill({ recorded: 11, written: 10, at: before });
+    const stats = JSON.parse(answers.get('/stats/repo') ?? '');
+    const publishers = { main: { objects }, customer: { objects: 5 } };
+    answers.set('/stats/repo', JSON.stringify({ ...stats, publishers }));
+    answers.set('/api/v1/cas', JSON.stringify({ cas: [{ handle: 'main' }] }));
+    await looks(2);
+    expect(asked).toEqual([path]);
   });
 
   test('with a new session if there are no files, as after a restore', async () => {

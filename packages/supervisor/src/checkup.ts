@@ -19,7 +19,6 @@ import type { Supervision } from './supervision.ts';
 interface Asked extends ExchangingKrill, Pick<Supervision, 'say'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
-  readonly isRepositoryAlone?: boolean;
   readonly places: Pick<Places, 'data' | 'actions' | 'pause'>;
   readonly can: Pick<KrillCapabilities, 'worksWhileWaiting'>;
   /** How long Krill may collect changes for one serial. */
@@ -86,10 +85,11 @@ export function checkup(krill: Asked, startedMs: number) {
 /**
  * Krill writes files only if there is a new object, so it issues new manifests. They queue among Krill's
  * own tasks, so that two tasks never write at once. Restored data has no files yet. A new session
- * brings them at once, while manifests of many CAs take too long. A repository alone has no manifests to issue.
+ * brings them at once, while manifests of many CAs take too long.
+ * Without a CA that publishes here, there is no manifest to issue: it may have no parent yet.
  */
-function publishAgain(
-  krill: Pick<Asked, 'api' | 'say' | 'places' | 'isRepositoryAlone'>,
+async function publishAgain(
+  krill: Pick<Asked, 'api' | 'say' | 'places'>,
   { recorded, written }: Publication,
   startedMs: number,
 ): Promise<unknown> {
@@ -97,8 +97,11 @@ function publishAgain(
     'republish',
     `Krill is at serial ${recorded.serial}, but its files are at serial ${written.serial}: publishing again`,
   );
-  if (written.session !== nothingWritten.session)
-    return krill.isRepositoryAlone ? krill.api.writeRepository() : krill.api.forcePublish();
+  if (written.session !== nothingWritten.session) {
+    const { publishers } = await krill.api.repositoryStats();
+    const hasManifests = (await krill.api.cas()).some((ca) => publishers[ca]?.objects);
+    return hasManifests ? krill.api.forcePublish() : krill.api.writeRepository();
+  }
   const because = 'Krill has no RRDP files, as after a restore';
   return leaveSession(krill, { session: recorded.session, because, isOrdered: true, startedMs });
 }

@@ -22,7 +22,7 @@ test('a serial that a killed Krill did not write is published by the next one', 
   await stage.published(left.get('/rrdp/notification.xml') ?? '');
   const { supervisor } = await stage.running();
   await supervisor.says('Krill is at serial 11, but its files are at serial 10: publishing again');
-  const asked = async () => (await stage.log()).includes('POST /api/v1/bulk/cas/force_publish');
+  const asked = async () => (await stage.log()).includes('POST /api/v1/pubd/delete');
   await waitUntil(asked, 'the request');
 });
 

@@ -18,12 +18,8 @@ export async function watchKrill(
   ofOthers: () => Promise<{ readonly faults: readonly Fault[]; readonly notes: readonly string[] }>,
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
-  const isRepositoryAlone = settings.krill.mode === 'repository';
   const [can, serviceUri] = [krillCapabilities(), serviceUriOf(settings)];
-  const check = checkup(
-    { api, say, publishes, isRepositoryAlone, places, delayMs, can, serviceUri },
-    Date.now(),
-  );
+  const check = checkup({ api, say, publishes, places, delayMs, can, serviceUri }, Date.now());
   const repository = publishes ? repositoryUris(settings).rsync : null;
   const revokeOldKeys = oldKeyRevoker({ api, places, repository, say });
   let answered = 0;

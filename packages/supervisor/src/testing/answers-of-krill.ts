@@ -21,6 +21,7 @@ export function answersOfKrill(state: State): Map<string, string> {
   return new Map([
     ['/stats/repo', JSON.stringify(stats)],
     ['/rrdp/notification.xml', `${tag}</notification>`],
+    ['/api/v1/cas', JSON.stringify({ cas: [] })],
     ['/api/v1/bulk/cas/issues', JSON.stringify({ cas: issues })],
     ['/api/v1/bulk/cas/revocation_waits', JSON.stringify({ waits: [], version: null })],
   ]);
