@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -10,26 +8,34 @@ import { compressedSuffix } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { gzipWorkName } from '../update/staging.ts';
-
-/** Without name and time, so that equal files have equal copies on all nodes. */
-const compressor = ['-n', '19', 'gzip', '--no-name', '--stdout', '-6'] as const;
+import { type CompressedFile, writeGzip } from './write-gzip.ts';
 
 type CompressSetup = Pick<Setup, 'rrdpDir' | 'notification' | 'log' | 'stop'>;
 
+interface Memory {
+  previous?: CompressedFile;
+}
+
 /**
- * Makes a compressed copy of each served snapshot and delta, with the same time. Another program
- * does this at the lowest priority, after clients have the new version. The notification has no
+ * Makes a compressed copy of each served snapshot and delta, with the same time. This happens
+ * after clients have the new version. The notification has no
  * copy, because both could not be replaced at the same instant.
  *
- * @throws KrillsyncError (local) if gzip fails.
+ * @param memory keeps the last snapshot from one call to the next.
+ * @throws KrillsyncError (local) if a copy cannot be written.
  */
-export async function compressServed(setup: CompressSetup) {
+export async function compressServed(setup: CompressSetup, memory: Memory = {}) {
   const { rrdpDir, notification, log, stop } = setup;
   const served = readServed(rrdpDir, notification, log)?.notification;
   let [files, bytes] = [0, 0];
   for (const { path } of served ? filesOf(served) : []) {
     if (stop.aborted) break;
-    const size = await compressFile(rrdpDir, path, stop);
+    const size = await compressFile(
+      rrdpDir,
+      path,
+      path === served?.snapshot.path ? memory : {},
+      stop,
+    );
     if (size !== undefined) files += 1;
     bytes += size ?? 0;
   }
@@ -38,7 +44,7 @@ export async function compressServed(setup: CompressSetup) {
 }
 
 /** @returns the size of the new copy; undefined if it exists already or the original is gone. */
-async function compressFile(rrdpDir: string, path: string, stop: AbortSignal) {
+async function compressFile(rrdpDir: string, path: string, memory: Memory, stop: AbortSignal) {
   const [source, target] = [join(rrdpDir, path), join(rrdpDir, path + compressedSuffix)];
   const found = statSync(source, { throwIfNoEntry: false });
   if (!found || statSync(target, { throwIfNoEntry: false })?.mtimeMs === found.mtimeMs) {
@@ -49,21 +55,17 @@ async function compressFile(rrdpDir: string, path: string, stop: AbortSignal) {
   const temporary = join(work, 'copy');
   await using input = await open(source);
   await using output = await open(temporary, 'w', 0o644);
-  await runGzip(input.fd, output.fd, path, stop);
+  const segments = await writeGzip(input, output, memory.previous, stop).catch((cause: unknown) => {
+    throw new KrillsyncError('local', `${path} cannot be compressed: ${messageOf(cause)}`, {
+      cause,
+    });
+  });
   await output.utimes(found.mtimeMs / 1000, found.mtimeMs / 1000);
   await output.sync();
   renameSync(temporary, target);
   syncDirectory(dirname(target));
+  memory.previous = { source, target, segments };
   return statSync(target).size;
-}
-
-async function runGzip(input: number, output: number, path: string, signal: AbortSignal) {
-  const child = spawn('nice', compressor, { stdio: [input, output, 'ignore'], signal });
-  const why = await once(child, 'close').then(
-    ([code, by]) => (code === 0 ? undefined : `gzip exited with ${code ?? by}`),
-    messageOf,
-  );
-  if (why) throw new KrillsyncError('local', `${path} cannot be compressed: ${why}`);
 }
 
 /** Compresses new files on request, one at a time. */
@@ -71,6 +73,7 @@ export class Compressor {
   /** Totals since the start. The seconds are elapsed time, not processor time. */
   readonly counts = { files: 0, bytes: 0, seconds: 0 };
   readonly #setup: CompressSetup;
+  readonly #memory: Memory = {};
   #running: Promise<void> | undefined;
   #isAskedAgain = false;
 
@@ -95,7 +98,7 @@ export class Compressor {
       this.#isAskedAgain = false;
       const began = performance.now();
       try {
-        const { files, bytes } = await compressServed(this.#setup);
+        const { files, bytes } = await compressServed(this.#setup, this.#memory);
         this.counts.files += files;
         this.counts.bytes += bytes;
       } catch (error) {
