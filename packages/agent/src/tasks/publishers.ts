@@ -6,6 +6,7 @@ import {
   membersOnly,
   minuteMs,
   onVolume,
+  type PublisherList,
   parseOrNull,
   publisherAdvice,
   publisherListSchema,
@@ -20,6 +21,7 @@ export function watchPublishers({
   clock,
   shared,
 }: Pick<TaskPorts, 'files' | 'served' | 'clock' | 'shared'>): Task {
+  let lastList: PublisherList | null = null;
   let isListBehind = false;
   return {
     name: 'publishers',
@@ -30,9 +32,10 @@ export function watchPublishers({
     isNeeded: (view) => hasSettings(view) && settingsOf(view).krill.mode !== 'third-party',
     dependsOn: async () => JSON.stringify(await served.rrdp()),
     run: async (view) => {
-      // A volume that fails has its own fault.
+      // A read may fail while another node replaces the file. A volume that fails has its own fault.
       const text = await files.read(onVolume.publisherList).catch(() => null);
-      const list = parseOrNull(text, publisherListSchema);
+      const list = parseOrNull(text, publisherListSchema) ?? lastList;
+      lastList = list;
       const isKnown = list !== null && !isListOutdated(list, clock.now());
       const version = await served.rrdp();
       isListBehind = isKnown && (list.session !== version?.session || list.serial < version.serial);

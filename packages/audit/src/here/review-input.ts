@@ -9,13 +9,7 @@ import {
   publisherListSchema,
   repositoryUris,
 } from '@krillmanager/core';
-import {
-  orWhenMissing,
-  readReport,
-  readServedVersion,
-  readSnapshotPath,
-  readText,
-} from '@krillmanager/host';
+import { readReport, readServedVersion, readSnapshotPath, readText } from '@krillmanager/host';
 import type { ReviewInput } from '../review-hold.ts';
 
 /** What the review of a held update needs, from the volume and from krillsync's directory. */
@@ -24,7 +18,11 @@ export async function readReviewInput(
   { volume, publish }: { readonly volume: string; readonly publish: string },
 ): Promise<Omit<ReviewInput, 'shell'>> {
   const [data, nowMs] = [join(volume, onVolume.krillData), Date.now()];
-  const listText = await orWhenMissing(null, readText(join(volume, onVolume.publisherList)));
+  const readList = () => readText(join(volume, onVolume.publisherList));
+  // A read may fail while another node replaces the file.
+  const listText = await readList()
+    .catch(readList)
+    .catch(() => null);
   const list = parseOrNull(listText, publisherListSchema);
   const publishers = list === null || isListOutdated(list, nowMs) ? [] : list.publishers;
   const served = await readSnapshotPath(join(publish, 'rrdp'), notificationName(settings));

@@ -113,7 +113,10 @@ async function refuseLostData(volume: string): Promise<void> {
 async function copySmall({ volume, configuration }: BackupSource, work: string): Promise<void> {
   const archive = join(work, 'small');
   // A full disk may leave a temporary file that cannot be read, because only one copy has it.
-  const left = ['lock.?', '.*', '*.new'].map((pattern) => `--exclude=${pattern}`);
+  // The list of publishers is replaced at each serial, which could fail its reader on another node.
+  const left = ['lock.?', '.*', '*.new', onVolume.publisherList].map(
+    (pattern) => `--exclude=${pattern}`,
+  );
   const source = [`--directory=${volume}`, ...left, ...small];
   // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
   await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], timeoutMs: 30_000 });
