@@ -48,5 +48,7 @@ test('no other code asks only whether a pid exists, which is also true of a zomb
     // Its check runs on a host, where systemd reaps.
     'packages/e2e/src/backup/restore.full.lab.test.ts',
     'packages/host/src/system/is-process-running.ts',
+    // It waits until it has reaped its own child.
+    'packages/storage/src/volume/volume-lock.test.ts',
   ]);
 });
