@@ -634,6 +634,15 @@ upgrade-command:
     - packages/core/src/{execute/observe,execute/peer-facts,execute/read-volume-contents,plan/plan-release,plan/steps/release}
     - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
+upgrade-repository:
+  needs: [hosts, unpatched]
+  releases: ["33609a9a"]
+  minutes: 12
+  proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
+  paths:
+    - packages/cli/src/{upgrade,restore,wizard/read-origin}
+    - packages/supervisor/src/{guard,trial/rehearse-krill}
+    - docker/krill
 writers:
   needs: [hosts, unpatched]
   minutes: 15

@@ -2,9 +2,10 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs, paths } from '@krillmanager/core';
 import { oldKrillData } from '@krillmanager/testkit/old-krill-data';
 import { eventually } from '@krillmanager/testkit/until';
-import { Cluster, wizardWithoutBgp } from '../harness/cluster.ts';
+import { Cluster } from '../harness/cluster.ts';
 import { openKrill } from '../harness/krill-login.ts';
 import { blocksOf } from '../harness/manual.ts';
+import { migrateByWizard } from './migrate-by-wizard.ts';
 import { runPlainKrill } from './plain-krill.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-moved', net: '10.74.0', net6: 'fd74::' };
@@ -47,36 +48,8 @@ async function isPublished(): Promise<void> {
   await eventually(found, (text) => text.match(/\.roa /g)?.length === 4, 2 * minuteMs);
 }
 
-/** @param data.name of Krill's interface; the wizard proposes no name of the lab */
-async function moveIn(archive: string, data: { isLive: boolean; hasFile: boolean; name?: string }) {
-  const shown = lab.terminal('h1', wizardWithoutBgp, 80);
-  await shown.answer('Servers:');
-  await shown.shows('Krill:');
-  shown.press('down');
-  await shown.answer('from another backup');
-  await shown.answer('data directory:', archive);
-  if (data.isLive) {
-    await shown.shows('Is the Krill that made this data off?', 3 * minuteMs);
-    shown.press('down');
-    await shown.answer('yes, for good');
-  }
-  await shown.shows("Krill's interface", 3 * minuteMs);
-  await shown.answer("Krill's interface", data.name);
-  await shown.shows('Certificates');
-  // A present file has chosen it already.
-  if (!data.hasFile) for (const key of ['down', 'down'] as const) shown.press(key);
-  await shown.answer("from the cluster's own TLS CA");
-  await shown.answer('Who may');
-  // A present file lets all addresses in, and the wizard keeps that.
-  if (!data.hasFile) await shown.answer('Their addresses');
-  await shown.shows('Go on with this plan?');
-  shown.press('enter');
-  await shown.shows('Restored.', 8 * minuteMs);
-  expect(await shown.end()).toBe(0);
-}
-
 test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async () => {
-  await moveIn('/root/krill-0.9.6.tar.xz', { isLive: true, hasFile: false });
+  await migrateByWizard(lab, '/root/krill-0.9.6.tar.xz', { isLive: true, hasFile: false });
   await isPublished();
 });
 
@@ -113,7 +86,11 @@ test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and los
     mkdir -p /etc/krillmanager; cat >${paths.configuration}`,
     { stdin: blocksOf('moving-in.md', 'yaml')[0] ?? '' },
   );
-  await moveIn('/root/krill.tgz', { isLive: false, hasFile: true, name: 'krill.lab' });
+  await migrateByWizard(lab, '/root/krill.tgz', {
+    isLive: false,
+    hasFile: true,
+    name: 'krill.lab',
+  });
 
   const { uris } = await cluster.awaitHealthy();
   expect(uris.rrdp).toBe('https://rrdp.lab/notification.xml');

@@ -226,12 +226,12 @@ export class Cluster {
   }
 
   /** Copies the files that a validator must trust from a node. */
-  async trust(host: LabHost): Promise<void> {
+  async trust(host: LabHost, { hasTal = true } = {}): Promise<void> {
     const shared = `${this.#place.dir}/shared`;
     mkdirSync(shared, { recursive: true });
     chmodSync(this.#place.dir, 0o755);
     const serving = '/var/lib/krillmanager/serving';
-    const copies = { 'tls/authority.pem': 'ca.pem', 'ta/ta.tal': 'testbed.tal' };
+    const copies = { 'tls/authority.pem': 'ca.pem', ...(hasTal && { 'ta/ta.tal': 'testbed.tal' }) };
     for (const [from, to] of Object.entries(copies)) {
       writeFileSync(`${shared}/${to}`, await this.lab.exec(host, ['cat', `${serving}/${from}`]));
     }

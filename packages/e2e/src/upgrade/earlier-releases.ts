@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
@@ -24,4 +25,10 @@ export async function earlierRelease(
   const { code, stdout, stderr } = await runProgram(program, argv, options);
   if (code !== 0) throw new Error(`release ${commit} cannot be built: ${stderr}`);
   return stdout.trim();
+}
+
+/** The name that `status` shows for the release in this archive. */
+export function releaseIn(archive: string): string {
+  const argv = ['-xzOf', archive, '--wildcards', '--occurrence', '*/release.json'];
+  return JSON.parse(execFileSync('tar', argv, { encoding: 'utf8' })).release;
 }

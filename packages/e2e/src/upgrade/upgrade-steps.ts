@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
@@ -10,7 +9,7 @@ import { History } from '../drill/history.ts';
 import { Cluster, ownRelease } from '../harness/cluster.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 import { keyCrossesCable, ordinaryUserGetsKey } from '../security/outsiders.ts';
-import { type EarlierRelease, earlierRelease } from './earlier-releases.ts';
+import { type EarlierRelease, earlierRelease, releaseIn } from './earlier-releases.ts';
 
 // The two suites with these steps may run at the same time.
 const place = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
@@ -51,8 +50,7 @@ async function releases(): Promise<readonly string[]> {
 }
 
 function expectRelease(archive: string): Promise<void> {
-  const argv = ['-xzOf', archive, '--wildcards', '--occurrence', '*/release.json'];
-  const { release } = JSON.parse(execFileSync('tar', argv, { encoding: 'utf8' }));
+  const release = releaseIn(archive);
   return expect(releases()).resolves.toEqual(hosts.map(() => release));
 }
 
