@@ -7,6 +7,7 @@
  * Invariant: a payload whose validity is unknown counts as valid, so its removal counts as a loss.
  */
 
+import { open } from 'node:fs/promises';
 import type { HoldReview } from '@krillmanager/core';
 import { findWithdrawals, listCas, readCertifiedKeys } from '@krillmanager/krill-data';
 import { openPublished, Unverifiable } from './published-files.ts';
@@ -39,10 +40,11 @@ type CertificateByKeyId = Map<string, Certificate | null>;
 const maxIssuersToFetch = 4;
 
 export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
-  if (await isOnlyByThirdParties(input))
+  // Krill deletes this file after its next serial.
+  await using offeredFile = await open(input.offered);
+  if (await isOnlyByThirdParties(input, offeredFile.fd))
     return { isHarmless: true, losses: [], points: [], example: null, waiting: 0 };
-  // Read the offered snapshot first, because Krill deletes it after its next serial.
-  const offered = await readSnapshot(input.offered);
+  const offered = await readSnapshot(input.offered, offeredFile.fd);
   const served = await readSnapshot(input.served);
   const certificates = await readKrillCertificates(input.data);
   const lostHashes = lostObjects(served.objects, offered).map(
@@ -64,9 +66,9 @@ export async function reviewHold(input: ReviewInput): Promise<HoldReview> {
 }
 
 /** All publishers wait for the review of each one that leaves. So that case parses no object. */
-async function isOnlyByThirdParties(input: ReviewInput): Promise<boolean> {
+async function isOnlyByThirdParties(input: ReviewInput, offeredFd: number): Promise<boolean> {
   if (!input.thirdParties?.size) return false;
-  const hashByUri = await findChangedObjects(input.served, input.offered);
+  const hashByUri = await findChangedObjects(input.served, offeredFd);
   return (await findThirdPartyWithdrawals(hashByUri, input)).size === hashByUri.size;
 }
 

@@ -5,8 +5,14 @@
  */
 
 import { hash } from 'node:crypto';
-import { crc32 } from 'node:zlib';
-import { eachObject, manifestTimes, readPayloads } from '@krillmanager/krillsync/objects';
+import {
+  compareBySnapshot,
+  eachObject,
+  hasPayloads,
+  manifestTimes,
+  type PathOrFd,
+  readPayloads,
+} from '@krillmanager/krillsync/objects';
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { containsAll } from './resources.ts';
 
@@ -29,12 +35,12 @@ export interface PublishedObject {
 export type Snapshot = Awaited<ReturnType<typeof readSnapshot>>;
 
 /** Reads an RRDP snapshot. Manifests and CRLs have no payloads, so `objects` omits them. */
-export async function readSnapshot(path: string) {
+export async function readSnapshot(path: string, file: PathOrFd = path) {
   const objects: PublishedObject[] = [];
   const names = new Set<string>();
   /** The nextUpdate of each manifest, by the key identifier of its CA. */
   const manifestEndsMs = new Map<string, number>();
-  await eachObject(path, path, new AbortController().signal, (uri, base64) => {
+  await eachObject(file, path, new AbortController().signal, (uri, base64) => {
     names.add(uri);
     if (uri.endsWith('.crl')) return;
     const der = Buffer.from(base64.toString('latin1'), 'base64');
@@ -54,14 +60,12 @@ export async function readSnapshot(path: string) {
 }
 
 /** The SHA-256 of each served object with payloads that the update withdraws or replaces, by URI. */
-export async function findChangedObjects(served: string, offered: string) {
-  const scan = (path: string, visit: (uri: string, base64: Buffer) => void) =>
-    eachObject(path, path, new AbortController().signal, visit);
-  const offeredChecksums = new Map<string, number>();
+export async function findChangedObjects(served: string, offered: PathOrFd) {
+  const { signal } = new AbortController();
+  const fateOf = await compareBySnapshot(offered, "Krill's snapshot", signal);
   const hashByUri = new Map<string, string>();
-  await scan(offered, (uri, base64) => offeredChecksums.set(uri, crc32(base64)));
-  await scan(served, (uri, base64) => {
-    if (/\.(mft|crl)$/.test(uri) || offeredChecksums.get(uri) === crc32(base64)) return;
+  await eachObject(served, served, signal, (uri, base64) => {
+    if (!hasPayloads(uri) || fateOf(uri, base64) === 'unchanged') return;
     hashByUri.set(uri, hash('sha256', Buffer.from(base64.toString('latin1'), 'base64')));
   });
   return hashByUri;

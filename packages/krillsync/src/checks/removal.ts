@@ -10,7 +10,7 @@ import { statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { sourceLimits } from '../limits.ts';
 import { chainFrom, planUpdate } from '../rrdp/plan-update.ts';
-import { countPublishes, eachObject } from '../rrdp/scan-file.ts';
+import { countPublishes, eachObject, type PathOrFd } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import { type Removal, type RemovalRule, requiresHold } from './hold-rule.ts';
@@ -35,7 +35,9 @@ export async function findLargeRemoval(
   // A small snapshot is cheap to compare, so its deltas need not be trusted.
   const byDeltas = isSmallSnapshot ? undefined : await compareByDeltas(setup, change);
   if (byDeltas?.isTrivial) return undefined;
-  const fateOf = byDeltas?.fateOf ?? (await compareBySnapshot(setup, after));
+  const { snapshot } = after.notification;
+  const fateOf =
+    byDeltas?.fateOf ?? (await compareBySnapshot(after.pathOf(snapshot), snapshot.uri, setup.stop));
   const { counts, vanishedPoints, mayBeLarge } = await estimateLoss(setup, before, fateOf, rule);
   if (!mayBeLarge) return undefined;
   const losses = await comparePayloads(setup, change, vanishedPoints, rule.least);
@@ -88,10 +90,13 @@ async function countObjects({ stop }: Setup, { after, state }: Change, files: Ve
 }
 
 /** A checksum suffices, because a hold guards against accidents. */
-async function compareBySnapshot({ stop }: Setup, offered: VersionFiles): Promise<FateOf> {
+export async function compareBySnapshot(
+  offered: PathOrFd,
+  what: string,
+  stop: AbortSignal,
+): Promise<FateOf> {
   const checksumByUri = new KeyTable();
-  const { snapshot } = offered.notification;
-  await eachObject(offered.pathOf(snapshot), snapshot.uri, stop, (uri, body) => {
+  await eachObject(offered, what, stop, (uri, body) => {
     checksumByUri.set(uri, crc32(body));
   });
   return (uri, body) => {

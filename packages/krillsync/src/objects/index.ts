@@ -1,5 +1,7 @@
 export { exceedsShare } from '../checks/hold-rule.ts';
-export { eachObject } from '../rrdp/scan-file.ts';
+export { compareBySnapshot } from '../checks/removal.ts';
+export { hasPayloads } from '../checks/removal-change.ts';
+export { eachObject, type PathOrFd } from '../rrdp/scan-file.ts';
 export {
   allChildren,
   childAt,

@@ -6,31 +6,35 @@ import { yieldToEvents } from '../yield-to-events.ts';
 import { PublishFinder } from './publish-finder.ts';
 import { type Attributes, type RrdpHandler, RrdpScanner } from './rrdp-scanner.ts';
 
+/** A path, or the descriptor of an open file. That one is read from its start, and stays open. */
+export type PathOrFd = string | number;
+
 /** Reads a file. A chunk is valid until the next one is requested. */
-export async function* chunksOf(path: string, stop: AbortSignal): AsyncGenerator<Buffer> {
+export async function* chunksOf(file: PathOrFd, stop: AbortSignal): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(chunkBytes);
-  const fd = openSync(path, 'r');
+  const fd = typeof file === 'number' ? file : openSync(file, 'r');
   try {
-    for (;;) {
-      const size = readSync(fd, buffer, 0, chunkBytes, null);
+    for (let position = 0; ; ) {
+      const size = readSync(fd, buffer, 0, chunkBytes, position);
       if (size === 0) return;
+      position += size;
       yield buffer.subarray(0, size);
       await yieldToEvents(stop);
     }
   } finally {
-    closeSync(fd);
+    if (fd !== file) closeSync(fd);
   }
 }
 
 export async function scanFile(
-  path: string,
+  file: PathOrFd,
   what: string,
   handler: RrdpHandler,
   stop: AbortSignal,
 ): Promise<void> {
   const scanner = new RrdpScanner(what, handler);
   try {
-    for await (const chunk of chunksOf(path, stop)) scanner.write(chunk);
+    for await (const chunk of chunksOf(file, stop)) scanner.write(chunk);
     scanner.end();
   } catch (error) {
     throw namingFile(what, error);
@@ -43,7 +47,7 @@ export async function scanFile(
  * @param tell gets the object's base64 as written in the file; it is valid only during the call.
  */
 export function eachObject(
-  path: string,
+  file: PathOrFd,
   what: string,
   stop: AbortSignal,
   tell: (uri: string, body: Buffer) => void,
@@ -53,7 +57,7 @@ export function eachObject(
     const uri = attributes.get('uri');
     if (uri !== undefined) tell(uri, body);
   };
-  return scanFile(path, what, { root() {}, element, publish: tell, skip }, stop);
+  return scanFile(file, what, { root() {}, element, publish: tell, skip }, stop);
 }
 
 /** Counts the beginnings of publish elements in a file. Similar text in comments counts too. */
