@@ -1,4 +1,4 @@
-import { open, rename } from 'node:fs/promises';
+import { open, rename, writeFile } from 'node:fs/promises';
 
 interface Durably {
   readonly mode: number;
@@ -13,14 +13,14 @@ interface Durably {
  */
 export async function writeDurably(
   path: string,
-  content: string | Buffer,
+  content: string | Buffer | AsyncIterable<Buffer>,
   { mode, wanted }: Durably,
 ): Promise<void> {
   const temporary = `${path}.new`;
   const file = await open(temporary, 'w', mode);
   try {
     await file.chmod(mode);
-    await file.writeFile(content);
+    await writeFile(file, content);
     await file.sync();
     // The volume may have hung until now, and another Krill may hold the locks.
     wanted.throwIfAborted();

@@ -25,7 +25,7 @@ const record = (repository: string, published: number): string => {
   return JSON.stringify({ revision: 1, rrdp, rsync }, null, 2);
 };
 
-test.each([0, 5000, 100_000])(
+test.each([0, 5000, 3_000_000])(
   'a repository from another path is adopted, %d bytes',
   async (size) => {
     await writeFile(file(), record('/srv/old//repo', size));

@@ -1,5 +1,8 @@
-import { open, readFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { mebibyte } from '@krillmanager/core';
 import { orWhenMissing, writeDurably } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 
@@ -21,27 +24,28 @@ export async function adoptRepository(
   repository = usualRepository,
 ): Promise<string | null> {
   const file = join(data, layout.repository, 'snapshot.json');
-  const found = [...(await beginOf(file)).matchAll(paths)][0]?.[2];
+  const head = await orWhenMissing('', readPart(file, 0, nearBytes));
+  const found = [...head.matchAll(paths)][0]?.[2];
   if (found === undefined || found.replaceAll(/\/+/g, '/') === repository) return null;
-  const content = await readFile(file);
-  const adopt = (part: Buffer) =>
-    Buffer.from(part.toString('latin1').replaceAll(paths, `$1"${repository}/$3"`), 'latin1');
-  const end = content.length - nearBytes;
-  const adopted =
-    end <= nearBytes
-      ? adopt(content)
-      : Buffer.concat([
-          adopt(content.subarray(0, nearBytes)),
-          content.subarray(nearBytes, end),
-          adopt(content.subarray(end)),
-        ]);
-  await writeDurably(file, adopted, { mode: 0o600, wanted });
+  await writeDurably(file, withPathsOf(repository, file), { mode: 0o600, wanted });
   return found;
 }
 
-async function beginOf(path: string): Promise<string> {
-  await using file = await orWhenMissing(null, open(path));
-  if (file === null) return '';
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(nearBytes), 0, nearBytes, 0);
-  return buffer.toString('latin1', 0, bytesRead);
+/** A stream, because the file may have gigabytes. */
+async function* withPathsOf(repository: string, file: string): AsyncIterable<Buffer> {
+  const adopt = (part: string) =>
+    Buffer.from(part.replaceAll(paths, `$1"${repository}/$3"`), 'latin1');
+  const { size } = await stat(file);
+  const tailStart = size > 2 * nearBytes ? size - nearBytes : 0;
+  if (tailStart > 0) {
+    yield adopt(await readPart(file, 0, nearBytes));
+    yield* streamPart(file, nearBytes, tailStart);
+  }
+  yield adopt(await readPart(file, tailStart, size));
 }
+
+const streamPart = (file: string, start: number, end: number) =>
+  createReadStream(file, { start, end: end - 1, highWaterMark: mebibyte });
+
+const readPart = async (file: string, start: number, end: number): Promise<string> =>
+  (await buffer(streamPart(file, start, end))).toString('latin1');
