@@ -23,6 +23,12 @@ export const serialOf = (notification: Buffer): number =>
 export const percentile = (values: readonly number[], p: number): number =>
   values.toSorted((a, b) => a - b)[Math.ceil((values.length * p) / 100) - 1] ?? Number.NaN;
 
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return (performance.now() - startMs) / 1000;
+}
+
 /** Restarts Krill. @returns the seconds from the start of its process to its first answer */
 export async function krillsStart(lab: Lab): Promise<number> {
   const timeoutMs = 600_000;

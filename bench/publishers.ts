@@ -13,11 +13,11 @@ import { minuteMs, paths } from '../packages/core/src/index.ts';
 import { Cluster } from '../packages/e2e/src/harness/cluster.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
 import { eventually } from '../packages/testkit/src/until.ts';
+import { secondsOf } from './formed-cluster.ts';
 import {
   awaitSerialAfter,
   measureChanges,
   renewalEveryMs,
-  secondsOf,
   spreadOf,
 } from './publishers.d/latency.ts';
 import { renewal, roas } from './publishers.d/objects.ts';

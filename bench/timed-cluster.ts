@@ -14,7 +14,7 @@ import {
 import { fetched } from '../packages/e2e/src/web/fetched.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
 import { eventually } from '../packages/testkit/src/until.ts';
-import { percentile } from './formed-cluster.ts';
+import { percentile, secondsOf } from './formed-cluster.ts';
 import { timeOfRoa } from './time-of-roa.ts';
 
 export interface Case extends RegistrySize {
@@ -84,12 +84,6 @@ export async function script(name: string, size: Case, before: readonly string[]
   const variables = ['env', `BRICK=${paths.brick}`, `PAUSE=${pauseMs(size) / 4000}`];
   const said = await lab.exec('h1', [...variables, ...before, 'bash', '-euc', text], patient);
   return said.trim().split(' ').map(Number);
-}
-
-async function secondsOf(work: () => Promise<unknown>): Promise<number> {
-  const beganMs = performance.now();
-  await work();
-  return (performance.now() - beganMs) / 1000;
 }
 
 /** As the agent runs it once a day. */

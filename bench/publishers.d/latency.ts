@@ -1,17 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { percentile } from '../formed-cluster.ts';
+import { percentile, secondsOf } from '../formed-cluster.ts';
 import { renewal } from './objects.ts';
 import type { Repository } from './repository.ts';
 
 /** Each of 3,800 publishers renews every 17 hours. */
 export const renewalEveryMs = 1000 / 0.06;
-
-export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await work();
-  return (performance.now() - startMs) / 1000;
-}
 
 export function spreadOf(seconds: readonly number[]): string {
   const [median, p90, longest] = [50, 90, 100].map((p) => percentile(seconds, p).toFixed(1));
