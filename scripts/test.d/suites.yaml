@@ -257,7 +257,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["89c7cb31"]
+  releases: ["33609a9a"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
