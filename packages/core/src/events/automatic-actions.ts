@@ -218,7 +218,7 @@ const table = {
     trigger: 'the node is not in the Swarm',
   },
   'node-suspend': {
-    does: 'Stops all services of a node',
+    does: 'Stops all services of a node. Its brick stays, with the keys',
     trigger: 'the cluster went on without it',
   },
   'node-resume': {
@@ -226,7 +226,7 @@ const table = {
     trigger: 'the cluster lists the node after all',
   },
   'node-leave': {
-    does: 'Leaves the cluster. Its brick stays on the disk, with the keys',
+    does: 'Leaves the cluster, and deletes its brick',
     trigger: '`init` has removed the node',
     limit: 'once',
   },
