@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { hourMs, minuteMs, sessionAndSerial } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
-import { checkData, readNotification } from '@krillmanager/krill-data';
+import { checkData, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
 import { isFull } from '@krillmanager/testkit/counts';
 import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -65,7 +65,7 @@ async function start(write?: Write): Promise<boolean> {
   supervisor = startKillable(root, [process.execPath, program, root, 'cluster-1']);
   const { said, reaches } = supervisor;
   const isReady = await reaches(() => /Krill (is initialised|answers|is not started)/.test(said()));
-  expect(said()).not.toMatch(/is not started|has exited/);
+  expect(said()).not.toMatch(/is not started|has exited(?!: its supervisor)/);
   return isReady;
 }
 
@@ -213,5 +213,18 @@ describe('a repository alone', () => {
     });
     const { refusal } = await rehearseKrill(settings, await copyWithout('repo', 'pubd'));
     expect(refusal).toContain('its repository does not load');
+  });
+
+  test('passes the trial with an object that waits for the next serial', async () => {
+    await prepare({ mode: 'repository', settings: { rrdp_delta_interval_min_seconds: 30 } });
+    await start();
+    await supervisor?.reaches(async () => (await readNotification(places.data)) !== null);
+    await (await OutsidePublisher.add(places.socket, 'customer')).publish({ 'a.roa': 2000 });
+    await supervisor?.reaches(async () =>
+      (await readPendingPublishing(places.data)).some(({ dueMs }) => dueMs > Date.now()),
+    );
+    await supervisor?.kill();
+    const settings = settingsWith({ mode: 'repository' });
+    expect((await rehearseKrill(settings, await copyWithout('repo'), true)).refusal).toBeNull();
   });
 });

@@ -95,8 +95,9 @@ async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promi
   for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
     const now = await readPublication(api, places);
     if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');
+    // The statistics also count objects that wait for the next serial.
     const isBusy = (await readPendingPublishing(places.data)).some(
-      (task) => task.dueMs < Date.now(),
+      ({ dueMs, kind }) => dueMs < Date.now() || kind === 'update_rrdp_if_needed',
     );
     const version = JSON.stringify(now);
     if (!isBusy && !isUnwritten(now) && version === before) break;
