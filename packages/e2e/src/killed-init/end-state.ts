@@ -57,10 +57,10 @@ const isSettled = ({ ok, nodes }: StatusJson): boolean =>
 
 /**
  * Names, modes and owners. Of Krill's own data it lists only the top level, and of each marker only
- * the node.
+ * the node. The list of publishers comes after some time.
  */
 const volumeScript = `cd /var/lib/krillmanager/volume
-  find . -path './krill/data/*/*' -prune -o -path ./status -prune -o -printf '%P %m %U:%G\\n' |
+  find . -path './krill/data/*/*' -prune -o -path ./status -prune -o -name '*publishers.json*' -o -printf '%P %m %U:%G\\n' |
     sed -E 's|^(barrier/[^-]+)-[^ ]+|\\1|' | sort
   cat krill/guard/state.json`;
 
