@@ -61,7 +61,7 @@ container:
 fault-sequences:
   needs: []
   minutes: 5
-  proves: In 2,000 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out
+  proves: In 500 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out. `--full` has 2,000
   paths:
     - packages/core/src/degraded
 hundred-backups:

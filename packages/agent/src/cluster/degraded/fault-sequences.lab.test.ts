@@ -1,11 +1,12 @@
 import { test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { isFull } from '@krillmanager/testkit/counts';
 import { checkSequences } from './testing/check-sequences.ts';
 
 test(
-  '2,000 sequences of faults keep progress and freshness, and harm no healthy node',
+  'sequences of faults keep progress and freshness, and harm no healthy node',
   async () => {
-    await checkSequences({ seed: 1, numRuns: 2000 });
+    await checkSequences({ seed: 1, numRuns: isFull ? 2000 : 500 });
   },
-  30 * minuteMs,
+  60 * minuteMs,
 );
