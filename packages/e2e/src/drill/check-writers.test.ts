@@ -27,3 +27,19 @@ test.each([
     expect([...writersGoOn(entries)]).toHaveLength(violations);
   },
 );
+
+test.each([
+  ['h1', [149, 150], 0],
+  ['h1', [149, 156], 1],
+  ['h2', [149], 1],
+])('h1 steps aside, and %s refuses calls begun at %j s: %i violations', (host, starts, count) => {
+  const error = 'connect ECONNREFUSED 192.0.2.1:443';
+  const entries = [
+    { kind: 'calling', leader: 'h3', atMs: 0 },
+    { kind: 'struck', fault: 'disk-stalls-at-krill', hosts: ['h1'], atMs: 0 },
+    ...starts
+      .map((seconds) => seconds * 1000)
+      .map((atMs) => ({ kind: 'called', host, beganMs: atMs, error, atMs })),
+  ] as Entry[];
+  expect([...writersGoOn(entries)]).toHaveLength(count);
+});
