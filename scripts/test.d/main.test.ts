@@ -149,9 +149,9 @@ test('CI skips a suite that lacks the clone of Krill and says so, but a release 
     const said = expect.stringContaining('set KRILLMANAGER_KRILL_CLONE');
     expect({ line, ...clone.run(`scripts/test ${line}`) }).toEqual({ line, status, said });
   }
-  expect(clone.run('scripts/test theirs', { KRILLMANAGER_KRILL_CLONE: '.' }).said).toContain(
-    '✓ theirs',
-  );
+  const variables = { KRILLMANAGER_KRILL_CLONE: '.' };
+  expect(clone.run('scripts/test theirs', variables).said).toMatch(/has the clone.*✓ theirs/s);
+  expect(clone.run('scripts/test unit', variables).said).not.toContain('has the clone');
 });
 
 test('CI fails in a shallow clone, which would always get the same turn', () => {

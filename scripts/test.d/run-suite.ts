@@ -55,6 +55,8 @@ async function runJest(suite: Suite, log: string, results: string, conditions: C
     NODE_OPTIONS: '--experimental-vm-modules --disable-warning=ExperimentalWarning',
     KRILLMANAGER_LAB: suite.file === null ? '0' : '1',
     ...(needsAll(suite) && { KRILLMANAGER_ALL: '1' }),
+    // `krillmanager` would refuse it as a misspelt setting.
+    ...(!suite.needs.includes('clone') && { KRILLMANAGER_KRILL_CLONE: undefined }),
   };
   // A file and no pipe, because such a process would keep a pipe open.
   await using output = await open(log, 'w');
