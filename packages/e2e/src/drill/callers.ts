@@ -38,17 +38,22 @@ export async function startCallers(
     if (status !== 200) throw new Error(`Krill answers ${status} to DELETE: ${body}`);
   };
 
+  const askReady = (host: LabHost) =>
+    askHttp(`http://${cluster.ip(host)}:${agentPort}/ready`, { timeoutMs: 2000 }).catch(() => null);
+  const isAside = async (host: LabHost): Promise<boolean> => {
+    const answer = await askReady(host);
+    return answer?.status === 503 && answer.body.includes('"aside":true');
+  };
+
   let isStopped = false;
   const keepCalling = async (host: LabHost, call: () => Promise<void>): Promise<void> => {
     while (!isStopped) {
       await sleep(2 * pauseMs * Math.random());
-      const ready = await askHttp(`http://${cluster.ip(host)}:${agentPort}/ready`, {
-        timeoutMs: 2000,
-      }).catch(() => null);
-      if (ready?.status !== 200) continue;
+      if ((await askReady(host))?.status !== 200) continue;
       const beganMs = Date.now();
       const error = await call().catch(messageOf);
-      history.record({ kind: 'called', host, beganMs, ...(error !== undefined && { error }) });
+      const failure = error !== undefined && { error, isAside: await isAside(host) };
+      history.record({ kind: 'called', host, beganMs, ...failure });
     }
   };
   const clients = await Promise.all(

@@ -29,17 +29,15 @@ test.each([
 );
 
 test.each([
-  ['h1', [149, 150], 0],
-  ['h1', [149, 156], 1],
-  ['h2', [149], 1],
-])('h1 steps aside, and %s refuses calls begun at %j s: %i violations', (host, starts, count) => {
+  ['h1', true, 0],
+  ['h1', false, 1],
+  ['h2', true, 1],
+])('h1 stalls, %s refuses a call, aside is %s: %i violations', (host, isAside, violations) => {
   const error = 'connect ECONNREFUSED 192.0.2.1:443';
   const entries = [
     { kind: 'calling', leader: 'h3', atMs: 0 },
     { kind: 'struck', fault: 'disk-stalls-at-krill', hosts: ['h1'], atMs: 0 },
-    ...starts
-      .map((seconds) => seconds * 1000)
-      .map((atMs) => ({ kind: 'called', host, beganMs: atMs, error, atMs })),
+    { kind: 'called', host, beganMs: 149_000, error, isAside, atMs: 150_000 },
   ] as Entry[];
-  expect([...writersGoOn(entries)]).toHaveLength(count);
+  expect([...writersGoOn(entries)]).toHaveLength(violations);
 });

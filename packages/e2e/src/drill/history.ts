@@ -20,8 +20,11 @@ export type Happening = Readonly<
   | { kind: 'write'; fact: string; isTrue: boolean; outcome: 'accepted' | 'refused' | 'unanswered' }
   /** Rule 9 judges the next fault. `leader`: the host that leads the Swarm. */
   | { kind: 'calling'; leader: LabHost }
-  /** A change by a client that repeats nothing. Without `error`, Krill has accepted it. */
-  | { kind: 'called'; host: LabHost; beganMs: number; error?: string }
+  /**
+   * A change by a client that repeats nothing. Without `error`, Krill has accepted it.
+   * `isAside`: the host was ready before the call, and had stepped aside after its failure.
+   */
+  | { kind: 'called'; host: LabHost; beganMs: number; error?: string; isAside?: boolean }
   /** All that Krill has, while nothing is written. */
   | { kind: 'listed'; facts: readonly string[] }
   /** From `down` until `up`, a host need not answer. */
