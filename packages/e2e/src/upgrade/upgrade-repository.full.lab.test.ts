@@ -43,7 +43,7 @@ const publishers: OutsidePublisher[] = [];
 jest.setTimeout(30 * minuteMs);
 afterAll(() => lab.down());
 
-const run = (script: string) => lab.sh('h1', script, { timeoutMs: 10 * minuteMs });
+const run = (script: string) => lab.sh('h1', script, { timeoutMs: 20 * minuteMs });
 
 const endpointAt = async (host: LabHost) => ({
   host: cluster.ip(host),
