@@ -60,7 +60,7 @@ container:
     - packages/supervisor/src/{supervise,watch-krill,krill-process,export/export-port,testing/krill-stage,testing/stage}
 fault-sequences:
   needs: []
-  minutes: 5
+  minutes: 7
   proves: In 500 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out. `--full` has 2,000
   paths:
     - packages/core/src/degraded
@@ -625,10 +625,9 @@ upgrade-all:
     - packages/krillsync/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
-# Its minutes are a lower bound: the timed run was stopped then.
 upgrade-command:
   needs: [hosts, routinator]
-  minutes: 8
+  minutes: 13
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
     - packages/core/src/{execute/observe,execute/peer-facts,execute/read-volume-contents,plan/plan-release,plan/steps/release}
@@ -637,7 +636,7 @@ upgrade-command:
 upgrade-repository:
   needs: [hosts, unpatched]
   releases: ["33609a9a"]
-  minutes: 12
+  minutes: 8
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:
     - packages/cli/src/{upgrade,restore,wizard/read-origin}
