@@ -15,14 +15,24 @@ export function testSplitBrain(cluster: Cluster): void {
     const onBrick = (host: LabHost, script: string) =>
       lab.sh(host, `cd ${paths.brick}/split; ${script}`);
     await lab.sh('h1', `mkdir ${paths.volume}/split`);
-    await onVolume('mkdir empty; touch blank; echo old | tee two three');
+    // The usual mount caches a name for a second. After that, the last rename fails at its lookup,
+    // and makes no split-brain.
+    await lab.sh(
+      'h1',
+      `mkdir /run/cached
+      mount -t glusterfs -o entry-timeout=600,attribute-timeout=600 ${cluster.ip('h1')}:/krillmanager /run/cached`,
+    );
+    const onCachedMount = (script: string) => lab.sh('h1', `cd /run/cached/split; ${script}`);
+    await onCachedMount('mkdir empty; touch blank; echo old | tee two three');
     await onBrick('h1', 'chattr +i .');
-    await onVolume(
+    await onCachedMount(
       'for name in two three; do echo accepted >new; mv new $name; done; echo failed >new',
     );
     await onBrick('h2', 'chattr +i .');
     // It reaches h3 alone. Then the files have two and three versions.
-    await expect(onVolume('mv new three')).rejects.toThrow();
+    await expect(onCachedMount('mv new three')).rejects.toThrow();
+    await lab.sh('h1', 'umount /run/cached');
+    expect(await onBrick('h3', 'cat three')).toBe('failed\n');
     await onBrick('h3', 'touch file-without-gfid; mkdir directory-without-gfid');
     await onBrick(
       'h3',
