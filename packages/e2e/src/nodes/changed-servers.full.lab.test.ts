@@ -27,10 +27,11 @@ const awaitOutput = (command: string, pattern: RegExp) =>
   );
 const awaitStatus = (pattern: RegExp) => awaitOutput('krillmanager status --json', pattern);
 const awaitHealthy = () => cluster.awaitHealthy('h1', timeoutMs);
+// A stopped Docker can leave the root of a container mounted, which rm cannot delete.
 const withoutDocker = (script: string) =>
-  sh(
-    `systemctl reset-failed; systemctl stop docker.socket docker; ${script}; systemctl start docker`,
-  );
+  sh(`systemctl reset-failed; systemctl stop docker.socket docker
+    findmnt -rno TARGET | grep '^/var/lib/docker/.*/merged$' | xargs -r umount
+    ${script}; systemctl start docker`);
 
 describe('one server', () => {
   test('logs reads on after zeros in the log of a container', async () => {
