@@ -60,6 +60,17 @@ describe('a running lab', () => {
     expect((await lab.tryExec('h1', ['pgrep', '-f', '^sleep 4242'])).code).toBe(1);
   });
 
+  test(
+    'reboots a host while a command runs in it',
+    async () => {
+      const command = lab.tryExec('h2', ['sleep', '4243'], { timeoutMs: 4 * minuteMs });
+      await lab.sh('h2', 'until pgrep -f "^sleep 4243"; do sleep 0.1; done');
+      await lab.reboot('h2');
+      expect((await command).signal).toMatch(/^SIG(HUP|TERM)$/);
+    },
+    5 * minuteMs,
+  );
+
   test('cannot write to this machine', async () => {
     const probe = '/usr/local/sbin/krillmanager-lab-probe';
     await lab.sh(
