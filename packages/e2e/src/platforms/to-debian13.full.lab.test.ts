@@ -41,6 +41,14 @@ async function undisturbed(hosts: readonly LabHost[], work: () => Promise<unknow
   expect(failures).toEqual([]);
 }
 
+/** Without the drain, Krill may start on the rebooted host again, which begins a new session. */
+async function drainFor(restart: 'upgrade' | 'reboot', host: LabHost): Promise<void> {
+  const options = { timeoutMs: 5 * minuteMs };
+  await lab.exec(host, ['krillmanager', 'drain'], options);
+  await lab[restart](host);
+  await lab.exec(host, ['krillmanager', 'undrain'], options);
+}
+
 describe('servers move from Debian 12 to 13 while the cluster works', () => {
   test("GlusterFS's records lose the option that version 11 does not know", () =>
     undisturbed(['h1', 'h2', 'h3'], async () => {
@@ -49,9 +57,10 @@ describe('servers move from Debian 12 to 13 while the cluster works', () => {
       for (const host of ['h1', 'h2', 'h3'] as const) await lab.sh(host, edit);
     }));
 
-  test('the first server', () => undisturbed(['h2', 'h3'], () => lab.upgrade('h1')));
+  test('the first server', () => undisturbed(['h2', 'h3'], () => drainFor('upgrade', 'h1')));
 
-  test('a server with Debian 12 reboots', () => undisturbed(['h1', 'h3'], () => lab.reboot('h2')));
+  test('a server with Debian 12 reboots', () =>
+    undisturbed(['h1', 'h3'], () => drainFor('reboot', 'h2')));
 
   // The suite `debian13` has a power cut, too.
   if (isFull) {
@@ -72,9 +81,10 @@ describe('servers move from Debian 12 to 13 while the cluster works', () => {
     await undisturbed(['h1', 'h2'], () => cluster.initWith(['h2', 'h4'], '--yes'));
   });
 
-  test('the last server', () => undisturbed(['h1', 'h4'], () => lab.upgrade('h2')));
+  test('the last server', () => undisturbed(['h1', 'h4'], () => drainFor('upgrade', 'h2')));
 
   test('no ROA is lost, the session stays, and nothing is left to do', async () => {
+    expect(await lab.exec('h1', ['krillmanager', 'events'])).not.toContain('session-reset');
     await expectRoas(cluster, ['h1', 'h2', 'h4'], { session, first, added: await adding.stop() });
     const plan = await cluster.initWith(['h2', 'h4'], '--dry-run', '--json');
     expect(JSON.parse(plan)).toMatchObject({ steps: [] });
