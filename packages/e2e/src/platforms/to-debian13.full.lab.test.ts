@@ -44,7 +44,12 @@ async function undisturbed(hosts: readonly LabHost[], work: () => Promise<unknow
 /** Without the drain, Krill may start on the rebooted host again, which begins a new session. */
 async function drainFor(restart: 'upgrade' | 'reboot', host: LabHost): Promise<void> {
   const options = { timeoutMs: 5 * minuteMs };
-  await lab.exec(host, ['krillmanager', 'drain'], options);
+  // It refuses until the other nodes may run Krill again, some time after they are healthy.
+  await eventually(
+    () => lab.tryExec(host, ['krillmanager', 'drain'], options),
+    ({ code }) => code === 0,
+    options.timeoutMs,
+  );
   await lab[restart](host);
   await lab.exec(host, ['krillmanager', 'undrain'], options);
 }
