@@ -47,10 +47,11 @@ test.each(['', "-H 'Transfer-Encoding: chunked'"])(
 
 test('events give the reason of a kill', async () => {
   const container = '$(docker ps -q --filter "name=krillmanager-krill[.]")';
+  // This kill comes first: after the floods, Krill may use more memory than the limit below.
+  await lab.sh(await krillHost(), `docker kill ${container}`);
+  await awaitEvent('Krill has exited: its supervisor or its container was killed');
   await lab.sh(await krillHost(), `docker update --memory 300m --memory-swap 300m ${container}`);
   const tooMuch = { path: 'rfc8181/testbed', bytes: 127 * mebibyte, uploads: 1, curl: '' };
   expect(await sendFlood(cluster, outside, nodes, tooMuch)).toContain(502);
   await awaitEvent('Krill has exited: the kernel killed it for lack of memory');
-  await lab.sh(await krillHost(), `docker kill ${container}`);
-  await awaitEvent('Krill has exited: its supervisor or its container was killed');
 });
