@@ -20,6 +20,7 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
     checkFounder,
     checkServer,
     checkGlusterVersion,
+    checkVolumeImport,
   ];
   return checks.flatMap((check) => check(ip, facts, observed, desired));
 };
@@ -42,6 +43,21 @@ export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, v
     `GlusterFS is ${gluster.version} on ${ip}, and the storage pool needs ${requiredMajor} or later`,
     { hint: `install GlusterFS ${requiredMajor} there${alternative}` },
   );
+};
+
+/**
+ * GlusterFS 11.1 needs fields in a volume's description that version 10 does not send. It would join
+ * the pool without the volume, and then fail the pool's commands.
+ */
+const checkVolumeImport: CheckNode = (ip, { gluster }, { facts, self, volume }) => {
+  if (volume === null || gluster?.version !== '11.1') return [];
+  const memberVersions = [...facts].flatMap(([node, { gluster: each }]) =>
+    each !== null && (node === self || each.peers.length > 0) ? [each.version] : [],
+  );
+  if (memberVersions.some((version) => majorOf(version) >= 11)) return [];
+  return finding(`GlusterFS 11.1 on ${ip} cannot import the volume from an older GlusterFS`, {
+    hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/upgrading.md',
+  });
 };
 
 /** A pool keeps the op-version of its first server, e.g. 100000 of GlusterFS 10, until it is raised. */

@@ -154,7 +154,7 @@ describe('a server that is not ready', () => {
   });
 
   test.each([
-    ['a pool of GlusterFS 10 takes in 11', ['10.3', 100_000], '11.1', 0],
+    ['a new pool of GlusterFS 10 takes in 11', ['10.3', 100_000], '11.1', 0],
     ['also where this server was upgraded', ['11.1', 100_000], '10.3', 0],
     ['a pool of GlusterFS 11 takes in no 10', ['11.1', 110_000], '10.3', 2],
   ] as const)('has another GlusterFS: %s', (_what, [version, opVersion], other, found) => {
@@ -162,6 +162,22 @@ describe('a server that is not ready', () => {
     const { facts, ...rest } = second(gluster(other));
     const mixed = { ...rest, facts: new Map(facts).set(h1, factsOf(h1, { gluster: own })) };
     expect(findings(mixed)).toHaveLength(found);
+  });
+
+  test.each([
+    ['is refused if all members have 10', '10.3', [], 1],
+    ['is accepted if a member has 11', '11.1', [], 0],
+    ['stays if it is an upgraded member', '10.3', [h1], 0],
+  ])('has GlusterFS 11.1, and the volume exists: it %s', (_what, member, peers, found) => {
+    const facts = new Map([
+      [h1, factsOf(h1, gluster('10.3', [h2]))],
+      [h2, factsOf(h2, gluster(member, [h1]))],
+      [h3, factsOf(h3, gluster('11.1', peers))],
+    ]);
+    const refusals = findings({ ...formed, facts }).filter(({ message }) =>
+      message.includes('cannot import the volume'),
+    );
+    expect(refusals).toHaveLength(found);
   });
 
   test.each([
