@@ -62,6 +62,18 @@ describe('servers move from Debian 12 to 13 while the cluster works', () => {
       for (const host of ['h1', 'h2', 'h3'] as const) await lab.sh(host, edit);
     }));
 
+  test('a server with Debian 13 is refused while all nodes have Debian 12', async () => {
+    await lab.up(4);
+    await cluster.prepareSlave('h4');
+    const peers = (['h1', 'h2', 'h3', 'h4'] as const).map((host) => cluster.ip(host)).join();
+    for (const host of ['h1', 'h2', 'h3', 'h4'] as const) {
+      await lab.exec(host, ['open-cluster-ports', `--peers=${peers}`]);
+    }
+    await expect(cluster.initWith(['h2', 'h4'], '--yes')).rejects.toThrow(
+      'cannot import the volume',
+    );
+  });
+
   test('the first server', () => undisturbed(['h2', 'h3'], () => drainFor('upgrade', 'h1')));
 
   test('a server with Debian 12 reboots', () =>
@@ -76,15 +88,8 @@ describe('servers move from Debian 12 to 13 while the cluster works', () => {
       }));
   }
 
-  test('a server with Debian 13 replaces one with Debian 12', async () => {
-    await lab.up(4);
-    await cluster.prepareSlave('h4');
-    const peers = (['h1', 'h2', 'h3', 'h4'] as const).map((host) => cluster.ip(host)).join();
-    for (const host of ['h1', 'h2', 'h3', 'h4'] as const) {
-      await lab.exec(host, ['open-cluster-ports', `--peers=${peers}`]);
-    }
-    await undisturbed(['h1', 'h2'], () => cluster.initWith(['h2', 'h4'], '--yes'));
-  });
+  test('a server with Debian 13 replaces one with Debian 12', () =>
+    undisturbed(['h1', 'h2'], () => cluster.initWith(['h2', 'h4'], '--yes')));
 
   test('the last server', () => undisturbed(['h1', 'h4'], () => drainFor('upgrade', 'h2')));
 
