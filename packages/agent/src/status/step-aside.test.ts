@@ -78,6 +78,44 @@ test.each<[string, State]>([
   expect(await after(3)).toBe(false);
 });
 
+test.each([frozen, hanging])(
+  'finishing an old update does not admit clients: %j',
+  async (state) => {
+    const { after } = clusterOf();
+    const peer = { serial: 144 };
+    await after(3, { ...state, serial: 1 });
+    expect(await after(900, { ...state, serial: 1 }, peer, peer)).toBe(true);
+    expect(await after(30, { serial: 2 }, peer, peer)).toBe(true);
+    // In a busy repository, it may never have the newest serial.
+    expect(await after(3, peer, { serial: 145 }, peer)).toBe(false);
+  },
+);
+
+test('finishing an old update does not restart the two minutes', async () => {
+  const { after } = clusterOf();
+  const peer = { serial: 9 };
+  await after(3, frozen);
+  await after(90, frozen, peer, peer);
+  expect(await after(30, { ...frozen, serial: 2 }, peer, peer)).toBe(false);
+  expect(await after(3, { ...frozen, serial: 2 }, peer, peer)).toBe(true);
+});
+
+test('a node that reaches a new session need not reach the serials of the former one', async () => {
+  const { after } = clusterOf();
+  const first = { session: 't', serial: 1 };
+  await after(150, frozen);
+  expect(await after(3, frozen, first, first)).toBe(true);
+  expect(await after(3, first, { ...first, serial: 2 }, first)).toBe(false);
+});
+
+test('a node that keeps up on a stalling disk keeps serving', async () => {
+  const { after } = clusterOf();
+  for (let serial = 1; serial < 20; serial += 1) {
+    const peer = { serial: serial + 3 };
+    expect(await after(30, { ...frozen, serial }, peer, peer)).toBe(false);
+  }
+});
+
 test('a node whose requests hang steps aside at once, and renews that while the disk stalls', async () => {
   const { after, count } = clusterOf();
   expect(await after(3, hanging)).toBe(true);

@@ -50,6 +50,8 @@ export function stepAside(ports: StepAsidePorts) {
   const trackLag = lagTracker();
   /** Kept while a peer is silent, so that a lossy link does not restart the two minutes. */
   const peerVersions = new Map<Ip, RepositoryVersion>();
+  /** The peers' versions that this node lacks, oldest first, with the time when each was first seen. */
+  let missedVersions: (RepositoryVersion & { readonly seenAtMs: number })[] = [];
   let lag: Lag | null = null;
   let hangs = false;
   /** Why this node refuses clients; null if it does not. */
@@ -65,11 +67,31 @@ export function stepAside(ports: StepAsidePorts) {
     return substitutes.map(([, report]) => report);
   };
 
+  /**
+   * How long ago this node's version was replaced. `lag.forMs` would not do: it restarts when a disk
+   * recovers and finishes the update in which it had stalled, however old that is.
+   */
+  const trackStaleMs = (own: RepositoryVersion, versions: readonly RepositoryVersion[]): number => {
+    const nowMs = monotonicMs();
+    for (const version of versions) {
+      const isNew = missedVersions.every((missed) => isBehind(missed, version));
+      if (isNew) missedVersions.push({ ...version, seenAtMs: nowMs });
+    }
+    const isAloneInSession = versions.every(({ session }) => session !== own.session);
+    missedVersions = missedVersions.filter(({ session, serial }) =>
+      session === own.session ? serial > own.serial : isAloneInSession,
+    );
+    return nowMs - (missedVersions[0]?.seenAtMs ?? nowMs);
+  };
+
   const findReason = async (peers: readonly Ip[]): Promise<string | null> => {
     const isStalled = ports.isDiskStalled();
     const obstacle = isStalled ? 'its disk stalls' : await ports.syncProblem();
     hangs &&= isStalled;
-    if (lag === null) peerVersions.clear();
+    if (lag === null) {
+      peerVersions.clear();
+      missedVersions = [];
+    }
     if (obstacle === null && lag === null) return null;
     const ownReport = await askSelf();
     // It stays set, because some of NGINX's workers may still answer.
@@ -77,11 +99,12 @@ export function stepAside(ports: StepAsidePorts) {
     const substitutes = await findSubstitutes(peers);
     const versions = peers.flatMap((ip) => peerVersions.get(ip) ?? []);
     lag = trackLag(ownReport.version, versions, { count: versions.length, nowMs: monotonicMs() });
+    const staleMs = lag === null ? 0 : trackStaleMs(lag.own, versions);
     if (hangs) return substitutes.length > 0 ? 'its requests hang on a stalled disk' : null;
     const hasNewerPeer = substitutes.some(
       ({ version }) => version && lag && isBehind(lag.own, version),
     );
-    if (lag === null || lag.forMs < maxLagMs || !hasNewerPeer) return null;
+    if (staleMs < maxLagMs || !hasNewerPeer) return null;
     // Once the obstacle is gone, it still has to catch up.
     return obstacle === null ? reason : `it stays behind the others, and ${obstacle}`;
   };
