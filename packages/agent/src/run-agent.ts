@@ -1,6 +1,13 @@
 import { hostname } from 'node:os';
 import type { NodeStatus } from '@krillmanager/core';
-import { agentPort, agentReports, fault, ownAddress, paths } from '@krillmanager/core';
+import {
+  agentPort,
+  agentReports,
+  fault,
+  ownAddress,
+  paths,
+  usualSettings,
+} from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import {
   floatingAddresses,
@@ -45,6 +52,7 @@ import { WakeUp } from './reconcile/wake-up.ts';
 import { watchHeldUpdate, watchKrillKill } from './reconcile/watch-reports.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { historySchema } from './status/history.ts';
+import { greetRsyncd } from './status/served-content.ts';
 import { serviceChecks, watchServices } from './status/service-health.ts';
 import { readSyncHealth, servingWatch } from './status/serving-watch.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
@@ -73,7 +81,12 @@ export async function runAgent(
   );
   const readContent = async (currentSettings = settings()) =>
     currentSettings && serving.readContent(currentSettings);
-  const checks = serviceChecks({ readContent, nginxHealth, readSyncHealth });
+  const checks = serviceChecks({
+    readContent,
+    nginxHealth,
+    greetRsyncd: (timeoutMs) => greetRsyncd((settings() ?? usualSettings).ports.rsync, timeoutMs),
+    readSyncHealth,
+  });
   const services = watchServices(adapters.containers, checks);
   await prepareHost(adapters, log);
   const actions = await openAutomation({

@@ -84,9 +84,9 @@ function certificateProblem(
 }
 
 /** NGINX's own answer, which names the files that it has loaded. @throws Error if there is none */
-export async function nginxHealth(): Promise<string> {
+export async function nginxHealth(waitMs: number = timeoutMs): Promise<string> {
   const url = `http://127.0.0.1:${nginxHealthPort}/healthz`;
-  const { status, body } = await askHttp(url, { timeoutMs });
+  const { status, body } = await askHttp(url, { timeoutMs: waitMs });
   if (status !== 200) throw new Error(`status ${status}`);
   return body.toString();
 }

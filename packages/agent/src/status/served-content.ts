@@ -121,17 +121,17 @@ async function greetUnlessFull(port: number, limit: number): Promise<void> {
 }
 
 /** The daemon sends its greeting first: "@RSYNCD: 32.0 …". */
-function greetRsyncd(port: number): Promise<void> {
+export function greetRsyncd(port: number, waitMs: number = timeoutMs): Promise<void> {
   return new Promise((resolve, reject) => {
     // Connections from this address are not logged (docker/rsyncd/serve-rsync).
-    const options = { localAddress: '127.0.0.2', timeout: timeoutMs };
+    const options = { localAddress: '127.0.0.2', timeout: waitMs };
     const socket = createConnection({ host: '127.0.0.1', port, ...options });
     socket.on('data', (chunk) => {
       socket.destroy();
       if (chunk.subarray(0, 8).toString('latin1') === '@RSYNCD:') resolve();
       else reject(new Error(`something else answers on port ${port}`));
     });
-    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${timeoutMs} ms`)));
+    socket.on('timeout', () => socket.destroy(new Error(`no answer within ${waitMs} ms`)));
     socket.on('error', reject);
     socket.on('close', () => reject(new Error('closed without a greeting')));
   });

@@ -11,6 +11,7 @@ const checksWith = (health: Readonly<Record<string, unknown>>, ports = {}) =>
   serviceChecks({
     readContent: async () => null,
     nginxHealth: async () => 'ok',
+    greetRsyncd: async () => undefined,
     readSyncHealth: async () => health,
     ...ports,
   });
@@ -46,37 +47,70 @@ async function watched(name: 'nginx' | 'rsyncd', byDocker: Partial<ContainerStat
 }
 
 test.each(['nginx', 'rsyncd'] as const)(
-  'a hanging %s is unhealthy at the third check, until it answers',
+  'a hanging %s is unhealthy at the sixth check, until it answers',
   async (name) => {
     const { run, after } = await watched(name);
-    expect(await after(32)).toEqual(['starting', null]);
+    expect(await after(62)).toEqual(['starting', null]);
     expect(await after(1)).toEqual(['unhealthy', 'no answer']);
     run.mockResolvedValue('ok');
     expect(await after(10)).toEqual(['healthy', null]);
   },
 );
 
+/** Too slow for a client's deadline: each answer takes this long. */
+const answersAfter = (seconds: number) => {
+  const answer = (timeoutMs: number) =>
+    new Promise((resolve, reject) => {
+      setTimeout(resolve, 1000 * seconds);
+      setTimeout(reject, timeoutMs, new Error('no answer'));
+    });
+  const readContent = async () => ({ httpProblem: 'no answer', rsyncProblem: 'no answer' });
+  return checksWith({}, { readContent, nginxHealth: answer, greetRsyncd: answer });
+};
+
+test.each([
+  ['nginx', 50, false],
+  ['rsyncd', 50, false],
+  ['nginx', 3600, true],
+  ['rsyncd', 3600, true],
+] as const)('if %s answers after %i s, unhealthy is %s', async (name, seconds, isUnhealthy) => {
+  const { run, after } = await watched(name);
+  run.mockImplementation(answersAfter(seconds)[name].run);
+  const states = [];
+  for (let round = 0; round < 40; round += 1) states.push((await after(5))[0]);
+  expect(states.includes('unhealthy')).toBe(isUnhealthy);
+});
+
+test('an NGINX without a free connection is healthy, and one that does not listen is not', async () => {
+  const check = (code: string) => {
+    const nginxHealth = () => Promise.reject(Object.assign(new Error(code), { code }));
+    return checksWith({}, { nginxHealth }).nginx.run();
+  };
+  await expect(check('ECONNRESET')).resolves.toBeUndefined();
+  await expect(check('ECONNREFUSED')).rejects.toThrow('ECONNREFUSED');
+});
+
 test('a starved service that answers now and then is healthy, whatever Docker says', async () => {
   const { run, after } = await watched('nginx', { health: 'unhealthy', illness: 'timeout' });
   await after(5);
   for (let round = 0; round < 3; round += 1) {
     run.mockResolvedValueOnce('ok');
-    expect(await after(30)).toEqual(['healthy', null]);
+    expect(await after(60)).toEqual(['healthy', null]);
   }
 });
 
 test('failures before a restart do not count, nor does a check that was under way', async () => {
   const { container, after } = await watched('nginx');
-  expect(await after(41)).toEqual(['unhealthy', 'no answer']);
+  expect(await after(71)).toEqual(['unhealthy', 'no answer']);
   container.startedAtMs = 2;
   expect(await after(0)).toEqual(['starting', null]);
-  expect(await after(25)).toEqual(['starting', null]);
+  expect(await after(55)).toEqual(['starting', null]);
 });
 
 test('a check that never ends is a failure, and is not started again', async () => {
   const { run, after } = await watched('nginx');
   run.mockReturnValue(new Promise(() => undefined));
-  expect(await after(40)).toEqual(['unhealthy', 'its health check hangs']);
+  expect(await after(70)).toEqual(['unhealthy', 'its health check hangs']);
   expect(run).toHaveBeenCalledTimes(1);
 });
 
@@ -99,7 +133,8 @@ test('krillsync is healthy only by a recent report that says so', async () => {
 test('one sample judges both services, and bad content alone does not make NGINX unhealthy', async () => {
   const readContent = jest.fn(async () => ({ httpProblem: '404', rsyncProblem: 'no greeting' }));
   const nginxHealth = jest.fn(async () => 'ok');
-  const { nginx, rsyncd } = checksWith({}, { readContent, nginxHealth });
+  const greetRsyncd = () => Promise.reject(new Error('no greeting'));
+  const { nginx, rsyncd } = checksWith({}, { readContent, nginxHealth, greetRsyncd });
   await Promise.all([nginx.run(), expect(rsyncd.run()).rejects.toThrow('no greeting')]);
   expect(readContent).toHaveBeenCalledTimes(1);
   nginxHealth.mockRejectedValue(new Error('no answer'));

@@ -1,12 +1,19 @@
 /*
  * The agent checks the serving stack itself. Each check by Docker starts several processes and syncs
  * the container's state to the disk, so Docker's own checks are rare, and their result is not used.
+ *
+ * Invariant: load makes no service unhealthy, because a restart would break its downloads. A busy
+ * service answers late, and one that hangs never does. So a check waits for a whole minute.
  */
 import { type ContainerState, type Containers, messageOf } from '@krillmanager/core';
+import { errorCode } from '@krillmanager/host';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { ServedContent } from './served-content.ts';
 
 const checkEveryMs = 10_000;
+/** Each period that a check stays open counts as a failure, until its answer comes. */
+const servingMaxFailures = 6;
+const patienceMs = servingMaxFailures * checkEveryMs;
 /** As for "krillsync --health". */
 const reportValidMs = 30_000;
 const illnessMaxChars = 300;
@@ -25,24 +32,24 @@ interface ServiceCheck {
 interface CheckPorts {
   /** Null if this node has no settings. */
   readonly readContent: () => Promise<Pick<ServedContent, 'httpProblem' | 'rsyncProblem'> | null>;
-  readonly nginxHealth: () => Promise<unknown>;
+  readonly nginxHealth: (timeoutMs: number) => Promise<unknown>;
+  readonly greetRsyncd: (timeoutMs: number) => Promise<unknown>;
   readonly readSyncHealth: () => Promise<Readonly<Record<string, unknown>>>;
 }
 
-export function serviceChecks({ readContent, nginxHealth, readSyncHealth }: CheckPorts) {
+export function serviceChecks(ports: CheckPorts) {
+  const { readContent, nginxHealth, greetRsyncd, readSyncHealth } = ports;
   const sample = sharedAnswer(readContent, Date, 0);
   return {
     nginx: {
-      maxFailures: 3,
+      maxFailures: servingMaxFailures,
       // A restart repairs neither content nor certificate. So NGINX is healthy while its status port answers.
-      run: async () => (await sample())?.httpProblem === null || nginxHealth(),
+      run: async () =>
+        (await sample())?.httpProblem === null || nginxHealth(patienceMs).catch(throwUnlessFull),
     },
     rsyncd: {
-      maxFailures: 3,
-      run: async () => {
-        const problem = (await sample())?.rsyncProblem;
-        if (problem) throw new Error(problem.replace('rsyncd: ', ''));
-      },
+      maxFailures: servingMaxFailures,
+      run: async () => !(await sample())?.rsyncProblem || greetRsyncd(patienceMs),
     },
     krillsync: {
       // A large update may delay its reports.
@@ -57,10 +64,20 @@ export function serviceChecks({ readContent, nginxHealth, readSyncHealth }: Chec
   };
 }
 
+/** A worker without a free connection accepts the next one and closes it. So it does not hang. */
+function throwUnlessFull(error: unknown): void {
+  if (errorCode(error) !== 'ECONNRESET') throw error;
+}
+
 /** One run of a container, from its start to its exit. */
 interface ContainerRun extends Pick<ContainerState, 'id' | 'startedAtMs' | 'health' | 'illness'> {
   readonly failures: number;
 }
+
+const isSameRun = (
+  run: ContainerRun | undefined,
+  { id, startedAtMs }: Pick<ContainerRun, 'id' | 'startedAtMs'>,
+): run is ContainerRun => run?.id === id && run.startedAtMs === startedAtMs;
 
 /** Checks on its own timer, because the agent's loop may wait for minutes. */
 export function watchServices(
@@ -80,7 +97,10 @@ export function watchServices(
       failure = await run().then(() => null, messageOf);
       openChecks.delete(name);
     }
-    if (runs.get(name) === checkedRun) runs.set(name, afterCheck(checkedRun, failure, maxFailures));
+    // Failures may have been counted while this check was open.
+    const currentRun = runs.get(name);
+    if (isSameRun(currentRun, checkedRun))
+      runs.set(name, afterCheck(currentRun, failure, maxFailures));
   };
   const timer = setInterval(() => {
     for (const [name, each] of Object.entries(checks)) void check(name, each);
@@ -88,7 +108,7 @@ export function watchServices(
 
   const runOf = ({ name, id, startedAtMs }: ContainerState): ContainerRun => {
     const lastRun = runs.get(name);
-    if (lastRun?.id === id && lastRun.startedAtMs === startedAtMs) return lastRun;
+    if (isSameRun(lastRun, { id, startedAtMs })) return lastRun;
     return { id, startedAtMs, health: 'starting', illness: null, failures: 0 };
   };
 
