@@ -279,6 +279,15 @@ first-roa:
   proves: "[The first ROA](../first-roa.md): a new server, a second one as its RIR, and rpki-client"
   paths:
     - packages/{core/src/model/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
+crowd:
+  needs: [hosts]
+  minutes: 6
+  proves: A node and a mirror hold 1,000 slow downloads within their memory, sockets included, and rpki-client validates meanwhile. More get 503. A busy NGINX is not restarted
+  paths:
+    - templates/nginx.conf
+    - packages/core/src/services/{download-limits,request-limits}
+    - packages/agent/src/{tasks/unsent-data,status/service-health}
+    - packages/host/src/system/sysctl
 mirror:
   needs: [hosts, routinator]
   minutes: 4
@@ -656,7 +665,7 @@ writers:
 vm:
   needs: [hosts, vm, optimised]
   minutes: 16
-  proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, reboots, and loses its power. Its clock runs at a quarter of real time, so it proves nothing about deadlines
+  proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. Its clock runs at a quarter of real time, so it proves nothing about deadlines
   paths:
     - "{scripts/vm,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec}"
 vm-clock:

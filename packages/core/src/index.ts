@@ -114,6 +114,7 @@ export * from './records/stored-records.ts';
 export { knownNetworks } from './services/access.ts';
 export { cachingView } from './services/caching.ts';
 export * from './services/container-spec.ts';
+export * from './services/download-limits.ts';
 export * from './services/krill.ts';
 export * from './services/krill-settings.ts';
 export { limits } from './services/limits.ts';

@@ -89,5 +89,6 @@ export { keepMemorySmall } from './system/memory-keeper.ts';
 export { maxOpenFiles } from './system/open-files.ts';
 export { rarely } from './system/rarely.ts';
 export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
+export { sysctl } from './system/sysctl.ts';
 export { notifySystemd, rememberedSince, systemctl, systemdUnits } from './system/systemd-units.ts';
 export { unitEnvironment } from './system/unit-environment.ts';

@@ -1,5 +1,5 @@
 import type { Probes, Readings, TaskPorts } from '@krillmanager/agent/logic';
-import { capabilitiesOf, dataPatches } from '@krillmanager/core';
+import { capabilitiesOf, dataPatches, unsentBytes } from '@krillmanager/core';
 import { isFakePair } from './fake-certificates.ts';
 
 /** The part of a simulated server that its tasks see. */
@@ -67,6 +67,7 @@ export function simulatedTaskPorts({
     judgeServer: async () => ({}),
     isPair: isFakePair,
     countConnections: async () => 0,
+    sysctl: { read: async () => unsentBytes, write: refuse },
     missingFiles: async () => [],
     uploadBackups: async () => ({ isEncrypted: true }),
     syncGlusterdWrites: async () => undefined,

@@ -52,6 +52,7 @@ import { checkServingPorts } from './serving-ports.ts';
 import { checkSettings } from './settings.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
+import { limitUnsentData } from './unsent-data.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [
@@ -62,6 +63,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkSwarmLock,
   checkImages,
   checkServingPorts,
+  limitUnsentData,
   repairSwarmState,
   recordKrillSeen,
   checkKrillService,

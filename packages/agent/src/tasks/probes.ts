@@ -19,6 +19,7 @@ import {
   readTimeSync,
   resolveName,
   runCommand,
+  sysctl,
   tcpAnswers,
   tcpReaches,
 } from '@krillmanager/host';
@@ -61,6 +62,7 @@ export const openProbes = (
   judgeServer,
   isPair,
   countConnections,
+  sysctl,
   diskFacts,
   missingFiles,
   installationOf,

@@ -15,6 +15,7 @@ import {
   healsFast,
   holdDelayMinutes,
   holdPassesRenewals,
+  limitsUnsentData,
   removesRefusedObjects,
   serviceSettings,
   shutsOutDegraded,
@@ -57,6 +58,7 @@ export async function configShow(context: Context): Promise<number> {
         },
         serving: {
           stayCurrent: staysCurrent(settings),
+          limitUnsentData: limitsUnsentData(settings),
           waitForKrillSeconds: waitForKrillSeconds(settings),
         },
         krill: { ...parsedConfiguration.krill, bgp, removeRefusedObjects },

@@ -137,6 +137,10 @@ function plainValue(document: Document.Parsed, file: NamedText | null): unknown 
 export function configurationYaml(configuration: Configuration): string {
   // A mirror has no use for these.
   const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...others } = configuration;
-  const { serving: _v, publishers: _p, ...mirrorKeys } = others;
+  const { serving: { limitUnsentData } = {}, publishers: _p, ...shared } = others;
+  const mirrorKeys = {
+    ...shared,
+    ...(limitUnsentData !== undefined && { serving: { limitUnsentData } }),
+  };
   return stringify(configuration.publication.mode === 'mirror' ? mirrorKeys : configuration);
 }

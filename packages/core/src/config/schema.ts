@@ -259,6 +259,12 @@ export const configurationSchema = z.strictObject({
         .describe(
           'a node without the volume follows its peers over HTTPS, and one that cannot be current refuses clients; if not set, on in a new cluster',
         ),
+      limitUnsentData: z
+        .boolean()
+        .optional()
+        .describe(
+          'the agent sets net.ipv4.tcp_notsent_lowat on each server that has no value for it, so that slow downloads take little memory; if not set, on',
+        ),
       // A Krill gives up a request after 240 s, and a signed message expires after 300 s.
       waitForKrillSeconds: z
         .int()

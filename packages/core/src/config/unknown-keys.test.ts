@@ -63,7 +63,9 @@ test('the limit of a hold never blocks a rollback', () => {
 test('the keys of serving never block a rollback', () => {
   const before = configurationSchema.omit({ serving: true });
   const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
-  const settings = settingsOf({ serving: { stayCurrent: true, waitForKrillSeconds: 60 } });
+  const settings = settingsOf({
+    serving: { stayCurrent: true, waitForKrillSeconds: 60, limitUnsentData: true },
+  });
   expect(ignoredSettings(settings, itsSchema)).toEqual([]);
   expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });

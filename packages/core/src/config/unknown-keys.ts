@@ -59,8 +59,14 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   const { maxDelayMinutes: _, ...hold } = settings.hold;
   // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
   const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
-  // Or that such a node serves what it has, or that requests do not wait for Krill.
-  const { stayCurrent: _c, waitForKrillSeconds: _w, ...serving } = settings.serving ?? {};
+  // Or that such a node serves what it has, or that requests do not wait for Krill, or that it
+  // leaves the kernel's settings alone.
+  const {
+    stayCurrent: _c,
+    waitForKrillSeconds: _w,
+    limitUnsentData: _u,
+    ...serving
+  } = settings.serving ?? {};
   // Or that it takes every publisher for the operator's own.
   const { publishers: _p, ...services } = servicesOf(settings);
   return unknownIn({ ...services, krill, hold, storage, serving }, [], [schema]).flatMap(

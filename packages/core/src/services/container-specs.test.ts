@@ -170,7 +170,7 @@ describe('the serving containers', () => {
 
   test.each([
     [200, 512, 512],
-    [1000, 512, 1264],
+    [1000, 512, 1500],
     [1000, 700, 700],
   ])('with %i connections and %i MiB set, rsyncd may use %i MiB', (places, given, taken) => {
     const limits = { ...settings.limits, rsyncdMiB: given };

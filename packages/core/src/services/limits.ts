@@ -11,7 +11,7 @@ export const limits = {
   krillPids: 4096,
   /**
    * A fixed number, not one for each core: each reload starts as many new workers beside the old
-   * ones. A connection takes about 17 kB of NGINX's memory.
+   * ones. An idle connection takes about 17 kB of NGINX's memory; download-limits.ts has the rest.
    */
   nginxWorkers: 8,
   nginxConnectionsPerMiB: 32,

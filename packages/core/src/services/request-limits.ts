@@ -32,6 +32,19 @@ export function requestLimits({ limits: { krillMiB, nginxMiB }, nodes }: Setting
   return { bufferBytes, perWorker, perAddress: Math.floor(0.6 * perWorker) };
 }
 
+const minPauseMs = 500;
+const maxPauses = 60;
+
+/**
+ * A request waits for Krill by pauses between attempts. Each attempt takes memory until the request
+ * ends (docs/adr/0041). So a longer wait has longer pauses, and not more of them.
+ */
+export function waitInPauses(waitSeconds: number) {
+  const waitMs = 1000 * waitSeconds;
+  const pauseMs = Math.max(minPauseMs, Math.ceil(waitMs / maxPauses));
+  return { waitSeconds, pauseMs, pauses: Math.ceil(waitMs / pauseMs) };
+}
+
 /** One largest message, and some smaller ones beside it. */
 const spoolFor = (largestBytes: number): number =>
   Math.ceil((Math.max(largestBytes / mebibyte, 4) * 17) / 16) * mebibyte;

@@ -13,11 +13,12 @@ import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../port
 import type { FileEncoding } from '../ports/files.ts';
 import { servingAccess } from './access.ts';
 import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
+import { downloadLimits } from './download-limits.ts';
 import { messageBytes } from './krill-settings.ts';
 import { limits } from './limits.ts';
 import { mirrorOptions, originAuthority, originAuthorityFile, originsOf } from './mirror.ts';
 import { directivesNamed } from './nginx-directives.ts';
-import { nginxMemoryBytes, requestLimits, spoolBytes } from './request-limits.ts';
+import { nginxMemoryBytes, requestLimits, spoolBytes, waitInPauses } from './request-limits.ts';
 import {
   executable,
   type Release,
@@ -62,12 +63,14 @@ function rrdpLocations(path: string, notification: string, isMirror: boolean) {
   const isUsual = path === '/rrdp/';
   const file =
     isUsual && !isMirror ? krillsFile : `(?<rrdp_file>${isMirror ? anyFile : krillsFile})`;
+  const pathPattern = path.replaceAll('.', '\\.');
   return {
     path,
+    pathPattern,
     notification,
     isUsual,
     /** Krill's snapshots and deltas, as a pattern in quotes for its braces. */
-    files: `"^${path.replaceAll('.', '\\.')}${file}$"`,
+    files: `"^${pathPattern}${file}$"`,
     filesFrom: isUsual ? 'root /publish;' : 'alias /publish/rrdp/$rrdp_file;',
     notificationFrom: isUsual ? 'root /publish;' : `alias /publish/rrdp/${notification};`,
   };
@@ -85,6 +88,8 @@ const ownLines = ({ nginx: { http = '', server = '' }, rsync }: ClusterSettings)
     [server, http]
       .map((text) => directivesNamed('limit_conn', text))
       .find(({ length }) => length > 0) ?? [],
+  replacesLimits: directivesNamed('limit_conn', server).length > 0,
+  setsOutputBuffers: directivesNamed('output_buffers', http).length > 0,
   rsync: (rsync.extra ?? '').trimEnd(),
 });
 
@@ -122,7 +127,8 @@ export const servingView = (settings: ClusterSettings) => ({
   acme: settings.tls.mode === 'acme',
   access: servingAccess(settings.access),
   messageBytes: messageBytes(settings),
-  krillRequests: { ...requestLimits(settings), waitSeconds: waitForKrillSeconds(settings) },
+  krillRequests: { ...requestLimits(settings), ...waitInPauses(waitForKrillSeconds(settings)) },
+  downloads: downloadLimits(settings),
   /** The number of NGINX's worker processes, and the connections that each accepts. */
   workers: {
     count: limits.nginxWorkers,
@@ -344,10 +350,13 @@ export const rsyncdSpec: MakeSpec = (release, settings) => {
   };
 };
 
-/** Each connection takes a megabyte, so the default limit grows; the operator's own limit stays. */
+/** A process with its socket. A transfer takes a little more, and an idle connection less. */
+const rsyncConnectionBytes = 1.25 * mebibyte;
+
+/** The default limit grows with the connections; the operator's own limit stays. */
 const rsyncdMemory = (limitBytes: number, connections: number): number =>
   limitBytes === limits.rsyncdMiB * mebibyte
-    ? Math.max(limitBytes, connections * mebibyte + limits.temporaryBytes)
+    ? Math.max(limitBytes, connections * rsyncConnectionBytes)
     : limitBytes;
 
 /** In the order in which a node starts them. */

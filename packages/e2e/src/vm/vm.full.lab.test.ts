@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { mebibyte, paths } from '@krillmanager/core';
+import { largeSnapshot, snapshotBytes } from '../crowd/crowd.ts';
 import { ownPackage } from '../harness/cluster.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 import { removeVm, soon, timeoutMs, vm } from './vm.ts';
@@ -9,6 +11,12 @@ const first = smallTestbed.cas * smallTestbed.roas;
 jest.setTimeout(3 * timeoutMs);
 // In real time, health checks and polling alone can saturate the emulated processor.
 process.env['VM_SLOWDOWN'] = '4';
+
+// The least memory for NGINX. With small spools, its container gets no more than that.
+const smallBodies = ['rfc8181', 'rfc6492', 'api'].map((kind) => `post_limit_${kind}: 1048576`);
+const configuration = `${smallTestbed.configuration.replace('mode: testbed', `$&, settings: { ${smallBodies.join(', ')} }`)}
+limits: { nginxMiB: 128 }
+`;
 
 const countRoas = `rm -rf /tmp/rp; install -d -o _rpki-client /tmp/rp/cache /tmp/rp/out
   cd /var/lib/krillmanager/serving
@@ -37,13 +45,39 @@ afterAll(removeVm);
 test('the package forms a cluster of one, under AppArmor', async () => {
   await vm('exec', 'cat >k.deb && dpkg --install k.deb', readFileSync(ownPackage()));
   const configure = 'mkdir -p /etc/krillmanager; cat >/etc/krillmanager/krillmanager.yaml';
-  await vm('exec', configure, smallTestbed.configuration);
+  await vm('exec', configure, configuration);
   await vm('exec', 'open-cluster-ports --peers 10.94.0.15');
   // A step may miss its deadline on this processor. The manual says to run init again then.
   await soon('krillmanager init');
   await expectWell(first);
   const profile = await vm('exec', "docker inspect -f '{{.AppArmorProfile}}' krillmanager-nginx");
   expect(profile).toBe('docker-default\n');
+});
+
+test('200 slow downloads fit into 128 MiB, though cgroup v2 charges their sockets', async () => {
+  const id = await vm('exec', "docker inspect -f '{{.Id}}' krillmanager-nginx");
+  const cgroup = `/sys/fs/cgroup/system.slice/docker-${id.trim()}.scope`;
+  const pids = await vm('exec', 'pgrep --exact nginx');
+  const file = paths.publish + largeSnapshot;
+  const curl = `curl -skZ --parallel-immediate --parallel-max 200 --http1.1 --limit-rate 10k`;
+  await vm(
+    'exec',
+    // The total for all sockets is that of a server with 16 GB. The clients take little of it.
+    `sysctl net.ipv4.tcp_mem='187000 249000 374000' net.ipv4.tcp_rmem='4096 131072 131072'
+     mkdir -p "$(dirname ${file})"; truncate -s ${snapshotBytes} ${file}
+     systemd-run --unit=crowd -p StandardOutput=null ${curl} $(yes https://rrdp.lab${largeSnapshot} | head -200)`,
+  );
+  const countQueues = "ss -Htn state established 'sport = :443' | awk '$2 > 0' | wc -l";
+  await soon(countQueues, (count) => Number(count) >= 200);
+  await expectWell(first);
+  const figures = await vm('exec', `cd ${cgroup}; grep . memory.max memory.stat memory.events`);
+  const figure = (name: string) => Number(new RegExp(`${name}[: ](\\d+)`).exec(figures)?.[1]);
+  expect(Number(await vm('exec', countQueues))).toBeGreaterThanOrEqual(200);
+  await vm('exec', 'systemctl stop crowd');
+  console.log(`${Math.round(figure(':sock') / 200 / 1000)} kB in each socket`);
+  expect([figure('memory.max'), figure(':oom_kill')]).toEqual([128 * mebibyte, 0]);
+  expect(figure(':sock')).toBeGreaterThan(mebibyte);
+  expect(await vm('exec', 'pgrep --exact nginx')).toBe(pids);
 });
 
 test('it comes back after a reboot', async () => {

@@ -8,7 +8,7 @@ import {
 } from 'node:http2';
 import { connect as connectTls } from 'node:tls';
 import { expect, test } from '@jest/globals';
-import { limits } from '@krillmanager/core';
+import { downloadLimits, limits } from '@krillmanager/core';
 import { eventually } from '@krillmanager/testkit/until';
 import type { Scene } from './scene.ts';
 
@@ -21,7 +21,8 @@ const streams = 32;
 export function requestLimit(scene: () => Scene): void {
   test('an address with too many requests is told when to come again', async () => {
     const { h1, authority, publication, ask } = scene();
-    const files = ['notification.xml', publication.repository.paths[0] ?? ''];
+    // A delta, because snapshots have a lower limit.
+    const files = ['notification.xml', publication.repository.paths[1] ?? ''];
     const paths = Array.from({ length: streams }, (_, n) => `/rrdp/${files[n % files.length]}`);
     const sessions: ClientHttp2Session[] = [];
     const answers: Headers[] = [];
@@ -42,6 +43,22 @@ export function requestLimit(scene: () => Scene): void {
     for (const session of sessions) session.destroy();
     const again = () => ask('https://rrdp.lab/rrdp/notification.xml', { ip: `[${h1.ip6}]` });
     await eventually(again, ({ status }) => status === 200, 30_000);
+  });
+
+  test('a load balancer gets more snapshots at once than another address', async () => {
+    const { h1, authority, publication, settings } = scene();
+    const snapshot = `/rrdp/${publication.repository.paths[0]}`;
+    const quarter = limits.nginxWorkers * downloadLimits(settings).perAddress;
+    const admittedAt = async (ip: string): Promise<number> => {
+      const sessions = Array.from({ length: 2 * quarter }, () =>
+        idleReader(ip, readFileSync(authority)),
+      );
+      const answers = await Promise.all(sessions.map((session) => headersOf(session, snapshot)));
+      for (const session of sessions) session.destroy();
+      return answers.filter((headers) => headers[':status'] === 200).length;
+    };
+    expect(await admittedAt(h1.ip)).toBe(2 * quarter);
+    expect(await admittedAt(h1.ip6)).toBeLessThanOrEqual(quarter);
   });
 }
 

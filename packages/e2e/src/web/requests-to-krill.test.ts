@@ -11,6 +11,7 @@ import {
   parseIp,
   requestLimits,
   usualSettings,
+  waitInPauses,
 } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
@@ -32,7 +33,7 @@ const settings: ClusterSettings = {
   ports: { ...usualSettings.ports, http: 18_082, https: 18_482 },
   limits: { ...usualSettings.limits, krillMiB: 128 },
   krill: { mode: 'own', ca: 'ca' },
-  serving: { waitForKrillSeconds: 180 },
+  serving: { waitForKrillSeconds: 60 },
   nginx: {
     // So a test can name its client. Loopback itself is not limited.
     http: 'set_real_ip_from 127.0.0.0/8;',
@@ -147,6 +148,15 @@ test.each([
   expect(performance.now() - beganMs).toBeGreaterThan(leastMs - 10);
   expect(other.log.split('/rfc8181/a HTTP/').length - 1).toBeLessThanOrEqual(1 + leastMs / 500);
 });
+
+test.each([1, 30, 120, 180])(
+  'a wait of %i s has no more attempts than NGINX has memory for',
+  (seconds) => {
+    const { pauseMs, pauses } = waitInPauses(seconds);
+    expect(pauses).toBeLessThanOrEqual(60);
+    expect(pauses * pauseMs).toBe(1000 * seconds);
+  },
+);
 
 test('Krill gets nothing of a body until it is complete', async () => {
   await startKrill();

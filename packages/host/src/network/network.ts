@@ -2,16 +2,17 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Ip, parseIp } from '@krillmanager/core';
 import { errorCode } from '../files/read-text.ts';
+import { sysctl } from '../system/sysctl.ts';
 
 /** False if the kernel was booted with "ipv6.disable=1", which forbids IPv6 sockets. */
 export const hasIpv6 = (): boolean => existsSync('/proc/self/net/if_inet6');
 
-const setting = '/proc/sys/net/ipv4/tcp_migrate_req';
+const setting = 'net.ipv4.tcp_migrate_req';
 
 /**
  * Lets the kernel pass waiting connections of a closing listener to another one on the same port,
@@ -20,7 +21,7 @@ const setting = '/proc/sys/net/ipv4/tcp_migrate_req';
  */
 export async function migrateConnections(): Promise<boolean> {
   try {
-    if ((await readFile(setting, 'utf8')).trim() === '0') await writeFile(setting, '1');
+    if ((await sysctl.read(setting)) === 0) await sysctl.write(setting, 1);
     return true;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return false;
