@@ -66,3 +66,11 @@ test('the program goes on while both logs hang, and each line is written or coun
   await ended;
   log.destroy();
 });
+
+test('error lines lose their query strings, also one that is written in two parts', async () => {
+  const { ended, errors } = relay(
+    `printf 'request: "GET /a?token=x' >&2; sleep 0.1; echo 'y HTTP/2.0", referrer: "/?b="c"&d"' >&2`,
+  );
+  await ended;
+  expect(errors.join('')).toBe('request: "GET /a?[removed] HTTP/2.0", referrer: "/?[removed]"\n');
+});
