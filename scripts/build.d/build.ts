@@ -13,7 +13,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bundle } from './bundle.ts';
 import { makeExecutable } from './executable.ts';
-import { imagesLock, krillSuffix, packageVersion, packRelease, releaseInputs } from './release.ts';
+import { imageNames, krillSuffix, packageVersion, packRelease, releaseInputs } from './release.ts';
 import { sha256, step } from './step.ts';
 
 const otherNames = ['krillsync', 'krillc', 'open-cluster-ports'];
@@ -38,10 +38,10 @@ if (trial) console.error('! This Krill is only for trials. For real servers, run
 const { main, workers, packages } = await bundle(values.entry, version);
 // For the SBOM.
 writeFileSync(`${dist}/.bundled-packages`, packages.join('\n'));
-// A release is named by its executable. Other pins must give another name, or `upgrade` does nothing.
+// A release is named by its executable. Other images must give another name, or `upgrade` does nothing.
 const krill = images === null ? '' : krillSuffix(images);
 const program = {
-  main: `${main}// ${sha256(readFileSync(imagesLock))}${trial}${krill}\n`,
+  main: `${main}// ${images === null ? '' : imageNames(images)}${trial}${krill}\n`,
   workers,
 };
 const how = readFileSync('scripts/build.d/executable.ts');

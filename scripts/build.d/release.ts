@@ -15,7 +15,7 @@ import {
 import { basename, join, resolve } from 'node:path';
 import { fileSha256, sha256 } from './step.ts';
 
-export const imagesLock = 'docker/images.lock.json';
+const imagesLock = 'docker/images.lock.json';
 const manual = 'docs/krillsync.1';
 const pages = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs'];
 
@@ -34,6 +34,11 @@ export function releaseId({ name, executable }: Parts): string {
 }
 
 const descriptionOf = (images: string): string => images.replace(/\.tar$/, '.json');
+
+/** Each name has the hash of its inputs, among them the versions of Debian's packages that were installed. */
+export function imageNames(images: string): string {
+  return Object.values(JSON.parse(readFileSync(descriptionOf(images), 'utf8')).images).join(' ');
+}
 
 /** Such as "+krill0.16.1" or "+krill0.17.0.given.5d41402a". It is empty for the patched Krill. */
 export function krillSuffix(images: string): string {

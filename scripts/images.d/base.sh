@@ -1,22 +1,20 @@
 # shellcheck shell=bash
 # The Debian file system that images stand on, made once and kept.
 
+debian_keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+
 # Prints this machine's own Debian mirrors for a suite and its updates, one "deb …" line each.
 # Prints nothing on a machine that does not take packages from Debian.
+# Backports are left out: their versions are no security fixes, and they leave the mirrors years earlier.
 debian_sources() {
-  local suite=$1 own keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+  local suite=$1 own
   own=$(. /etc/os-release && echo "${VERSION_CODENAME:-$suite}")
   apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' 2>/dev/null |
-    awk -v suite="$suite" -v own="$own" -v keyring="$keyring" \
-      '$1 == "Debian" && sub("^" own, suite, $3) { print "deb [signed-by=" keyring "] " $2, $3, $4 }' | sort -u
-}
-
-# image_sources LOCK: the sources of the images. One library comes from the former Debian.
-image_sources() {
-  local suite
-  for suite in $(jq -r '.base | .suite, .former' "$1"); do
-    debian_sources "$suite" | grep . || echo "deb http://deb.debian.org/debian $suite main"
-  done
+    awk -v suite="$suite" -v own="$own" -v keyring="$debian_keyring" '
+      $1 == "Debian" && $3 ~ "^" own "(-updates|-security)?$" {
+        sub(own, suite, $3)
+        print "deb [signed-by=" keyring "] " $2, $3, $4
+      }' | sort -u
 }
 
 # Prints what this machine's apt needs to use its mirrors, in the form of apt.conf.
@@ -24,13 +22,11 @@ apt_proxies() {
   apt-config dump | grep -E '^Acquire::(https?::.*Proxy|Check-Valid-Until)' || true
 }
 
-# Writes a minimal Debian of suite $1 with the packages $3 (by comma) to the archive $2.
+# Writes a minimal Debian of suite $1 with the packages $3 (by comma) to the archive $2, from the sources in file $4.
 make_base() {
-  local suite=$1 archive=$2 packages=$3 scratch
+  local suite=$1 archive=$2 packages=$3 sources=$4 scratch
   command -v mmdebstrap >/dev/null || fail "mmdebstrap is missing" "apt-get install mmdebstrap debian-archive-keyring"
   scratch=$(mktemp -d)
-  debian_sources "$suite" >"$scratch/sources"
-  [ -s "$scratch/sources" ] || echo "deb http://deb.debian.org/debian $suite main" >"$scratch/sources"
   apt_proxies >"$scratch/proxies"
   if ! nice mmdebstrap --variant=minbase --format=tar --aptopt="$scratch/proxies" \
     --include="$packages" --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
@@ -40,7 +36,7 @@ make_base() {
     --dpkgopt='path-exclude=/usr/share/zoneinfo/*' \
     --customize-hook='rm -rf "$1"/etc/apt/sources.list* "$1"/etc/apt/apt.conf.d/99mmdebstrap' \
     --customize-hook='rm -rf "$1"/usr/lib/*-linux-gnu/gconv "$1"/var/cache/* "$1"/var/log/*' \
-    "$suite" "$archive.part" "$scratch/sources" >"$scratch/log" 2>&1; then
+    "$suite" "$archive.part" "$sources" >"$scratch/log" 2>&1; then
     tail -20 "$scratch/log" >&2
     fail "mmdebstrap could not make Debian $suite" "the end of its log is above"
   fi

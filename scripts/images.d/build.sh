@@ -9,12 +9,27 @@ hash_of() {
   done) | sha256sum | cut -c1-64
 }
 
+# From here on, $lock has the versions that are installed. So the names of the images follow them.
+use_offered_versions() {
+  mkdir "$builder_dir/offered"
+  resolve_lock pinned "$lock" "$builder_dir/offered"
+  lock=$builder_dir/offered/lock.json
+}
+
+# The packages of an image, as a JSON object. Each image has the shared ones in the same version,
+# whatever the age of the base.
+image_packages() {
+  jq -c --arg name "$1" '.base.shared as $shared
+    | (.packages | add | with_entries(select(.key | IN($shared[])))) + .packages[$name]' "$lock"
+}
+
 # The name of an image tells its inputs, so equal names mean equal recipes.
 image_reference() {
   local name=$1 inputs
   inputs=$(hash_of docker/base docker/apt "docker/$name" scripts/images.d/base.sh
     [ "$name" != krill ] || { trial_suffix && build_name krill; }
-    jq -c --arg name "$name" '[.base, .upstream[$name], .packages[$name]]' "$lock")
+    jq -c --arg name "$name" '[.base, .upstream[$name]]' "$lock"
+    image_packages "$name")
   echo "127.0.0.1:9/krillmanager/$name:$(sha256sum <<<"$inputs" | cut -c1-16)"
 }
 
@@ -33,8 +48,6 @@ docker_build() {
     tail -30 "$builder_dir/$name.log" >&2
     fail "the image $name could not be built" "the end of its log is above"
   fi
-  # The builder paints what comes from stderr.
-  grep -o 'warning: .* is no longer offered.*[^[:cntrl:]\[0m]' "$builder_dir/$name.log" >&2 || true
 }
 
 # Debian from a registry where one can be reached, else made here.
@@ -46,7 +59,10 @@ provide_debian() {
     docker tag "$image" krillmanager/debian
     return
   fi
-  [ -f "$archive" ] || { say "making a minimal Debian $suite"; make_base "$suite" "$archive" "$(jq -r ".base.shared | join(\",\")" "$lock")"; }
+  if [ ! -f "$archive" ]; then
+    say "making a minimal Debian $suite"
+    make_base "$suite" "$archive" "$(jq -r '.base.shared | join(",")' "$lock")" "$builder_dir/offered/$suite.list"
+  fi
   docker import "$archive" krillmanager/debian >/dev/null
 }
 
@@ -54,7 +70,7 @@ provide_debian() {
 provide_apt() {
   local machine=$builder_dir/context/apt/machine
   mkdir -p "$machine/sources.list.d" "$machine/apt.conf.d"
-  image_sources "$lock" >"$machine/sources.list.d/machine.list"
+  cat "$builder_dir"/offered/*.list >"$machine/sources.list.d/machine.list"
   apt_proxies >"$machine/apt.conf.d/machine"
   if [ -f /etc/ssl/certs/ca-certificates.crt ]; then
     cp /etc/ssl/certs/ca-certificates.crt "$machine/machine-ca.crt"
@@ -67,7 +83,7 @@ provide_apt() {
 build_image() {
   local name=$1 context=$builder_dir/context/$1 patches=()
   mkdir -p "$context"
-  jq -r --arg name "$name" '.packages[$name] | to_entries[] | "\(.key)=\(.value)"' "$lock" >"$context/packages"
+  image_packages "$name" | jq -r 'to_entries[] | "\(.key)=\(.value)"' >"$context/packages"
   if [ "$name" = krill ]; then
     krill_binaries "$context/bin"
     patches=(--build-arg "PATCHES=$(patch_names krill | paste -sd,)")
@@ -105,8 +121,10 @@ describe_images() {
     jq -n --arg key "$name" --arg value "$(image_reference "$name")" '{ key: $key, value: $value }'
   done | jq -s --arg sha256 "$(sha256sum "$1" | cut -d' ' -f1)" --arg krill "$krill_version" \
     --argjson patches "$(patch_names krill | jq -Rn '[inputs]')" --arg build "$(build_name krill)" \
-    --argjson packages "$(installed_packages)" --arg trial "$(trial_suffix)" '{
+    --argjson packages "$(installed_packages)" --argjson replacedPins "$(jq .replacedPins "$lock")" \
+    --arg trial "$(trial_suffix)" '{
       archive: "images.tar", sha256: $sha256, images: from_entries,
       versions: { krill: $krill, nginx: $packages.nginx, rsync: $packages.rsync },
-      patches: { krill: $patches }, builds: { krill: $build }, packages: $packages } + if $trial == "" then {} else { trial: true } end'
+      patches: { krill: $patches }, builds: { krill: $build }, packages: $packages, replacedPins: $replacedPins
+    } + if $trial == "" then {} else { trial: true } end'
 }

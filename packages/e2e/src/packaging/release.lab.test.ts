@@ -194,6 +194,13 @@ describe('an image', () => {
     expect(await inside('krillsync', 'rpki-client -V')).toMatch(/^rpki-client-portable \d/);
   });
 
+  test.each(serviceNames)('%s has the OpenSSL that the release names', async (name) => {
+    const { packages } = JSON.parse(await h1(`cat ${unpacked}/images.json`));
+    expect(await inside(name, 'dpkg-query --show libssl3t64 | cut -f2')).toBe(
+      `${packages.libssl3t64}\n`,
+    );
+  });
+
   test('has the user that files on the volume belong to', async () => {
     expect(await inside('krill', 'id -u; id -g')).toBe('1012\n1012\n');
     expect(await inside('krillsync', 'id -u; id -g')).toBe('1013\n1013\n');
