@@ -7,6 +7,7 @@ export async function versionCommand({ machine, print }: Context): Promise<numbe
   // This executable may be unpacked, but not installed yet.
   const own = await machine.release(dirname(process.execPath)).catch(() => machine.release());
   const { version, release, krillVersion, krillPatches, krillBuild, packages, refreshed } = own;
+  const { replacedPins = {} } = own;
   const { node, openssl } = process.versions;
   const lines = [
     `v${version} [Krill: v${krillVersion}]`,
@@ -15,9 +16,17 @@ export async function versionCommand({ machine, print }: Context): Promise<numbe
       : `Krill has none of our patches (build ${krillBuild ?? krillVersion}): see ${whichKrillPage}`,
     `Node.js ${node}, with OpenSSL ${openssl}`,
     `In the images${refreshed ? `, as of ${refreshed.slice(0, 10)}` : ''}:`,
-    ...Object.entries(packages).map(([name, each]) => `  ${name} ${each}`),
+    ...Object.keys({ ...packages, ...replacedPins }).map((name) =>
+      packageLine(name, packages[name], replacedPins[name]),
+    ),
   ];
   const krill = { krill: krillVersion, krillPatches, krillBuild };
-  print({ version, release, ...krill, node, packages, refreshed }, `${lines.join('\n')}\n`);
+  const images = { packages, replacedPins, refreshed };
+  print({ version, release, ...krill, node, ...images }, `${lines.join('\n')}\n`);
   return exitCodes.ok;
+}
+
+function packageLine(name: string, installed = 'is missing', replacedPin?: string): string {
+  const reason = replacedPin ? ` (Debian no longer offered the pinned ${replacedPin})` : '';
+  return `  ${name} ${installed}${reason}`;
 }

@@ -9,6 +9,7 @@ interface ImageList {
   readonly images: Release['images'];
   readonly versions: { readonly krill: string };
   readonly packages?: Readonly<Record<string, string>>;
+  readonly replacedPins?: Readonly<Record<string, string>>;
   /** Absent in releases whose Krill has none. */
   readonly patches?: { readonly krill: readonly string[] };
   readonly builds?: { readonly krill: string };
@@ -21,6 +22,8 @@ export interface InstalledRelease extends Release {
   readonly krillBuild?: string | undefined;
   /** The Debian packages in its images, with their versions. */
   readonly packages: Readonly<Record<string, string>>;
+  /** The pinned versions that Debian no longer offered at the build. Earlier releases do not say it. */
+  readonly replacedPins?: Readonly<Record<string, string>> | undefined;
   /** The date of these packages. Earlier releases do not say it. */
   readonly refreshed?: string | undefined;
   readonly directory: string;
@@ -48,6 +51,7 @@ export async function installedRelease(root: string = paths.release): Promise<In
       krillPatches: list.patches?.krill ?? [],
       krillBuild: list.builds?.krill,
       packages: list.packages ?? {},
+      replacedPins: list.replacedPins,
       refreshed,
       directory,
       templates: join(directory, 'templates'),
