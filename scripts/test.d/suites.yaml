@@ -622,7 +622,7 @@ upgrade:
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
     - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
-    - "{scripts/release,scripts/earlier-release,templates/units,docker}"
+    - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/agent/src/cluster/{heartbeats,degraded/health-frames}
 upgrade-all:
   needs: [hosts, routinator]
