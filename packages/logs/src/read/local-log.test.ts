@@ -131,3 +131,15 @@ test('requests come from the access log, errors from the container', async () =>
     access.join(' '),
   );
 });
+
+test("NGINX's lines lose their query strings, and those of Krill do not", async () => {
+  const logDirectory = temporaryDirectory();
+  const access = (query: string) => `1 [2026-11-21T20:10:01.000+00:00] "GET /ui?${query} HTTP/2.0"`;
+  writeFileSync(join(logDirectory, 'nginx.log'), `${access('token=a')}\n`);
+  const { ports, gone } = node([container('referrer: /ui?token=', false, 2)]);
+  const here = { ports: { ...ports, logDirectory }, gone };
+  expect(await read(here, { source: 'nginx' })).toBe(
+    `${access('[removed]')} referrer: /ui?[removed]`,
+  );
+  expect(await read(here)).toBe('referrer: /ui?token=2');
+});

@@ -1,6 +1,7 @@
 import { accessLogOf, agentUnit, paths } from '@krillmanager/core';
 import type { LogQuery, LogStream } from '../log-entry.ts';
 import { fileLog, namesOf } from '../log-file.ts';
+import { redactedLog } from '../query-strings.ts';
 import { journalOf } from './journal.ts';
 import { lastOf, withinTime } from './log-streams.ts';
 import { mergeByTime } from './merge-by-time.ts';
@@ -53,7 +54,7 @@ export async function localLog(
   };
   const wanted = tail === null ? past() : lastOf(past, tail);
   const news = (): readonly LogStream[] => logs.map((log) => log.follow());
-  return follow ? both(wanted, () => merged(news(), timeoutMs)) : wanted;
+  return redactedLog(source, follow ? both(wanted, () => merged(news(), timeoutMs)) : wanted);
 }
 
 /** The access log of the service; null if it has none on this node. */

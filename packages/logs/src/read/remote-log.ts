@@ -5,6 +5,7 @@ import { keepMemorySmall, linesOf } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Dial, Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { type LogQuery, type LogStream, parseEntry, parseQuery, queryText } from '../log-entry.ts';
+import { redactedLog } from '../query-strings.ts';
 import { type LogPorts, localLog } from './local-log.ts';
 
 /**
@@ -22,7 +23,8 @@ export async function remoteLog(
     return null;
   }
   if (answer.statusCode !== 200) throw new Error(`HTTP status ${answer.statusCode}`);
-  return entriesOf(answer);
+  // An agent of release 1.4.0 sends the lines as they are.
+  return redactedLog(query.source, entriesOf(answer));
 }
 
 async function* entriesOf(answer: IncomingMessage): LogStream {

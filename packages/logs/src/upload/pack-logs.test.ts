@@ -119,3 +119,11 @@ test('wherever it is killed, the next run loses no line and repeats none', async
   while ((await run(1)) > 0);
   expect(messages()).toEqual(written);
 });
+
+test.each(['json', 'plain'] as const)('no query string is packed as %s', async (format) => {
+  packing = { ...packing, format };
+  write('nginx.log', request('10:00:00.000', '/ui/login?token=secret&id=joe'));
+  await run();
+  const lines = format === 'json' ? messages() : names().flatMap(linesOf);
+  expect(lines).toEqual([request('10:00:00.000', '/ui/login?[removed]')]);
+});

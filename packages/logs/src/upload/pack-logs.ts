@@ -14,6 +14,7 @@ import {
   startOfLast,
   startOfTime,
 } from '../log-file.ts';
+import { withoutQueryStrings } from '../query-strings.ts';
 
 /** This much of the first line identifies a log file, also after its rotation. */
 const firstLineBytes = 200;
@@ -98,7 +99,8 @@ async function packHour(
   const unfinished = `${directory}.unfinished`;
   // If a power cut left the log shorter than recorded, its next lines would count as packed.
   await file.datasync();
-  const lines = linesBetween(file, from, to);
+  const written = linesBetween(file, from, to);
+  const lines = service === 'nginx' ? redacted(written) : written;
   await pipeline(
     format === 'plain' ? plain(lines) : records(lines, { host, service, at }),
     createGzip(),
@@ -110,6 +112,10 @@ async function packHour(
 }
 
 type Blocks = ReturnType<typeof linesBetween>;
+
+async function* redacted(blocks: Blocks): Blocks {
+  for await (const block of blocks) yield { ...block, lines: block.lines.map(withoutQueryStrings) };
+}
 
 async function* plain(blocks: Blocks): AsyncGenerator<string> {
   for await (const { lines } of blocks) yield `${lines.join('\n')}\n`;
