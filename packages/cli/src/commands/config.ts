@@ -129,8 +129,12 @@ async function checkAgainstCluster(
 
 /** Prints the configuration for NGINX as a cache in front of another publication server. */
 export async function configNginx(context: Context): Promise<number> {
-  const view = cachingView((await requireConfiguration(context)).configuration);
-  context.machine.stdout.write(templateRenderer(await ownTemplates())('nginx-caching.conf', view));
+  const { local, stdout } = context.machine;
+  const view = cachingView((await requireConfiguration(context)).configuration, {
+    hosts: (await local.read('/etc/hosts')) ?? '',
+    resolvConf: (await local.read('/etc/resolv.conf')) ?? '',
+  });
+  stdout.write(templateRenderer(await ownTemplates())('nginx-caching.conf', view));
   return exitCodes.ok;
 }
 

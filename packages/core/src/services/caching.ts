@@ -1,12 +1,22 @@
 import type { Configuration } from '../config/schema.ts';
+import { bracketed, isIp, parseIp } from '../model/ip.ts';
 import { usageError } from '../model/user-error.ts';
 import { servingAccess } from './access.ts';
+
+/** The texts of /etc/hosts and /etc/resolv.conf on the caching server. */
+interface NameFiles {
+  readonly hosts: string;
+  readonly resolvConf: string;
+}
 
 /**
  * The variables of templates/nginx-caching.conf, as `it`.
  * @throws UserError (usage) if the configuration has another mode.
  */
-export function cachingView(configuration: Configuration) {
+export function cachingView(
+  configuration: Configuration,
+  nameFiles: NameFiles = { hosts: '', resolvConf: '' },
+) {
   const { publication, tls, domains, access, ports, log } = configuration;
   if (publication.mode !== 'caching' || tls.mode !== 'own') {
     throw usageError(
@@ -35,10 +45,28 @@ export function cachingView(configuration: Configuration) {
     certificate: tls.certificate,
     key: tls.key,
     /** Its path begins and ends with "/". */
-    origin: { host, port: Number(port ?? 443), path, authority: publication.originAuthority },
+    origin: {
+      host,
+      port: Number(port ?? 443),
+      path,
+      authority: publication.originAuthority,
+      nameServers: nameServersFor(host, nameFiles),
+    },
     cache: { directory: publication.cacheDirectory, mebibytes: publication.cacheMiB },
     access: servingAccess(access),
     ports,
     logLevel: log.level,
   };
+}
+
+/**
+ * The name servers that NGINX may ask for this host while it runs. Its resolver knows neither
+ * /etc/hosts nor search domains, so there are none if the address comes from those.
+ */
+function nameServersFor(host: string, { hosts, resolvConf }: NameFiles): readonly string[] {
+  const fixedNames = hosts.replaceAll(/#.*/g, '').toLowerCase().split(/\s+/);
+  if (isIp(host) || !host.includes('.') || fixedNames.includes(host.toLowerCase())) return [];
+  const addresses = resolvConf.match(/(?<=^nameserver[ \t]+)[^\s#;]+/gm) ?? [];
+  // NGINX refuses an address with a zone, such as fe80::1%eth0.
+  return addresses.filter(isIp).map((address) => bracketed(parseIp(address)));
 }

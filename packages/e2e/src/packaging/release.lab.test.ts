@@ -38,7 +38,7 @@ tls: { mode: own, certificate: /etc/ssl/a.pem, key: /etc/ssl/a.key }
 publication: { mode: caching, origin: "https://ps.example.net/rrdp/" }`;
     const made = await h1(`echo '${wanted}' >/root/caching.yaml
       ${unpacked}/krillmanager config nginx --config=/root/caching.yaml`);
-    expect(made).toContain('proxy_pass https://origin/rrdp/notification.xml;');
+    expect(made).toContain('server ps.example.net:443 ');
   });
 });
 

@@ -17,6 +17,7 @@ const unpacked = join(
   process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'),
   'krillmanager/nginx/root/usr',
 );
+export const nginxProgram = join(unpacked, 'sbin/nginx');
 const templates = fileURLToPath(new URL('../../../../templates', import.meta.url));
 const startTimeoutMs = 120_000;
 
@@ -55,7 +56,7 @@ export class LocalNginx {
     for (const name of ['logs', 'tmp']) await mkdir(join(this.#dir, name), { recursive: true });
     const conf = join(this.serving, 'nginx.conf');
     const argv = ['-p', this.#dir, '-c', conf, '-g', 'daemon off;'];
-    const nginx = spawn(join(unpacked, 'sbin/nginx'), argv, {
+    const nginx = spawn(nginxProgram, argv, {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     nginx.stderr.on('data', (chunk: Buffer) => {
