@@ -17,6 +17,20 @@ test.each([
   ['allow 127.0.0.1;\r\ndeny all;\r\n', '/rrdp/', 'warned'],
   ['if ($is_crawler) { return 403; }', '/rrdp/', 'warned'],
   ['rewrite snapshot /none;', '/rrdp/', 'warned'],
+  ['add_header Cache-Control "max-age=86400";', '/rrdp/', 'warned'],
+  ['add_header "cdn-cache-control" max-age=86400 always;', '/rrdp/', 'warned'],
+  ['add_header Surrogate-Control max-age=86400;', '/rrdp/', 'warned'],
+  ['add_header X-Accel-Expires 86400;', '/rrdp/', 'warned'],
+  ['add_header ETag v1;', '/rrdp/', 'warned'],
+  ['if_modified_since before;', '/rrdp/', 'warned'],
+  ['ssl_session_tickets on;', '/rrdp/', 'warned'],
+  ['location /repo/ { expires 1h; }', '/repo/', 'warned'],
+  ['add_header Cache-Control no-store;', '/rrdp/', 'taken'],
+  ['expires off; open_file_cache off; if_modified_since exact;', '/rrdp/', 'taken'],
+  ['ssl_ciphers HIGH; ssl_conf_command Options ServerPreference;', '/rrdp/', 'taken'],
+  ['ssl_protocols TLSv1.3 TLSv1.2; ssl_session_tickets off;', '/rrdp/', 'taken'],
+  ['location /about/ { expires 1d; add_header Cache-Control public; }', '/rrdp/', 'taken'],
+  ['client_max_body_size 1m; location /form { proxy_pass http://a; }', '/rrdp/', 'taken'],
   ['location ^~ /r { }', '/rrdp/', 'taken'],
   ['location /repo/ { }', '/repo/', 'taken'],
   ['location ^~ /about/ { deny all; }', '/', 'taken'],
@@ -32,4 +46,10 @@ test.each([
 test("a rule in nginx.http reaches our servers, unless it is in one of the operator's", () => {
   expect(verdicts({ http: 'deny all;' })).toBe('warned');
   expect(verdicts({ http: 'server { deny all; }' })).toBe('taken');
+});
+
+test("a default in nginx.http has an effect on the operator's own blocks", () => {
+  expect(verdicts({ http: 'root /publish;' })).toBe('warned');
+  expect(verdicts({ http: 'root /publish;', server: 'location /a { }' })).toBe('taken');
+  expect(verdicts({ http: 'error_page 404 /a; server { }' })).toBe('taken');
 });

@@ -1,14 +1,18 @@
 import type { ServiceSettings } from '../model/cluster.ts';
-import { type Directive, parseDirectives } from '../services/nginx-directives.ts';
+import { type Directive, parseDirectives, unquoted } from '../services/nginx-directives.ts';
+import { intoLocation, warningOf } from './nginx-warnings.ts';
 import type { Risk } from './risk.ts';
 
 type Settings = Pick<ServiceSettings, 'nginx' | 'uris' | 'krill' | 'publication'>;
 
-/** The operator's lines that may keep relying parties or other CAs out, while the agent gets its answers. */
+/**
+ * The operator's lines that may keep relying parties or other CAs out, while the agent gets its answers.
+ * Also those that delay the notification, or have no effect.
+ */
 export function nginxRisks(settings: Settings): readonly Risk[] {
   return (['http', 'server'] as const).flatMap((key) =>
     parseDirectives(settings.nginx[key] ?? '').flatMap((directive) => {
-      const risk = riskOf(directive, settings);
+      const risk = riskOf(directive, settings) ?? warningOf(directive, key, settings.nginx);
       const line = directive.words.join(' ');
       return risk === null ? [] : [{ ...risk, what: `nginx.${key}: "${line}" ${risk.what}` }];
     }),
@@ -37,28 +41,34 @@ function riskOf(directive: Directive, settings: Settings): Risk | null {
   return { what, todo: "to protect only Krill's interface, use access.krill", isWarning: true };
 }
 
-const intoLocation = 'put it into a location of your own';
 const narrow = 'let it match only your own paths';
-const snapshot = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636/snapshot.xml';
+const serial = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636';
+const files = ['notification.xml', `${serial}/snapshot.xml`, `${serial}/delta.xml`];
+const missesFiles: Risk = {
+  what: 'has no effect on the RRDP files',
+  todo: 'an add_header outside of any location reaches them',
+  isWarning: true,
+};
 
 function riskOfLocation({ words, block }: Directive, settings: Settings): Risk | null {
-  const given = words.slice(1).map((word) => word.replace(/^(["'])(.*)\1$/s, '$2'));
+  const given = words.slice(1).map(unquoted);
   const [, kind = '', pattern = ''] = /^(=|\^~|~\*?|)(.*)$/s.exec(given.join('')) ?? [];
   const has = (name: string): boolean => block.some((each) => each.words[0] === name);
+  const { rrdpPath } = settings.uris;
   const hasFiles = settings.krill.mode !== 'third-party';
   if (!kind.startsWith('~')) {
     // Our pattern wins over a plain prefix, but not over the patterns within one.
     const wins = kind === '=' ? pattern.endsWith('.xml') : kind === '^~' || has('location');
-    const hides = hasFiles && wins && isPrefixOfFiles(pattern, settings);
-    return hides ? { what: 'hides snapshots and deltas', todo: narrow } : null;
+    if (!hasFiles || !isPrefixOfFiles(pattern, settings)) return null;
+    if (wins) return { what: 'hides snapshots and deltas', todo: narrow };
+    const isForFiles = kind === '' && pattern.startsWith(rrdpPath) && block.length > 0;
+    return isForFiles ? missesFiles : null;
   }
   const matches = (path: string): boolean => isMatch(pattern, kind === '~*', path);
   const protocol = ['/rfc8181/ca/', '/rfc6492/ca'].some(matches) && !settings.publication;
   if (protocol && !has('proxy_pass'))
     return { what: 'keeps publishers or child CAs from Krill', todo: narrow };
-  if (!hasFiles || !matches(settings.uris.rrdpPath + snapshot)) return null;
-  const todo = 'an add_header outside of any location reaches them';
-  return { what: 'has no effect on the RRDP files', todo, isWarning: true };
+  return hasFiles && files.some((file) => matches(rrdpPath + file)) ? missesFiles : null;
 }
 
 function isPrefixOfFiles(prefix: string, { uris: { rrdpPath }, publication }: Settings): boolean {

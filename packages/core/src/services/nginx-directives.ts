@@ -27,6 +27,8 @@ export function parseDirectives(text: string): readonly Directive[] {
   return directives;
 }
 
+export const unquoted = (word: string): string => word.replace(/^(["'])(.*)\1$/s, '$2');
+
 /** The directives of this name in an operator's lines, without those in blocks such as `location`. */
 export const directivesNamed = (name: string, text: string): readonly string[] =>
   parseDirectives(text)
