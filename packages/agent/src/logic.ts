@@ -13,6 +13,7 @@ export { reloadNginx, withHash } from './reconcile/reload-nginx.ts';
 export { nodeStatus } from './status/node-status.ts';
 export type { ServedContent } from './status/served-content.ts';
 export { startTasks, type Tasks } from './tasks/all-tasks.ts';
+export { reportSighting } from './tasks/krill-seen.ts';
 export type { Probes } from './tasks/probes.ts';
 export { agentReadings, type Readings } from './tasks/readings.ts';
 export type { TaskPorts } from './tasks/task-ports.ts';

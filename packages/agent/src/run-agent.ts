@@ -57,6 +57,7 @@ import { serviceChecks, watchServices } from './status/service-health.ts';
 import { readSyncHealth, servingWatch } from './status/serving-watch.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
 import { startTasks } from './tasks/all-tasks.ts';
+import { reportSighting } from './tasks/krill-seen.ts';
 import { openProbes } from './tasks/probes.ts';
 import { agentReadings, type Readings } from './tasks/readings.ts';
 
@@ -120,7 +121,7 @@ export async function runAgent(
       hostname: hostname(),
       floating: floatingAddresses(),
       pause: actions.pause(),
-      hasSeenKrill: readings.hasSeenKrill(),
+      ...reportSighting(readings.krillSighting(), monotonicMs()),
       barrierName: barrierNameIn(await readSyncHealth(), machine.clock.now()),
     }),
     spare: () => readDrainSafety(machine, state.tick),

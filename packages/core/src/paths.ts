@@ -198,6 +198,8 @@ export const agentReports = {
   clock: 'clock.json',
   /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
   krillSeen: 'krill-seen',
+  /** Until then, whether the other nodes rule out a revert. */
+  witnesses: 'witnesses.json',
   /** The other nodes for which krillsync waits. */
   barrierPeers: 'barrier-peers',
   served: 'served.json',

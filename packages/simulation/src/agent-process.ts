@@ -14,6 +14,7 @@ import {
   nodeStatus,
   openAutomation,
   pauseAfter,
+  reportSighting,
   startTasks,
   type Tick,
   tick,
@@ -154,7 +155,7 @@ export class AgentProcess {
       cluster: this.#tick?.view.memory.cluster ?? null,
       serves: this.#node.serving.published,
       pause: this.actions?.pause() ?? null,
-      hasSeenKrill: this.#readings.hasSeenKrill(),
+      ...reportSighting(this.#readings.krillSighting(), this.#node.machine.host.clock.now()),
     };
   }
 

@@ -63,7 +63,7 @@ export function simulatedTaskPorts({
       hasCrashed: async () => false,
       restart: refuse,
     },
-    checkReverts: async () => undefined,
+    checkReverts: async () => null,
     judgeServer: async () => ({}),
     isPair: isFakePair,
     countConnections: async () => 0,

@@ -38,6 +38,7 @@ export function placesBelow(root: string) {
     majority: join(root, 'run/krillmanager/heartbeats/majority.json'),
     clock: join(root, paths.heartbeats, agentReports.clock),
     krillSeen: join(root, paths.heartbeats, agentReports.krillSeen),
+    witnesses: join(root, paths.heartbeats, agentReports.witnesses),
     served: join(root, paths.heartbeats, agentReports.served),
     pause: join(root, paths.pause),
     actions: join(root, supervisorReports.inside, supervisorReports.actions),

@@ -5,7 +5,8 @@ import { mkdir, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { isProcessRunning } from '@krillmanager/host';
+import { allNodesWereDown } from '@krillmanager/core';
+import { isProcessRunning, monotonicMs } from '@krillmanager/host';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { renewalOverdueMs } from './policy.ts';
 import { readReissue } from './reissue/reissue-record.ts';
@@ -151,6 +152,7 @@ test('after a boot, Krill waits for the time service, but starts without it in t
   await stage.initialised();
   await mkdir(dirname(stage.places.clock), { recursive: true });
   await stage.write(stage.places.clock, { state: 'awaited', offsetMs: 0 });
+  await stage.write(stage.places.witnesses, { askedAtMs: 0, doubt: allNodesWereDown });
   const supervisor = stage.start();
   await supervisor.says('the clock is not synchronised yet');
   expect(await stage.refusal()).toMatchObject({ code: 'clock-awaited' });
@@ -158,4 +160,19 @@ test('after a boot, Krill waits for the time service, but starts without it in t
   await stage.write(stage.places.clock, { state: 'unsynchronised', offsetMs: 0 });
   await supervisor.says('starting Krill');
   expect(await readReissue(stage.places)).toMatchObject({ because: 'boot' });
+});
+
+test.each([
+  { doubt: null, record: { because: null } },
+  { doubt: 'of b', record: { because: 'boot', needsSession: true, doubt: 'of b' } },
+])('after a boot, the other nodes decide about a session: $doubt', async ({ doubt, record }) => {
+  await stage.initialised();
+  await mkdir(dirname(stage.places.clock), { recursive: true });
+  await stage.write(stage.places.clock, { state: 'unsynchronised', offsetMs: 0 });
+  const supervisor = stage.start();
+  await supervisor.says('waiting until the agent has asked the other nodes');
+  expect(await stage.krills()).toEqual([]);
+  await stage.write(stage.places.witnesses, { askedAtMs: monotonicMs(), doubt });
+  await supervisor.says('starting Krill');
+  expect(await readReissue(stage.places)).toMatchObject(record);
 });

@@ -42,6 +42,7 @@ import {
 } from './policy.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
+import { awaitWitnesses } from './reissue/await-witnesses.ts';
 import { awaitClock } from './reissue/clock.ts';
 import { recordColdStart } from './reissue/reissue-record.ts';
 import { runKrill } from './run-krill.ts';
@@ -101,9 +102,11 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   const { signal } = supervision;
   const keeper = keepLocks(await acquireLocks(supervision), supervision.majoritySeen);
   try {
-    await awaitShutOutKrill(supervision, AbortSignal.any([signal, keeper.lost]));
+    const whileLocked = AbortSignal.any([signal, keeper.lost]);
+    await awaitShutOutKrill(supervision, whileLocked);
+    const doubt = await awaitWitnesses(supervision, whileLocked);
     const prepareSignal = withVolumeTimeout(signal, keeper.lost);
-    const task = await unlessAborted(prepareSignal, prepare(supervision, prepareSignal));
+    const task = await unlessAborted(prepareSignal, prepare(supervision, doubt, prepareSignal));
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
     const timeout = abortAfter(
       standstillMs,
@@ -114,7 +117,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
       repairSignal,
       repairData(supervision, task, repairSignal),
     );
-    await adoptMovedRepository(supervision, AbortSignal.any([signal, keeper.lost]));
+    await adoptMovedRepository(supervision, whileLocked);
     return await runKrill(supervision, keeper, { ...task, ...repairResult });
   } finally {
     // The child processes that hold the locks die with this one. If one dies during a request, it
@@ -174,7 +177,7 @@ const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
 /**
  * Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise.
  */
-async function prepare(supervision: Supervision, signal: AbortSignal) {
+async function prepare(supervision: Supervision, doubt: string | null, signal: AbortSignal) {
   const { places } = supervision;
   await assertDataNotStale(places);
   const as = await checkStartPermission(places);
@@ -183,8 +186,8 @@ async function prepare(supervision: Supervision, signal: AbortSignal) {
   const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', defaultSeconds);
   const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
   await writeKrillConfiguration(supervision, settings, seconds, signal);
-  if (as === 'run') await recordColdStart(places, signal);
-  else await beginInitialisation(places, settings, signal);
+  if (as !== 'run') await beginInitialisation(places, settings, signal);
+  else if (doubt !== null) await recordColdStart(places, doubt, signal);
   await rm(places.refusal, { force: true });
   return { settings, as, delayMs: seconds * 1000, hasNewSettings };
 }

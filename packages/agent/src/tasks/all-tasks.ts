@@ -53,6 +53,7 @@ import { checkSettings } from './settings.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
 import { limitUnsentData } from './unsent-data.ts';
+import { askWitnesses } from './witnesses.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [
@@ -66,6 +67,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   limitUnsentData,
   repairSwarmState,
   recordKrillSeen,
+  askWitnesses,
   checkKrillService,
   checkKrillPort,
   keepLink,

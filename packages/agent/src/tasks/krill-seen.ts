@@ -1,28 +1,45 @@
 import {
   agentReports,
   glusterdPort,
+  hasClockJumped,
   hasPart,
   type Ip,
   isUnverified,
   krillPortOf,
   membersOnly,
   minuteMs,
+  type PeerReport,
   paths,
   readableToAll,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
+import type { KrillSighting } from './readings.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */
 const lostAfterMs = 20_000;
 const file = `${paths.heartbeats}/${agentReports.krillSeen}`;
 
+/** Data goes back only if a majority of the bricks does. Below three nodes, one brick is enough. */
+export const allowsRevert = (suspects: number, nodes: number): boolean =>
+  suspects >= (nodes < 3 ? 1 : 2);
+
+/** What this node tells the others. It never passes on what they have told it. */
+export const reportSighting = (
+  { is, offsetMs }: KrillSighting,
+  monotonicMs: number,
+): PeerReport => ({
+  hasSeenKrill: is === 'seen',
+  hasLostKrill: is === 'lost',
+  ...(offsetMs !== undefined && { witnessClockMs: offsetMs + monotonicMs }),
+});
+
 export async function recallKrillSeen({
   local,
-  setKrillSeen,
-}: Pick<TaskPorts, 'local' | 'setKrillSeen'>): Promise<void> {
-  setKrillSeen((await local.read(file)) !== null);
+  setKrillSighting,
+}: Pick<TaskPorts, 'local' | 'setKrillSighting'>): Promise<void> {
+  setKrillSighting({ is: (await local.read(file)) === null ? 'none' : 'seen' });
 }
 
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
@@ -30,13 +47,29 @@ export function recordKrillSeen({
   agents,
   answers,
   askPeer,
+  clock,
   local,
-  hasSeenKrill,
-  setKrillSeen,
+  monotonicMs,
+  krillSighting,
+  setKrillSighting,
 }: Pick<
   TaskPorts,
-  'agents' | 'answers' | 'askPeer' | 'local' | 'hasSeenKrill' | 'setKrillSeen'
+  | 'agents'
+  | 'answers'
+  | 'askPeer'
+  | 'clock'
+  | 'local'
+  | 'monotonicMs'
+  | 'krillSighting'
+  | 'setKrillSighting'
 >): readonly Task[] {
+  const hasSeenKrill = (): boolean => krillSighting().is === 'seen';
+  const clockOffsetMs = (): number => clock.now() - monotonicMs();
+  /** After a restart of the agent or a jump of the clock, this node has to see Krill again. */
+  const isSightingValid = (): boolean => {
+    const { offsetMs } = krillSighting();
+    return offsetMs !== undefined && !hasClockJumped(clockOffsetMs(), offsetMs);
+  };
   /** A node is a witness if it has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const isWitness = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
     // Asked anew: the report that the task `peers` has may be from before a reboot.
@@ -44,27 +77,28 @@ export function recordKrillSeen({
     if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
     return answers(ip, glusterdPort);
   };
-  /** Data goes back only if most bricks do. Mounts that merely stall revert nothing. */
+  /** Mounts that merely stall revert nothing. */
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {
     if (!hasSettings(view)) return true;
     const { nodes } = settingsOf(view);
     const witnesses = await Promise.all(nodes.map((ip) => isWitness(ip, view)));
-    return witnesses.filter((isOne) => !isOne).length >= (nodes.length < 3 ? 1 : 2);
+    return allowsRevert(witnesses.filter((isOne) => !isOne).length, nodes.length);
   };
   const schedule = { roles: membersOnly, everyMs: 1000, timeoutMs: minuteMs };
   const findKrill: Task = {
     ...schedule,
     name: 'krill-seen',
-    isNeeded: (view) => !hasSeenKrill() && hasSettings(view) && view.volume !== null,
+    isNeeded: (view) => !isSightingValid() && hasSettings(view) && view.volume !== null,
     run: async (view) => {
       const settings = settingsOf(view);
+      const offsetMs = clockOffsetMs();
       // Another program may have Krill's port.
       const runsKrill = async (ip: Ip): Promise<boolean> =>
         (await answers(ip, krillPortOf(settings))) && hasPart(await agents.status(ip), 'krill');
       const runsKrillByNode = await Promise.all(settings.nodes.map(runsKrill));
       if (!runsKrillByNode.includes(true)) return;
       await local.write(file, '', readableToAll);
-      setKrillSeen(true);
+      setKrillSighting({ is: 'seen', offsetMs });
     },
   };
   const forgetKrill: Task = {
@@ -75,7 +109,7 @@ export function recordKrillSeen({
     run: async (view) => {
       if (!(await mayBeReverted(view))) return;
       await local.remove(file);
-      setKrillSeen(false);
+      setKrillSighting({ is: 'lost' });
     },
   };
   return [findKrill, forgetKrill];

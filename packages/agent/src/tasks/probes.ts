@@ -28,6 +28,7 @@ import { logRotation } from '@krillmanager/logs/log-rotation';
 import { requestCounts } from '@krillmanager/logs/request-counts';
 import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
 import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-options';
+import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
@@ -42,7 +43,7 @@ import { raftState } from './raft-state.ts';
 export const openProbes = (
   machine: Machine,
   release: Release,
-  checkReverts: () => Promise<unknown>,
+  checkReverts: StorageTaskPorts['checkReverts'],
 ) => ({
   askPeer: machine.peers.report,
   listenerUids,

@@ -18,12 +18,19 @@ interface PeerState {
   readonly barrierNames: Readonly<Record<string, string | undefined>>;
 }
 
+/** What this node itself has seen of Krill since its boot. */
+export interface KrillSighting {
+  readonly is: 'none' | 'seen' | 'lost';
+  /** Wall clock minus monotonic clock when Krill answered. Absent if only a former agent saw it. */
+  readonly offsetMs?: number;
+}
+
 const noPeers = { lag: null, isForeign: false, isOutdated: false, hostnames: {}, barrierNames: {} };
 
 /** All readings of one agent: those of the subjects, and those of its own tasks. */
 export function agentReadings() {
   const [peerState, setPeerState] = reading<PeerState>(noPeers);
-  const [hasSeenKrill, setKrillSeen] = reading(false);
+  const [krillSighting, setKrillSighting] = reading<KrillSighting>({ is: 'none' });
   const [isKrillPortTaken, setKrillPortTaken] = reading(false);
   const [isKrillImageDamaged, setKrillImageDamaged] = reading(false);
   /** Null if they are not known. */
@@ -36,7 +43,8 @@ export function agentReadings() {
   const [imageReload, setImageReload] = reading<ImageReload | null>(null);
   return {
     ...subjectReadings(),
-    ...{ peerState, setPeerState, hasSeenKrill, setKrillSeen, isKrillPortTaken, setKrillPortTaken },
+    ...{ peerState, setPeerState, krillSighting, setKrillSighting },
+    ...{ isKrillPortTaken, setKrillPortTaken },
     ...{ isKrillImageDamaged, setKrillImageDamaged, publishers, setPublishers, disks, setDisks },
     ...{ installation, setInstallation, history, setHistory },
     ...{ isImageSuspect, setImageSuspect, imageReload, setImageReload },

@@ -110,7 +110,7 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     );
     await ours.restart(async () => {
       shell('for each; do rm -r $each; mv $each.snapshot $each; done', ours.data, node.state);
-      await recordColdStart(places, neverAborted);
+      await recordColdStart(places, 'of a revert', neverAborted);
       await start();
       await sleep(downMs);
     });

@@ -73,12 +73,12 @@ const table = {
   'session-reset': {
     does: 'Begins a new RRDP session',
     trigger:
-      'all nodes were down, the clock was ahead, deltas have refused objects, or the RRDP files are missing',
+      'all nodes were down or may be reverted, the clock was ahead, deltas have refused objects, or the RRDP files are missing',
     budget: { count: 3, perMs: 10 * minuteMs },
   },
   reissue: {
     does: 'Reissues all manifests',
-    trigger: 'all nodes were down, or the clock was ahead',
+    trigger: 'all nodes were down or may be reverted, or the clock was ahead',
     limit: '100 CAs in 5 min',
   },
   republish: {

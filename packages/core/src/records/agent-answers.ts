@@ -64,6 +64,13 @@ export interface PeerReport {
   readonly pause?: Pause | null;
   /** Krill has answered since this node's boot. */
   readonly hasSeenKrill?: boolean;
+  /** It has stayed up, but has lost the volume for so long that it counts as booted. Since 1.5.0. */
+  readonly hasLostKrill?: boolean;
+  /**
+   * The time at which this agent saw Krill, plus the monotonic time since. After a revert with memory
+   * it stays behind, even if the clock is corrected. Since 1.5.0.
+   */
+  readonly witnessClockMs?: number;
 }
 
 export const peerReportSchema = recordOf<PeerReport>(() => ({
@@ -73,6 +80,7 @@ export const peerReportSchema = recordOf<PeerReport>(() => ({
   floating: texts.optional(),
   barrierName: text.optional(),
   pause: record(pauseSchema).nullish(),
+  witnessClockMs: number.optional(),
 }));
 
 /** The part of a status that says who is in the cluster. A former member gets only this. */

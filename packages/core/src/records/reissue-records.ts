@@ -23,6 +23,22 @@ export const clockAwaitedMs = 180_000;
 export const hasClockJumped = (offsetMs: number, formerOffsetMs: number): boolean =>
   Math.abs(offsetMs - formerOffsetMs) > 10_000;
 
+/** What the agent of a node that has not seen Krill has learnt from the other nodes. */
+export interface WitnessReport {
+  /** By the monotonic clock, before the first question. */
+  readonly askedAtMs: number;
+  /** Why Krill's data may have been reverted; null if the witnesses rule that out. */
+  readonly doubt: string | null;
+}
+
+export const witnessReportSchema = recordOf<WitnessReport>(() => ({
+  askedAtMs: field.number,
+  doubt: field.textOrNull,
+}));
+
+/** The doubt if every node has booted since Krill last answered. No later answer can remove it. */
+export const allNodesWereDown = 'all nodes were down';
+
 export interface ReissueOrder {
   readonly id: string;
   /** By the clock that the operator has confirmed. */
@@ -39,8 +55,10 @@ export interface ReissueRecord {
   readonly because: 'boot' | 'clock' | 'order' | null;
   /** The id of the last order that has begun. */
   readonly order: string | null;
-  /** All nodes were down, and no RRDP session has begun since. */
+  /** Krill's data may have been reverted, and no RRDP session has begun since. */
   readonly needsSession?: boolean;
+  /** What events give as the reason for `boot`. Since 1.5.0. */
+  readonly doubt?: string | undefined;
 }
 
 export const reissueSchema = recordOf<ReissueRecord>(() => ({

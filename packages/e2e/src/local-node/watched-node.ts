@@ -121,7 +121,7 @@ export function watchedNode(which?: 'unpatched') {
     clockIs('synchronised');
     await restart({}, async () => {
       execFileSync('sh', ['-c', revert]);
-      await recordColdStart(places, never);
+      await recordColdStart(places, 'of a revert', never);
     });
     roa('add', 65_111);
     await newReissuer().look();

@@ -2,11 +2,12 @@
  * Runs in the VM: the agent's task for the clock, and the supervisor with a real Krill on the local
  * disk. Docker and GlusterFS alone would keep the emulated CPUs busy.
  */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { View } from '@krillmanager/agent/reconcile/view';
 import { checkClock, markClockUnverified } from '@krillmanager/agent/tasks/clock';
 import { agentReadings } from '@krillmanager/agent/tasks/readings';
+import { allNodesWereDown } from '@krillmanager/core';
 import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { placesBelow } from '@krillmanager/supervisor/paths';
@@ -17,6 +18,8 @@ const lookEveryMs = 10_000;
 const places = placesBelow('/');
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 for (const file of [places.clock, places.troubles]) mkdirSync(dirname(file), { recursive: true });
+// What the agent of a single server reports after its boot.
+writeFileSync(places.witnesses, JSON.stringify({ askedAtMs: 0, doubt: allNodesWereDown }));
 
 const ports = {
   readTimeSync,

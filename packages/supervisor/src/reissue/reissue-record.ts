@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import type { ReissueRecord } from '@krillmanager/core';
 import { reissueSchema } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
@@ -6,7 +5,6 @@ import { raiseAnchor } from '@krillmanager/krill-data';
 import type { Places } from '../paths.ts';
 import { readGuarded } from '../records.ts';
 import { Refusal } from '../refusal.ts';
-import { readClock } from './clock.ts';
 
 export async function readReissue(places: Places): Promise<ReissueRecord> {
   try {
@@ -22,13 +20,17 @@ export const writeReissue = (places: Places, record: ReissueRecord, wanted: Abor
   writeDurably(places.reissue, JSON.stringify(record), { mode: 0o600, wanted });
 
 /**
- * Nothing shows whether servers that were all down have been reverted to a snapshot. So an RRDP session
+ * Nothing shows whether servers that were down have been reverted to a snapshot. So an RRDP session
  * begins, and the CAs reissue. Call it with the locks held, before Krill answers.
+ * @param doubt why no witness rules out a revert
  */
-export async function recordColdStart(places: Places, wanted: AbortSignal): Promise<void> {
-  if (existsSync(places.krillSeen) || (await readClock(places)) === null) return;
+export async function recordColdStart(
+  places: Places,
+  doubt: string,
+  wanted: AbortSignal,
+): Promise<void> {
   const record = await readReissue(places);
   const because = record.because ?? 'boot';
-  await writeReissue(places, { ...record, because, needsSession: true }, wanted);
+  await writeReissue(places, { ...record, because, needsSession: true, doubt }, wanted);
   await raiseAnchor(places.data, Date.now(), wanted);
 }

@@ -2,8 +2,9 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { ClockState } from '@krillmanager/core';
-import { hourMs, minuteMs } from '@krillmanager/core';
+import { allNodesWereDown, hourMs, minuteMs } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { lastActions } from '../actions.ts';
 import { placesBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { clockOffsetMs } from './clock.ts';
@@ -54,8 +55,8 @@ function krillWith(count: number, publishes = true) {
     put,
     clockIs,
     findings: () => reissuer.findings,
-    start: async () => {
-      await recordColdStart(places, never);
+    start: async (doubt: string | null = allNodesWereDown) => {
+      if (doubt !== null) await recordColdStart(places, doubt, never);
       reissuer = start();
     },
     /** The calls of a look after so many minutes. */
@@ -74,6 +75,20 @@ test('after all nodes were down, a session begins, and each CA reissues twice', 
   const { start, at } = krillWith(1);
   await start();
   expect([await at(0), await at(5), await at(7), await at(60)]).toEqual([afterBoot, [], round, []]);
+});
+
+test('the events give the reason for the doubt, also after a failover', async () => {
+  const { start, at, put, places } = krillWith(1);
+  put(places.actions, { actions: [] });
+  await start('b does not answer');
+  await start(null);
+  await at(0);
+  expect(lastActions({ places }).map(({ text }) => text)).toEqual([
+    'beginning a new RRDP session after 1, because b does not answer',
+    'reissuing all manifests: b does not answer',
+  ]);
+  await at(7);
+  expect(await readReissue(places)).toEqual({ because: null, order: null, needsSession: false });
 });
 
 test('a second power cut during the reissue begins another session', async () => {
@@ -123,10 +138,7 @@ test('a failover reissues nothing, but takes up an interrupted reissue in its se
   const [calm, busy] = [krillWith(1), krillWith(1)];
   await busy.start();
   await busy.at(0);
-  for (const { put, places, start } of [calm, busy]) {
-    put(places.krillSeen);
-    await start();
-  }
+  for (const { start } of [calm, busy]) await start(null);
   expect([await calm.at(1), await busy.at(1)]).toEqual([[], round]);
 });
 

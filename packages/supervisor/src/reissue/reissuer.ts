@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { ReissueRecord } from '@krillmanager/core';
 import {
+  allNodesWereDown,
   budgetFault,
   count,
   durationText,
@@ -96,7 +97,7 @@ export class Reissuer {
     const { because } = this.#record;
     if (because === null) return { faults: [], notes: [] };
     if (this.#isOverBudget) return { faults: [budgetFault('session-reset')], notes: [] };
-    if (this.#isInDoubt) return describeDoubt(because, this.#aheadMs);
+    if (this.#isInDoubt) return describeDoubt(because, this.#explain(because), this.#aheadMs);
     const { why = '', times = 0 } = this.#failure ?? {};
     const left = this.#round?.isRepeat === false ? this.#round.left.size : 0;
     return {
@@ -129,7 +130,10 @@ export class Reissuer {
   async #advanceRound(because: Reason, nowMs: number): Promise<void> {
     const { places } = this.#krill;
     if (this.#round === null) {
-      actionsOf(this.#krill).record('reissue', `reissuing all manifests: ${reasons[because]}`);
+      actionsOf(this.#krill).record(
+        'reissue',
+        `reissuing all manifests: ${this.#explain(because)}`,
+      );
       if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
       this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
@@ -150,11 +154,19 @@ export class Reissuer {
    */
   async #beginSession(present: string, because: Reason): Promise<boolean> {
     this.#leaving ??= present;
-    const end = { session: this.#leaving, because: reasons[because], isOrdered: this.#isOrdered };
+    const end = {
+      session: this.#leaving,
+      because: this.#explain(because),
+      isOrdered: this.#isOrdered,
+    };
     const outcome = await leaveSession(this.#krill, end);
     this.#isOverBudget = outcome === 'over-budget';
     if (outcome === 'left') await this.#store({ needsSession: false });
     return outcome === 'left';
+  }
+
+  #explain(because: Reason): string {
+    return (because === 'boot' && this.#record.doubt) || reasons[because];
   }
 
   get #isOrdered(): boolean {
@@ -197,7 +209,7 @@ export class Reissuer {
       const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
       this.#round = { left: present, isRepeat: true, dueMs };
     } else if (round.left.size + this.#failed.size === 0) {
-      await this.#store({ because: null });
+      await this.#store({ because: null, doubt: undefined });
       this.#round = null;
       this.#krill.say('all manifests are reissued');
     }
@@ -233,17 +245,15 @@ export class Reissuer {
 type Reason = NonNullable<ReissueRecord['because']>;
 
 const reasons: Readonly<Record<Reason, string>> = {
-  boot: 'all nodes were down',
+  boot: allNodesWereDown,
   clock: "the clock was behind Krill's data",
   order: 'the operator has asked for it',
 };
 
 /** A reboot is no fault, because it is seldom a revert. */
-function describeDoubt(because: Reason, aheadMs: number): Reissuer['findings'] {
+function describeDoubt(because: Reason, reason: string, aheadMs: number): Reissuer['findings'] {
   const why =
-    aheadMs > toleratedMs
-      ? `the clock is ${durationText(aheadMs)} behind Krill's data`
-      : reasons[because];
+    aheadMs > toleratedMs ? `the clock is ${durationText(aheadMs)} behind Krill's data` : reason;
   const what = `a reissue of all manifests is due, because ${why}. It waits for a synchronised clock`;
   const todo = 'see "timedatectl". If the clock is right, run "krillmanager reissue"';
   return because !== 'boot'

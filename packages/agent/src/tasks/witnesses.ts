@@ -1,0 +1,85 @@
+/**
+ * Krill may start on a node that has just booted. The RRDP session goes on only if the other nodes
+ * rule out a revert (docs/adr/0035). A witness is a node that has seen Krill itself, and has run
+ * without a break since.
+ *
+ * Invariant: the answers make this node no witness. Otherwise the nodes could be reverted one after
+ * the other, and each would vouch for the next.
+ */
+import {
+  agentReports,
+  allNodesWereDown,
+  glusterdPort,
+  hasClockJumped,
+  type Ip,
+  isUnverified,
+  membersOnly,
+  minuteMs,
+  paths,
+  readableToAll,
+  type WitnessReport,
+} from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
+import { allowsRevert } from './krill-seen.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+type WitnessPorts = Pick<
+  TaskPorts,
+  'answers' | 'askPeer' | 'checkReverts' | 'clock' | 'krillSighting' | 'local' | 'monotonicMs'
+>;
+
+const file = `${paths.heartbeats}/${agentReports.witnesses}`;
+const hasBooted = 'has booted';
+const hasLostVolume = 'was without the volume';
+
+/** Tells Krill's supervisor what the other nodes have seen, until this node sees Krill itself. */
+export function askWitnesses(ports: WitnessPorts): Task {
+  const { krillSighting, local, monotonicMs } = ports;
+  return {
+    name: 'witnesses',
+    roles: membersOnly,
+    everyMs: 1000,
+    timeoutMs: 15 * minuteMs,
+    isNeeded: (view) => krillSighting().is !== 'seen' && hasSettings(view),
+    run: async (view) => {
+      const askedAtMs = monotonicMs();
+      const report: WitnessReport = { askedAtMs, doubt: await findDoubt(ports, view) };
+      await local.write(file, JSON.stringify(report), readableToAll);
+    },
+  };
+}
+
+async function findDoubt(ports: WitnessPorts, view: NodeView): Promise<string | null> {
+  const { nodes } = settingsOf(view);
+  const peers = nodes.filter((ip) => !view.addresses.includes(ip));
+  const ownObjection = ports.krillSighting().is === 'lost' ? hasLostVolume : hasBooted;
+  const objections = await Promise.all(peers.map((ip) => findObjection(ports, ip)));
+  if ([ownObjection, ...objections].every((each) => each === hasBooted)) return allNodesWereDown;
+  const describe = (facts: readonly string[]): string =>
+    `a revert cannot be ruled out: ${[`this node ${ownObjection}`, ...facts].join(', and ')}`;
+  const suspects = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
+  if (suspects.length > 0) return describe(suspects);
+  if (allowsRevert(1, nodes.length)) return describe(['the cluster has fewer than three nodes']);
+  // Until the others have marked a reverted brick, GlusterFS may give Krill its old files.
+  const brick = await ports.checkReverts();
+  if (brick?.isReverted) return describe(['its brick was reverted']);
+  return brick?.hasSilentPeer ? describe(['another brick does not answer']) : null;
+}
+
+/** Why this peer is no witness; null if it is one. */
+async function findObjection(
+  { answers, askPeer, clock }: WitnessPorts,
+  ip: Ip,
+): Promise<string | null> {
+  const report = await askPeer(ip);
+  if (report === null) return 'does not answer';
+  if (isUnverified(report)) return 'is not authenticated';
+  if (report.hasLostKrill) return hasLostVolume;
+  if (report.hasSeenKrill === false) return hasBooted;
+  if (report.witnessClockMs === undefined)
+    return 'has an earlier release, or has restarted its agent';
+  if (hasClockJumped(report.witnessClockMs, clock.now()))
+    return 'was paused, or disagrees about the time';
+  return (await answers(ip, glusterdPort)) ? null : 'runs no glusterd';
+}
