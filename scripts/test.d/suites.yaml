@@ -427,8 +427,9 @@ degraded:
 drain:
   needs: [hosts, routinator]
   minutes: 3
-  proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost
+  proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost. A reboot without a drain keeps the session
   paths:
+    - packages/{agent/src/tasks/krill-seen,agent/src/tasks/witnesses,supervisor/src/reissue/await-witnesses}
     - packages/core/src/{execute/observe-drain-safety,plan/check-drain-safety,plan/plan-node,plan/steps/node}
     - packages/{cli/src/commands/drain,agent/src/cluster/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { krillLabel, minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { testIfFull } from '@krillmanager/testkit/test-if-full';
 import { eventually } from '@krillmanager/testkit/until';
@@ -58,6 +58,27 @@ test('the server that runs Krill is drained, rebooted and undrained, and no requ
   await cluster.awaitHealthy();
   const first = smallTestbed.cas * smallTestbed.roas;
   await expectRoas(cluster, hosts, { session, first, added: await adding.stop() });
+});
+
+test("Krill's server reboots without a drain, Krill starts there again, and the session stays", async () => {
+  const host = cluster.hostOf((await cluster.awaitWhole()).krill.node ?? '');
+  const peers = hosts.filter((each) => each !== host);
+  const [peer = 'h1'] = peers;
+  const session = await sessionAt(cluster, peer);
+  const changeLabels = async (option: string): Promise<void> => {
+    for (const each of peers)
+      await lab.sh(each, `docker node update ${option} $(docker info -f '{{.Swarm.NodeID}}')`);
+  };
+  // Otherwise the failover usually wins the race. No agent gives the label to a node without one.
+  await changeLabels(`--label-rm ${krillLabel}`);
+  await lab.reboot(host);
+  await eventually(() => cluster.krillc(peer, 'list'), Boolean, 5 * minuteMs);
+  await changeLabels(`--label-add ${krillLabel}=ok`);
+  await cluster.krillc(peer, 'roas', 'update', '--ca=benchmark-0', '--add=10.0.0.0/24 => 64991');
+  expect((await cluster.awaitHealthy()).krill.node).toBe(cluster.ip(host));
+  await expectRoas(cluster, hosts, { first: 0, added: ['10.0.0.0/24 => AS64991'] });
+  expect(await lab.exec(peer, ['krillmanager', 'events'])).not.toMatch(/session-reset|reissue/);
+  for (const each of hosts) expect(await sessionAt(cluster, each)).toBe(session);
 });
 
 // The simulated cluster has a drain that dies, too.

@@ -41,7 +41,7 @@ async function undisturbed(hosts: readonly LabHost[], work: () => Promise<unknow
   expect(failures).toEqual([]);
 }
 
-/** Without the drain, Krill may start on the rebooted host again, which begins a new session. */
+/** As the manual says. The suite `drain` has a reboot without it. */
 async function drainFor(restart: 'upgrade' | 'reboot', host: LabHost): Promise<void> {
   const options = { timeoutMs: 5 * minuteMs };
   // It refuses until the other nodes may run Krill again, some time after they are healthy.
