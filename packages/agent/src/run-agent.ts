@@ -57,7 +57,7 @@ import { serviceChecks, watchServices } from './status/service-health.ts';
 import { readSyncHealth, servingWatch } from './status/serving-watch.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
 import { startTasks } from './tasks/all-tasks.ts';
-import { reportSighting } from './tasks/krill-seen.ts';
+import { noteRevert, reportSighting } from './tasks/krill-seen.ts';
 import { openProbes } from './tasks/probes.ts';
 import { agentReadings, type Readings } from './tasks/readings.ts';
 
@@ -104,7 +104,12 @@ export async function runAgent(
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', () => wakeUp.request(), { once: true });
   const ports = agentPorts(machine, release, state, readings, () => link.withKrillPortTaken());
-  const reverts = revertWatch(machine, false, (text) => actions.record('brick-overwrite', text));
+  const reverts = revertWatch(
+    machine,
+    false,
+    (text) => actions.record('brick-overwrite', text),
+    () => noteRevert(readings),
+  );
   const routes = agentRoutes({
     machine,
     release: release.release,

@@ -27,13 +27,21 @@ export const allowsRevert = (suspects: number, nodes: number): boolean =>
 
 /** What this node tells the others. It never passes on what they have told it. */
 export const reportSighting = (
-  { is, offsetMs }: KrillSighting,
+  { is, offsetMs, hasFoundRevert }: KrillSighting,
   monotonicMs: number,
 ): PeerReport => ({
   hasSeenKrill: is === 'seen',
   hasLostKrill: is === 'lost',
+  hasFoundRevert: hasFoundRevert === true,
   ...(offsetMs !== undefined && { witnessClockMs: offsetMs + monotonicMs }),
 });
+
+/** The heal may lack its source, if other bricks were reverted shortly before. */
+export const noteRevert = ({
+  krillSighting,
+  setKrillSighting,
+}: Pick<TaskPorts, 'krillSighting' | 'setKrillSighting'>): void =>
+  setKrillSighting({ is: krillSighting().is, hasFoundRevert: true });
 
 export async function recallKrillSeen({
   local,
@@ -65,7 +73,7 @@ export function recordKrillSeen({
 >): readonly Task[] {
   const hasSeenKrill = (): boolean => krillSighting().is === 'seen';
   const clockOffsetMs = (): number => clock.now() - monotonicMs();
-  /** After a restart of the agent or a jump of the clock, this node has to see Krill again. */
+  /** After a restart of the agent, a jump of the clock or a revert, this node has to see Krill again. */
   const isSightingValid = (): boolean => {
     const { offsetMs } = krillSighting();
     return offsetMs !== undefined && !hasClockJumped(clockOffsetMs(), offsetMs);

@@ -23,6 +23,8 @@ export interface KrillSighting {
   readonly is: 'none' | 'seen' | 'lost';
   /** Wall clock minus monotonic clock when Krill answered. Absent if only a former agent saw it. */
   readonly offsetMs?: number;
+  /** The stamps of the bricks have shown a revert since. */
+  readonly hasFoundRevert?: true;
 }
 
 const noPeers = { lag: null, isForeign: false, isOutdated: false, hostnames: {}, barrierNames: {} };

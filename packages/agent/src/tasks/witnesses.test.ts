@@ -8,7 +8,7 @@ import {
   paths,
   usualSettings,
 } from '@krillmanager/core';
-import { recallKrillSeen, recordKrillSeen, reportSighting } from './krill-seen.ts';
+import { noteRevert, recallKrillSeen, recordKrillSeen, reportSighting } from './krill-seen.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 import { askWitnesses } from './witnesses.ts';
 
@@ -21,7 +21,7 @@ async function clusterOf(...names: readonly string[]) {
     behindMs: 0,
     isUp: true,
     runsGluster: true,
-    brick: { isReverted: false, hasSilentPeer: false },
+    exchangeStamps: () => ({ hasSilentPeer: false }),
     answer: (report: PeerReport): object => report,
   });
   const startAgent = async (server: ReturnType<typeof boot>) => {
@@ -38,7 +38,7 @@ async function clusterOf(...names: readonly string[]) {
       agents: {
         status: async () => ({ parts: [{ name: 'krill', running: true, healthy: true }] }) as never,
       },
-      checkReverts: async () => server.brick,
+      checkReverts: async () => server.exchangeStamps(),
       local: {
         read: async (path) => server.files.get(path) ?? null,
         write: async (path, text) => void server.files.set(path, String(text)),
@@ -73,6 +73,7 @@ async function clusterOf(...names: readonly string[]) {
     pass,
     reboot,
     server: (name: string) => node(name).server,
+    findRevertOn: (name: string) => noteRevert(node(name).agent.ports),
     restartAgent: async (name: string) => nodes.set(name, await startAgent(node(name).server)),
     runKrill: async (): Promise<void> => {
       world.runsKrill = true;
@@ -188,13 +189,41 @@ describe('a revert without memory begins a session', () => {
   });
 
   test.each([
-    [{ isReverted: true, hasSilentPeer: false }, 'its brick was reverted'],
-    [{ isReverted: false, hasSilentPeer: true }, 'another brick does not answer'],
-  ])('of one node, unless the others have marked its brick: %j', async (brick, fact) => {
+    ['a', 'this node has found a reverted brick'],
+    ['b', 'this node has booted, and b has found a reverted brick'],
+  ])('of one node, if %s finds it only in the last exchange of stamps', async (finder, facts) => {
+    const { server, findRevertOn, reboot, doubtOn } = await three();
+    await reboot('a');
+    server('a').exchangeStamps = () => {
+      findRevertOn(finder);
+      return { hasSilentPeer: false };
+    };
+    expect(await doubtOn('a')).toBe(`a revert cannot be ruled out: ${facts}`);
+  });
+
+  test('of one node, if the stamps cannot be exchanged', async () => {
     const { server, reboot, doubtOn } = await three();
     await reboot('a');
-    server('a').brick = brick;
-    expect(await doubtOn('a')).toBe(bootedAnd(fact));
+    server('a').exchangeStamps = () => ({ hasSilentPeer: true });
+    expect(await doubtOn('a')).toMatch(/another brick does not answer$/);
+  });
+
+  test('of one node after the other, while Krill runs and the heals are not finished', async () => {
+    const { findRevertOn, reboot, runKrill, doubtOn } = await three();
+    for (const [reverted, finder] of [
+      ['a', 'b'],
+      ['b', 'c'],
+      ['c', 'a'],
+    ] as const) {
+      await reboot(reverted);
+      findRevertOn(finder);
+      expect(await doubtOn(reverted)).toBe(bootedAnd(`${finder} has found a reverted brick`));
+      // A failover needs no witness.
+      expect(await doubtOn(finder)).toBeNull();
+      await runKrill();
+    }
+    await reboot('a');
+    expect(await doubtOn('a')).toBeNull();
   });
 });
 

@@ -32,6 +32,10 @@ type WitnessPorts = Pick<
 const file = `${paths.heartbeats}/${agentReports.witnesses}`;
 const hasBooted = 'has booted';
 const hasLostVolume = 'was without the volume';
+const hasFoundRevert = 'has found a reverted brick';
+
+const describeDoubt = (facts: readonly string[]): string =>
+  `a revert cannot be ruled out: ${facts.join(', and ')}`;
 
 /** Tells Krill's supervisor what the other nodes have seen, until this node sees Krill itself. */
 export function askWitnesses(ports: WitnessPorts): Task {
@@ -51,20 +55,24 @@ export function askWitnesses(ports: WitnessPorts): Task {
 }
 
 async function findDoubt(ports: WitnessPorts, view: NodeView): Promise<string | null> {
+  const doubt = await askPeers(ports, view);
+  if (doubt !== null) return doubt;
+  // Any node may be the one that finds a reverted brick. After this exchange of stamps, it has.
+  const stamps = await ports.checkReverts();
+  if (stamps?.hasSilentPeer) return describeDoubt(['another brick does not answer']);
+  if (ports.krillSighting().hasFoundRevert) return describeDoubt([`this node ${hasFoundRevert}`]);
+  return askPeers(ports, view);
+}
+
+async function askPeers(ports: WitnessPorts, view: NodeView): Promise<string | null> {
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
   const ownObjection = ports.krillSighting().is === 'lost' ? hasLostVolume : hasBooted;
   const objections = await Promise.all(peers.map((ip) => findObjection(ports, ip)));
   if ([ownObjection, ...objections].every((each) => each === hasBooted)) return allNodesWereDown;
-  const describe = (facts: readonly string[]): string =>
-    `a revert cannot be ruled out: ${[`this node ${ownObjection}`, ...facts].join(', and ')}`;
-  const suspects = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
-  if (suspects.length > 0) return describe(suspects);
-  if (allowsRevert(1, nodes.length)) return describe(['the cluster has fewer than three nodes']);
-  // Until the others have marked a reverted brick, GlusterFS may give Krill its old files.
-  const brick = await ports.checkReverts();
-  if (brick?.isReverted) return describe(['its brick was reverted']);
-  return brick?.hasSilentPeer ? describe(['another brick does not answer']) : null;
+  const facts = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
+  if (allowsRevert(1, nodes.length)) facts.push('the cluster has fewer than three nodes');
+  return facts.length === 0 ? null : describeDoubt([`this node ${ownObjection}`, ...facts]);
 }
 
 /** Why this peer is no witness; null if it is one. */
@@ -77,6 +85,7 @@ async function findObjection(
   if (isUnverified(report)) return 'is not authenticated';
   if (report.hasLostKrill) return hasLostVolume;
   if (report.hasSeenKrill === false) return hasBooted;
+  if (report.hasFoundRevert) return hasFoundRevert;
   if (report.witnessClockMs === undefined)
     return 'has an earlier release, or has restarted its agent';
   if (hasClockJumped(report.witnessClockMs, clock.now()))

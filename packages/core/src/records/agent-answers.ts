@@ -66,6 +66,8 @@ export interface PeerReport {
   readonly hasSeenKrill?: boolean;
   /** It has stayed up, but has lost the volume for so long that it counts as booted. Since 1.5.0. */
   readonly hasLostKrill?: boolean;
+  /** It has found a reverted brick, and has not seen Krill since. Since 1.5.0. */
+  readonly hasFoundRevert?: boolean;
   /**
    * The time at which this agent saw Krill, plus the monotonic time since. After a revert with memory
    * it stays behind, even if the clock is corrected. Since 1.5.0.

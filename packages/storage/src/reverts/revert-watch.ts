@@ -51,11 +51,15 @@ export interface RevertPorts extends AskingMachine {
   readonly clock: Clock;
 }
 
-/** GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones. */
+/**
+ * GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones.
+ * @param onRevert is called while the stamps still show the revert, of this brick or another
+ */
 export function revertWatch(
   machine: RevertPorts,
   isBooting: boolean,
   record: (text: string) => void,
+  onRevert: () => void = () => undefined,
 ) {
   const { local, brick, clock } = machine;
   let queue: Promise<unknown> = Promise.resolve();
@@ -106,13 +110,14 @@ export function revertWatch(
     const hasSilentPeer = peers.length < others.length;
     const ownState = { hasData, isBooting, hasSilentPeer, nowMs: clock.now() };
     const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(peers, ownState);
+    const isFound = toHeal.length > 0 || isReverted;
+    if (isFound) onRevert();
     if (isAtRisk) await saveOutvoted(machine);
     if (toHeal.length > 0) {
       record(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
       await markForHeal(toHeal.flatMap((ip) => brickIds.get(ip) ?? []));
     }
-    if (toHeal.length > 0 || isReverted)
-      await recordComparison(local, { atMs: 0, awaitsHeal: true });
+    if (isFound) await recordComparison(local, { atMs: 0, awaitsHeal: true });
     await updateStamps((storedStamps) => mergeStamps(oldStamps, stamps, storedStamps));
     // Until the others have the new stamps, they would not find a revert to a moment ago.
     const peersToTell = peers.filter(({ ip, ours }) => stamps[ip]?.own !== ours.own);

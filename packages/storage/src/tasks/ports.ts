@@ -12,9 +12,7 @@ export interface StorageTaskPorts extends TaskPorts {
   readonly brickSeed: BrickSeed;
   readonly storageTls: OwnStorageTls;
   readonly units: Units;
-  readonly checkReverts: () => Promise<Readonly<
-    Record<'isReverted' | 'hasSilentPeer', boolean>
-  > | null>;
+  readonly checkReverts: () => Promise<{ readonly hasSilentPeer: boolean } | null>;
   readonly syncGlusterdWrites: () => Promise<void>;
   readonly krillCan: () => Promise<KrillCapabilities>;
   /** Krill's directory in this node's brick. */

@@ -83,7 +83,8 @@ test('the events give the reason for the doubt, also after a failover', async ()
   await start('b does not answer');
   await start(null);
   await at(0);
-  expect(lastActions({ places }).map(({ text }) => text)).toEqual([
+  const events = lastActions({ places, say: () => undefined });
+  expect(events.map(({ text }) => text)).toEqual([
     'beginning a new RRDP session after 1, because b does not answer',
     'reissuing all manifests: b does not answer',
   ]);
