@@ -78,8 +78,8 @@ export function recordKrillSeen({
     const { offsetMs } = krillSighting();
     return offsetMs !== undefined && !hasClockJumped(clockOffsetMs(), offsetMs);
   };
-  /** A node is a witness if it has not booted since it saw Krill, and its GlusterFS is not stopped. */
-  const isWitness = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
+  /** It has not booted since it saw Krill, and its GlusterFS is not stopped. */
+  const hasStayedUp = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
     // Asked anew: the report that the task `peers` has may be from before a reboot.
     const report = addresses.includes(ip) ? { hasSeenKrill: hasSeenKrill() } : await askPeer(ip);
     if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
@@ -89,8 +89,8 @@ export function recordKrillSeen({
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {
     if (!hasSettings(view)) return true;
     const { nodes } = settingsOf(view);
-    const witnesses = await Promise.all(nodes.map((ip) => isWitness(ip, view)));
-    return allowsRevert(witnesses.filter((isOne) => !isOne).length, nodes.length);
+    const states = await Promise.all(nodes.map((ip) => hasStayedUp(ip, view)));
+    return allowsRevert(states.filter((isUp) => !isUp).length, nodes.length);
   };
   const schedule = { roles: membersOnly, everyMs: 1000, timeoutMs: minuteMs };
   const findKrill: Task = {
