@@ -151,7 +151,8 @@ test('pause and resume reach all nodes, and events tells of them and of the outa
   expect(events).toContain(`${cluster.ip('h3')}  command  alice: krillmanager resume`);
   // This one has outlasted the power cut, and the next one comes from Krill's supervisor.
   expect(events).toMatch(/command .* init/);
-  expect(events).toMatch(/session-reset: .* all nodes were down/);
+  // Krill may start before the last agent answers.
+  expect(events).toMatch(/session-reset: .* (all nodes were down|has booted.* does not answer)/);
   expect(events).toContain('krill-start: Krill starts here');
   const report = `krillmanager report --yes /root/report.tgz >&2
     tar -xOf /root/report.tgz --wildcards '*events.txt'`;
