@@ -18,6 +18,8 @@ interface RunOptions {
   readonly isolated?: boolean;
   /** A descriptor of this process that becomes the program's standard input. */
   readonly stdin?: number;
+  /** With `latin1`, each character of the output is one byte. */
+  readonly encoding?: 'utf8' | 'latin1';
 }
 
 /** The program did not end in time. It may continue to exist until the kernel can end it. */
@@ -51,13 +53,15 @@ export async function runCommand(
   return { stdout: result.stdout, stderr: result.stderr, exitCode: result.exitCode ?? 0 };
 }
 
-function start([program, ...rest]: Argv, { input = '', stdin, environment, isolated }: RunOptions) {
+function start([program, ...rest]: Argv, options: RunOptions) {
+  const { input = '', stdin, environment, isolated, encoding = 'utf8' } = options;
   return execa(program, rest, {
     env: { ...environment, LC_ALL: 'C' },
     ...(isolated && { extendEnv: false, cwd: '/' }),
     // execa accepts any descriptor, but its types allow only the first ten.
     ...(stdin === undefined ? { input } : { stdin: stdin as 3 }),
     ...childSession(),
+    encoding,
     reject: false,
     stripFinalNewline: false,
   });

@@ -1,9 +1,13 @@
 import { type HostFiles, hourMs } from '@krillmanager/core';
-import { localStore } from '@krillmanager/host';
+import { localStore, locateRemote, type RemoteLocation } from '@krillmanager/host';
 import type { Job, JobContext } from '@krillmanager/tasks';
 
-/** Copies what is new in the logs to `log.remote`. */
-export const uploadLogsJob: Job<undefined, void, JobContext<{ readonly local: HostFiles }>> = {
+/** Copies what is new in the logs to `log.remote`, and tells where that is. */
+export const uploadLogsJob: Job<
+  undefined,
+  RemoteLocation | undefined,
+  JobContext<{ readonly local: HostFiles }>
+> = {
   name: 'upload-logs',
   // Long enough for the backlog after an outage of the remote.
   timeoutMs: 12 * hourMs,
@@ -11,8 +15,9 @@ export const uploadLogsJob: Job<undefined, void, JobContext<{ readonly local: Ho
   run: async (_, { machine }) => {
     const { settings } = await localStore(machine.local).recall();
     const remote = settings?.log.remote;
-    if (settings === null || remote === undefined) return;
+    if (settings === null || remote === undefined) return undefined;
     const { uploadLogs } = await import('./upload/upload-logs.ts');
     await uploadLogs({ ...settings.log, remote, proxy: settings.proxy });
+    return locateRemote(remote, settings.nodes);
   },
 };

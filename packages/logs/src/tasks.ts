@@ -1,9 +1,11 @@
-import { allRoles, dayMs, hourMs, minuteMs, paths } from '@krillmanager/core';
+import { allRoles, dayMs, hourMs, isFresh, minuteMs, paths } from '@krillmanager/core';
+import { remoteAdvice } from '@krillmanager/host';
 import type { NodeView, Task, TaskPorts } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
 import { uploadLogsJob } from './jobs.ts';
 import type { logRotation } from './log-rotation.ts';
 import type { RequestCounts } from './request-counts.ts';
+import { type LastUpload, recallLastUpload } from './upload/last-upload.ts';
 
 export interface LogTaskPorts extends TaskPorts {
   readonly rotateLogs: ReturnType<typeof logRotation>;
@@ -31,8 +33,12 @@ const copyEveryMs = 9 * minuteMs;
 const graceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
-export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'monotonicMs'>): Task {
-  let done = { remote: '', atMs: 0 };
+export function copyLogs({
+  jobs,
+  clock,
+  local,
+}: Pick<LogTaskPorts, 'jobs' | 'clock' | 'local'>): Task {
+  let done: LastUpload['uploaded'];
   const remoteOf = ({ memory }: NodeView): string => memory.settings?.log.remote ?? '';
   return {
     name: 'log-upload',
@@ -43,13 +49,16 @@ export function copyLogs({ jobs, monotonicMs }: Pick<LogTaskPorts, 'jobs' | 'mon
     dependsOn: remoteOf,
     retryMs: copyEveryMs,
     run: async (view) => {
-      await jobs.run(uploadLogsJob, undefined);
-      done = { remote: remoteOf(view), atMs: monotonicMs() };
+      const remote = remoteOf(view);
+      done ??= await recallLastUpload(local);
+      const whyHere = (await jobs.run(uploadLogsJob, undefined))?.whyHere;
+      done = { remote, atMs: clock.now() };
+      return { notes: whyHere ? [`logs in ${remote} are not off site: ${whyHere}`] : [] };
     },
     explain: (failure, view) => {
       const remote = remoteOf(view);
-      if (remote === done.remote && monotonicMs() - done.atMs < graceMs) return {};
-      const todo = 'check the remote with "rclone lsd" on this node';
+      if (remote === done?.remote && isFresh(clock.now() - done.atMs, graceMs)) return {};
+      const todo = remoteAdvice(failure.error, remote);
       return failsAs('logs-not-copied', `logs are not copied to ${remote}: `, todo)(failure);
     },
   };

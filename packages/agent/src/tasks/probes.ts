@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
+import { clusterOfArchive } from '@krillmanager/backup/retention/archive-origin';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
 import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
@@ -68,6 +69,7 @@ export const openProbes = (
   missingFiles,
   installationOf,
   uploadBackups,
+  clusterOfArchive,
   syncGlusterdWrites,
   readKrillPhase,
   krillCan: async () => capabilitiesOf((await installedRelease()).krillPatches),

@@ -10,6 +10,10 @@ export interface MadeBackup {
 
 export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
 
+/** The time in a backup's name, ISO 8601. */
+export const timeOfBackup = (name: string): string =>
+  name.replace(backupNames, '$1-$2-$3T$4:$5:$6Z');
+
 /**
  * The archives in a directory, the oldest first, with the times in their names. One from a clock that
  * was ahead is left out, because it would count as the newest until its day comes.
@@ -19,9 +23,8 @@ export async function backupsIn(
   directory: string,
 ): Promise<readonly MadeBackup[]> {
   return (await local.list(directory)).flatMap((name) => {
-    const [, year, month, day, hour, minute, second] = backupNames.exec(name) ?? [];
-    if (year === undefined) return [];
-    const at = `${year}-${month}-${day}T${hour}:${minute}:${second}Z`;
+    if (!backupNames.test(name)) return [];
+    const at = timeOfBackup(name);
     return Date.parse(at) > clock.now() + hourMs ? [] : [{ name, at }];
   });
 }

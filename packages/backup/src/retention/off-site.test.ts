@@ -1,136 +1,225 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { remoteAdvice, writeArchive } from '@krillmanager/host';
 import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { uploadBackup, uploadBackups } from './off-site.ts';
+import { recallCopies } from './copies-record.ts';
+import { type CopyTarget, uploadBackups } from './off-site.ts';
 
-/** rclone tries a few times before it gives up. */
-const timeoutMs = 120_000;
+// rclone tries a few times before it gives up.
+jest.setTimeout(120_000);
+
+const ip = '127.0.18.11';
+const name = (day: number) => `backup-2026122${day}-010000.tgz`;
+const rclone = (...argv: string[]) => execFileSync('rclone', argv, { env: process.env });
 
 describe.each(remoteKinds)('on a server for %s', (kind) => {
-  const settings = { remote: 'store:bucket/krill', keepRemote: 3 };
-  const name = (day: number) => `backup-2026122${day}-010000.tgz`;
-  const there = () => server.files(`bucket/krill/${hostname()}`);
-  let directory: string;
-  let server: RemoteServer;
+  let [directory, server] = [] as unknown as [string, RemoteServer];
+  let [path, tests, record] = ['', 0, null as string | null];
+  const local = {
+    read: async () => record,
+    write: async (_: string, text: unknown) => {
+      record = String(text);
+    },
+  };
+  const fileOf = (day: number, cluster = 'ours') => join(directory, cluster, name(day));
+  const archive = (day: number, cluster?: string) => ({
+    file: fileOf(day, cluster),
+    name: name(day),
+  });
+  const upload = (
+    archives: Parameters<typeof uploadBackups>[1],
+    change: Partial<CopyTarget> = {},
+  ) => {
+    const target = { remote: `far:${path}`, keepRemote: 2, cluster: 'ours', nodes: [], kept: [] };
+    return uploadBackups({ ...target, ...change }, archives, local);
+  };
+  const copy = (days: number[], change?: Partial<CopyTarget>) =>
+    upload(
+      days.map((day) => archive(day)),
+      change,
+    );
+  /** As an earlier release or another server did: this node has no record of it. */
+  const plant = (day: number, file = fileOf(day)) =>
+    rclone('copyto', file, `store:${path}/${hostname()}/${name(day)}`);
+  const there = () => server.files(`${path}/${hostname()}`);
+  const configure = (lines: string) => appendFile(join(directory, 'rclone.conf'), `${lines}\n`);
+  const start = async () => {
+    await server.start();
+    await configure('[far]\ntype = alias\nremote = store:\noff_site = true');
+  };
+  const vault = (section: string, password: string, remote = `far:${path}`) =>
+    configure(
+      `[${section}]\ntype = crypt\nremote = ${remote}\npassword = ${rclone('obscure', password)}`,
+    );
 
   beforeAll(async () => {
     directory = temporaryDirectory();
-    await mkdir(join(directory, 'backups'));
-    for (const day of [1, 2, 3, 4, 5]) {
-      await writeFile(join(directory, 'backups', name(day)), `the backup of day ${day}`);
+    for (const cluster of ['ours', 'lost']) {
+      for (const day of [1, 2, 3, 4, 5]) {
+        await writeArchive(fileOf(day, cluster), async (work) => {
+          await writeFile(
+            join(work, 'backup.json'),
+            JSON.stringify({ format: 1, cluster }, null, 1),
+          );
+          return { directory: work, names: ['backup.json'], about: {} };
+        });
+      }
     }
-    server = new RemoteServer('127.0.18.11', directory, kind);
-    await server.start();
-  }, timeoutMs);
-  afterAll(async () => {
-    await server.stop();
+    server = new RemoteServer(ip, directory, kind);
+    await start();
   });
-
-  const copy = (...days: number[]) =>
-    uploadBackups(settings, join(directory, 'backups'), days.map(name));
+  beforeEach(() => {
+    tests += 1;
+    [path, record] = [`bucket/${tests}`, null];
+  });
+  afterAll(() => server.stop());
 
   test('the newest backups are copied, and the oldest there are deleted', async () => {
-    await copy(1, 2);
-    expect(there()).toEqual([name(1), name(2)]);
-    await copy(1, 2, 3, 4);
-    expect(there()).toEqual([name(2), name(3), name(4)]);
+    await copy([1, 2]);
+    expect(there()).toEqual([1, 2].map(name));
+    await copy([2, 3, 4], { kept: [name(1)] });
+    expect(there()).toEqual([1, 3, 4].map(name));
+    await copy([5], { keepRemote: 0 });
+    expect(there()).toEqual([1, 3, 4, 5].map(name));
   });
 
-  test(
-    'what is missing after days without the server is copied',
-    async () => {
-      await server.stop();
-      await expect(copy(4, 5)).rejects.toThrow(/^rclone: Failed to .*connection refused$/);
-      await server.start();
-      await copy(4, 5);
-      expect(there()).toEqual([name(3), name(4), name(5)]);
-      server.fetch(`bucket/krill/${hostname()}`, join(directory, 'fetched'));
-      expect(await readFile(join(directory, 'fetched', name(5)), 'utf8')).toBe(
-        'the backup of day 5',
-      );
-    },
-    timeoutMs,
-  );
-
-  test('one archive is copied under the name of a backup', async () => {
-    const file = join(directory, 'krill.tgz');
-    await writeFile(file, 'by hand');
-    expect(await uploadBackup({ ...settings, keepRemote: 0 }, file, name(6))).toBe(
-      `store:bucket/krill/${hostname()}/${name(6)}`,
+  test('what is missing after days without the server is copied', async () => {
+    await copy([1]);
+    await server.stop();
+    const error = await copy([1, 2]).catch((thrown: Error) => thrown);
+    await start();
+    expect(String(error)).toMatch(/rclone: .*Failed to .*connection refused/);
+    expect(remoteAdvice(error, 'far:')).toContain('unreachable');
+    expect((await recallCopies(local)).last?.name).toBe(name(1));
+    await copy([1, 2, 3]);
+    expect(there()).toEqual([2, 3].map(name));
+    expect(rclone('cat', `store:${path}/${hostname()}/${name(3)}`)).toEqual(
+      await readFile(fileOf(3)),
     );
-    expect(there()).toHaveLength(4);
   });
 
-  test(
-    'a renamed backup, or one from a clock that was ahead, does not push out the new one',
-    async () => {
-      if (kind !== 's3') return;
-      const [remote, file] = ['store:bucket/odd', join(directory, 'krill.tgz')];
-      const [renamed, ahead] = ['backup-20200101-keep.tgz', 'backup-20990101-000000.tgz'];
-      for (const odd of [renamed, ahead]) await uploadBackup({ remote, keepRemote: 0 }, file, odd);
-      await uploadBackup({ remote, keepRemote: 1 }, file, name(1));
-      expect(server.files(`bucket/odd/${hostname()}`)).toEqual([renamed, name(1), ahead]);
-    },
-    timeoutMs,
-  );
+  test("another cluster's backups and unknown files stay, and are counted", async () => {
+    plant(1, fileOf(1, 'lost'));
+    plant(2, join(directory, 'rclone.conf'));
+    // The operator has fetched one of them into backup.directory.
+    const { notes } = await upload([archive(1, 'lost'), archive(3), archive(4)], { keepRemote: 3 });
+    expect(notes.join()).toContain('has 2 backups of another cluster or of unknown origin');
+    await copy([5], { keepRemote: 1 });
+    expect(there()).toEqual([1, 2, 5].map(name));
+  });
 
-  test('a key that may not make buckets is enough', async () => {
-    if (kind !== 's3') return;
-    // As S3 answers a key for one bucket. The signature covers the headers, so they stay.
+  test("this cluster's copies by an earlier release are rotated, also with a damaged record", async () => {
+    for (const day of [1, 2]) plant(day);
+    record = '{"origins';
+    expect((await copy([3])).notes.join()).not.toContain('unknown');
+    expect(there()).toEqual([2, 3].map(name));
+  });
+
+  test('an interrupted copy pushes out no whole one, and is written again', async () => {
+    await copy([1, 2]);
+    const part = join(directory, 'part');
+    await writeFile(part, (await readFile(fileOf(2))).subarray(0, -10));
+    plant(2, part);
+    await copy([3]);
+    expect(there()).toEqual([1, 2, 3].map(name));
+    await copy([2, 3]);
+    expect(rclone('cat', `store:${path}/${hostname()}/${name(2)}`)).toEqual(
+      await readFile(fileOf(2)),
+    );
+  });
+
+  test('a renamed backup, or one from a clock that was ahead, does not push out the new one', async () => {
+    const [renamed, ahead] = ['backup-20200101-keep.tgz', 'backup-20990101-000000.tgz'];
+    for (const odd of [renamed, ahead]) await upload([{ file: fileOf(1), name: odd }]);
+    await copy([1], { keepRemote: 1 });
+    expect(there()).toEqual([renamed, name(1), ahead]);
+  });
+
+  test("with the manual's remote, the server sees neither names nor content", async () => {
+    await vault('vault', 'word');
+    expect((await copy([1], { remote: 'far:bucket/clear' })).notes.join()).toContain(
+      'without encryption',
+    );
+    expect(await copy([1], { remote: 'vault:' })).toEqual({ isOffSite: true, notes: [] });
+    const [stored = ''] = server.files(path);
+    expect(stored).not.toContain('backup');
+    expect(String(rclone('cat', `store:${path}/${stored}`))).toMatch(/^RCLONE/);
+    record = null;
+    await copy([2], { remote: 'vault:', keepRemote: 1 });
+    expect(server.files(path)).toHaveLength(1);
+    await vault('mistyped', 'wrod');
+    const { notes } = await copy([], { remote: 'mistyped:' });
+    expect(notes.join()).toContain("this node's password does not decrypt");
+  });
+
+  test('a copy on a local disk is written for root alone, and is not off site', async () => {
+    await configure('[disk]\ntype = local');
+    const { isOffSite, notes } = await copy([1], { remote: `disk:${directory}/disk` });
+    expect([isOffSite, (await recallCopies(local)).last]).toEqual([false, undefined]);
+    expect(notes.join()).toContain('is a local directory on this server');
+    expect((await stat(join(directory, 'disk', hostname(), name(1)))).mode & 0o777).toBe(0o600);
+  });
+
+  test('a remote that rclone does not know is named before the first backup', async () => {
+    await expect(copy([], { remote: 'valut:' })).rejects.toThrow('no remote "valut"');
+  });
+
+  if (kind !== 's3') return;
+
+  describe('with a key or a bucket that refuses', () => {
+    let refusal: (method: string, url: string) => string | false;
+    // The signature covers the headers, so they stay.
     const guard = createServer((asked, answer) => {
-      const { method, url: path, headers } = asked;
-      if (method === 'PUT' && path === '/bucket') return void answer.writeHead(403).end();
-      const passed = request({ host: '127.0.18.11', port: 9000, method, path, headers }, (said) =>
+      const { method = '', url = '', headers } = asked;
+      // As S3 answers a key for one bucket.
+      const code = method === 'PUT' && url === '/bucket' ? 'AccessDenied' : refusal(method, url);
+      if (code) return void answer.writeHead(403).end(`<Error><Code>${code}</Code></Error>`);
+      const passed = request({ host: ip, port: 9000, method, path: url, headers }, (said) =>
         said.pipe(answer.writeHead(said.statusCode ?? 502, said.headers)),
       );
       asked.pipe(passed);
     });
-    await once(guard.listen(9002, '127.0.18.11'), 'listening');
-    const remote = 'store,endpoint="http://127.0.18.11:9002":bucket/krill';
-    const uploaded = uploadBackup({ remote, keepRemote: 0 }, join(directory, 'krill.tgz'), name(7));
-    await uploaded.finally(() => guard.close());
-    expect(there()).toContain(name(7));
-  });
+    const copyThrough = (...days: number[]) => copy(days, { remote: `guarded:${path}` });
+    beforeAll(async () => {
+      await once(guard.listen(9002, ip), 'listening');
+      await configure(`[guarded]\ntype = alias\nremote = store,endpoint='http://${ip}:9002':`);
+    });
+    afterAll(() => void guard.close());
 
-  test(
-    "with the manual's remote, the server sees neither names nor content",
-    async () => {
-      const password = execFileSync('rclone', ['obscure', '-'], {
-        input: 'word',
-        encoding: 'utf8',
-      });
-      const vault = `[vault]\ntype = crypt\nremote = store:bucket/vault\npassword = ${password}`;
-      await appendFile(join(directory, 'rclone.conf'), vault);
-      const upload = (remote: string) =>
-        uploadBackups({ remote, keepRemote: 1 }, join(directory, 'backups'), [name(1)]);
-      expect(await upload('store:bucket/clear')).toEqual({ isEncrypted: false });
-      expect(await upload('vault:')).toEqual({ isEncrypted: true });
-      const [stored = ''] = server.files('bucket/vault');
-      server.fetch('bucket/vault', join(directory, 'stored'));
-      expect(stored + (await readFile(join(directory, 'stored', stored)))).not.toContain('backup');
-      const fetched = execFileSync('rclone', ['cat', `vault:${hostname()}/${name(1)}`], {
-        env: process.env,
-      });
-      expect(String(fetched)).toBe('the backup of day 1');
-    },
-    timeoutMs,
-  );
+    test('to delete, the copy counts, and a note names the setting', async () => {
+      refusal = (method) => method === 'DELETE' && 'AccessDenied';
+      await copyThrough(1, 2);
+      expect((await copyThrough(3)).notes.join()).toMatch(/not deleted .*backup.keepRemote/);
+      expect(there()).toEqual([1, 2, 3].map(name));
+    });
 
-  test('only root reads a copy on a local disk', async () => {
-    await appendFile(join(directory, 'rclone.conf'), '[disk]\ntype = local\n');
-    const remote = `disk:${directory}/disk`;
-    await uploadBackups({ remote, keepRemote: 0 }, join(directory, 'backups'), [name(1)]);
-    expect((await stat(join(directory, 'disk', hostname(), name(1)))).mode & 0o777).toBe(0o600);
-  });
+    test('to read, its own copies are stored and rotated, and others stay', async () => {
+      plant(1);
+      refusal = (method, url) =>
+        /GET|HEAD/.test(method) && url.startsWith('/bucket/') && 'AccessDenied';
+      await copyThrough(2, 3);
+      expect((await copyThrough(3, 4)).notes.join()).toContain('has one backup of another');
+      expect(there()).toEqual([1, 3, 4].map(name));
+    });
 
-  test('a remote that rclone does not know is named', async () => {
-    const unknown = uploadBackups({ ...settings, remote: 'other:' }, directory, []);
-    await expect(unknown).rejects.toThrow(/"other:.*didn't find section in config file/);
+    test('all but writing, the newest backup is stored', async () => {
+      refusal = (method) => method !== 'PUT' && 'AccessDenied';
+      expect((await copyThrough(1, 2)).notes.join()).toContain('let the key list and delete');
+      expect(there()).toEqual([name(2)]);
+    });
+
+    test('more data, only the surplus is deleted, and the advice is to make room', async () => {
+      for (const day of [1, 2, 3, 4]) plant(day);
+      refusal = (method) => method === 'PUT' && 'QuotaExceeded';
+      const error = await copyThrough(5).catch((thrown: Error) => thrown);
+      expect(remoteAdvice(error, 'guarded:')).toContain('the store is full');
+      expect(there()).toEqual([3, 4].map(name));
+    });
   });
 });

@@ -1,57 +1,154 @@
-import { hostname } from 'node:os';
-import type { ClusterSettings, ProxySettings } from '@krillmanager/core';
-import { below, isEncrypted, rclone } from '@krillmanager/host';
-import { backupNames } from './list-backups.ts';
+// A copy is "own" if this cluster is known to have made it: its `backup.json` has the cluster's id.
+// Invariant: only own copies are deleted, and only while `keepRemote` newer own ones are stored.
+import { stat } from 'node:fs/promises';
+import { count, messageOf, type ProxySettings } from '@krillmanager/core';
+import { hasOtherPassword, isRefusal, locateRemote, orWhenMissing } from '@krillmanager/host';
+import { clusterOfArchive } from './archive-origin.ts';
+import { type RecordDisk, recallCopies, recordCopies } from './copies-record.ts';
+import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
 
-type BackupSettings = Pick<ClusterSettings['backup'], 'keepRemote'> & {
+export interface CopyTarget {
   readonly remote: string;
+  readonly keepRemote: number;
+  /** This cluster's id. */
+  readonly cluster: string;
+  readonly nodes: readonly string[];
   /** These are never deleted. */
-  readonly kept?: readonly string[];
+  readonly kept: readonly string[];
   readonly proxy?: ProxySettings | undefined;
-};
+}
 
-/** Each server has a directory of its own on the remote. */
-const remoteBackups = (remote: string): string => below(remote, hostname());
+interface Archive {
+  readonly file: string;
+  /** Of its copy. */
+  readonly name: string;
+}
 
-/** Copies the newest backups of a directory, unless they are there. Deletes the oldest there. */
+/**
+ * Copies the newest of these backups, unless they are there. Deletes the oldest there. Without
+ * backups, it only checks the remote.
+ * @param archives the oldest first
+ * @throws UserError if one is not stored. All else is a note
+ */
 export async function uploadBackups(
-  settings: BackupSettings,
-  directory: string,
-  names: readonly string[],
-): Promise<{ readonly isEncrypted: boolean }> {
-  const place = remoteBackups(settings.remote);
-  const newest = names.toSorted().slice(-settings.keepRemote);
-  await rclone(['copy', '--files-from-raw=-', directory, place], {
-    ...settings,
-    names: newest,
-    isSecret: true,
+  target: CopyTarget,
+  archives: readonly Archive[],
+  local: RecordDisk,
+): Promise<{ readonly isOffSite: boolean; readonly notes: readonly string[] }> {
+  const { remote, keepRemote, cluster, proxy } = target;
+  const { whyHere, isEncrypted } = await locateRemote(placeOfCopies(remote), target.nodes);
+  const store = remoteCopies(remote, proxy);
+  const wanted = (await ownArchives(archives, cluster)).slice(-keepRemote);
+  const origins = Object.fromEntries(wanted.map((each) => [keyOf(each), cluster]));
+  await recordCopies(local, { origins });
+
+  // A key may be unable to list. It then gets only the newest backup.
+  let obstacle: unknown;
+  const listed = await store.list().catch((error: unknown) => {
+    if (!isRefusal(error)) throw error;
+    obstacle = error;
+    return [];
   });
-  await deleteOldest(settings, newest.at(-1) ?? '');
-  return { isEncrypted: await isEncrypted(settings.remote) };
+  const stored = new Set(await ownNames(listed, target, store, local));
+  const known = new Set([...stored, ...wanted.map(nameOf)]);
+  const others = listed.filter(({ name }) => !known.has(name)).length;
+  const newest = wanted.at(-1)?.name ?? '';
+
+  const deleteSurplus = async (): Promise<void> => {
+    const surplus = surplusOf([...stored], newest, target);
+    if (obstacle !== undefined || surplus.length === 0) return;
+    obstacle = await store.delete(surplus).then(
+      () => undefined,
+      (error: unknown) => error,
+    );
+    for (const name of surplus) stored.delete(name);
+  };
+
+  const newestFirst = (obstacle === undefined ? wanted : wanted.slice(-1)).toReversed();
+  // A full store may have room after this.
+  await deleteSurplus();
+  for (const { file, name } of newestFirst) {
+    if (!stored.has(name)) await store.write(file, name);
+    stored.add(name);
+    if (name === newest && whyHere === null)
+      await recordCopies(local, { last: { remote, cluster, name } });
+    await deleteSurplus();
+  }
+
+  const isMixed = isEncrypted && (await hasOtherPassword(remote, { proxy }).catch(() => false));
+  const notes = [
+    whyHere !== null && `backups in ${remote} are not off site: ${whyHere}`,
+    !isEncrypted && inClear(remote),
+    isMixed && otherPassword(remote),
+    obstacle !== undefined && keepRemote > 0 && notDeleted(remote, obstacle),
+    others > 0 && keepRemote > 0 && notOwn(remote, others),
+  ];
+  return { isOffSite: whyHere === null, notes: notes.filter((note) => note !== false) };
 }
 
-/** Copies one archive under the name that backups have. */
-export async function uploadBackup(settings: BackupSettings, file: string, name: string) {
-  const copy = `${remoteBackups(settings.remote)}/${name}`;
-  await rclone(['copyto', file, copy], { ...settings, isSecret: true });
-  await deleteOldest(settings, name);
-  return copy;
+const nameOf = ({ name }: Copy): string => name;
+const keyOf = ({ name, bytes }: Copy): string => `${name} ${bytes}`;
+
+/** An operator may have fetched a lost cluster's backup into `backup.directory`. */
+async function ownArchives(archives: readonly Archive[], cluster: string) {
+  const found: (Archive & Copy)[] = [];
+  for (const archive of archives) {
+    const origin = (await clusterOfArchive(archive.file)) ?? cluster;
+    const facts = await orWhenMissing(null, stat(archive.file));
+    if (origin === cluster && facts !== null) found.push({ ...archive, bytes: facts.size });
+  }
+  return found;
 }
 
-/** A backup that was renamed, or made by a clock that was ahead, neither counts nor is deleted. */
-async function deleteOldest(
-  { remote, keepRemote, proxy, kept = [] }: BackupSettings,
-  newest: string,
-): Promise<void> {
-  if (keepRemote === 0) return;
-  const place = remoteBackups(remote);
-  const listed = await rclone(['lsf', '--files-only', '--include=/backup-*.tgz', place], { proxy });
-  const oldest = listed
-    .split('\n')
-    .filter((name) => backupNames.test(name) && name <= newest)
-    .toSorted()
-    .slice(0, -keepRemote)
-    .filter((name) => !kept.includes(name));
-  if (oldest.length > 0)
-    await rclone(['delete', '--files-from-raw=-', place], { names: oldest, proxy });
+/** After so many, the key presumably may not read, and the other copies are not tried. */
+const mostFailedReads = 3;
+
+/**
+ * Reads the beginning of copies that are not in the record: those of an earlier release or server.
+ * A copy that was interrupted has a recorded name with another size, and does not count.
+ */
+async function ownNames(
+  copies: readonly Copy[],
+  { cluster, keepRemote }: CopyTarget,
+  store: RemoteCopies,
+  local: RecordDisk,
+): Promise<readonly string[]> {
+  const origins = { ...(await recallCopies(local)).origins };
+  const ownKeys = Object.keys(origins).filter((key) => origins[key] === cluster);
+  const recorded = new Set(ownKeys.map((key) => key.split(' ')[0]));
+  const unread = copies.filter((copy) => !(keyOf(copy) in origins || recorded.has(copy.name)));
+  let failedReads = 0;
+  // If nothing is deleted, their origin does not matter.
+  for (const copy of keepRemote === 0 ? [] : unread.toReversed()) {
+    try {
+      origins[keyOf(copy)] = (await store.readCluster(copy.name)) ?? '';
+    } catch {
+      failedReads += 1;
+      if (failedReads === mostFailedReads) break;
+    }
+  }
+  await recordCopies(local, { origins });
+  return copies.filter((copy) => origins[keyOf(copy)] === cluster).map(nameOf);
 }
+
+/** A backup from a clock that was ahead neither counts nor is deleted. */
+const surplusOf = (names: readonly string[], newest: string, { keepRemote, kept }: CopyTarget) =>
+  keepRemote === 0
+    ? []
+    : names
+        .filter((name) => name <= newest)
+        .toSorted()
+        .slice(0, -keepRemote)
+        .filter((name) => !kept.includes(name));
+
+const inClear = (remote: string): string =>
+  `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;
+
+const otherPassword = (remote: string): string =>
+  `${remote} also has backups that this node's password does not decrypt: compare its rclone.conf with your saved one`;
+
+const notDeleted = (remote: string, error: unknown): string =>
+  `old backups in ${remote} are not deleted (${messageOf(error)}): let the key list and delete, or set backup.keepRemote to 0`;
+
+const notOwn = (remote: string, copies: number): string =>
+  `${placeOfCopies(remote)} has ${count(copies, 'backup')} of another cluster or of unknown origin, which this cluster never deletes`;

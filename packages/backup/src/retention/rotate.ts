@@ -1,16 +1,26 @@
 import { join } from 'node:path';
 import type { ClusterSettings } from '@krillmanager/core';
+import type { clusterOfArchive } from './archive-origin.ts';
 import { keptBackups } from './kept-backup.ts';
 import { backupsIn } from './list-backups.ts';
 
-/** Leaves the newest `backup.keep` in this node's directory, and those that are protected. */
+/**
+ * Leaves the newest `backup.keep` in this node's directory, and those that are protected. Another
+ * cluster's backups stay, too: the directory may have outlasted a reinstallation.
+ */
 export async function deleteOldBackups(
-  ports: Parameters<typeof keptBackups>[0],
+  ports: Parameters<typeof keptBackups>[0] & { readonly clusterOfArchive: typeof clusterOfArchive },
   settings: ClusterSettings,
+  cluster: string | undefined,
 ): Promise<void> {
   const { directory, keep } = settings.backup;
   const kept = await keptBackups(ports, settings);
-  for (const { name } of (await backupsIn(ports, directory)).slice(0, -keep)) {
+  const ownNames: string[] = [];
+  for (const { name } of await backupsIn(ports, directory)) {
+    const origin = await ports.clusterOfArchive(join(directory, name));
+    if (origin === null || origin === cluster) ownNames.push(name);
+  }
+  for (const name of ownNames.slice(0, -keep)) {
     if (!kept.includes(name)) await ports.local.remove(join(directory, name));
   }
 }

@@ -1,4 +1,4 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import type { HeldUpdate } from '@krillmanager/core';
@@ -8,8 +8,10 @@ import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupJob } from '../jobs.ts';
+import { recordCopies } from '../retention/copies-record.ts';
 import { postponedMessage, type SourceOptions } from '../source/source-options.ts';
 import { backupTasks } from './backups.ts';
+import type { BackupTaskPorts } from './ports.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip));
 let directory: string;
@@ -17,7 +19,7 @@ beforeEach(() => {
   directory = temporaryDirectory();
 });
 
-function keeper(own = nodes[1], change: object = {}) {
+function keeper(own = nodes[1], change: object = {}, records = new Map<string, string>()) {
   const state = {
     now: Date.parse('2026-12-23T00:00:00Z'),
     fails: false,
@@ -32,7 +34,6 @@ function keeper(own = nodes[1], change: object = {}) {
     held: null as HeldUpdate | null,
   };
   const others: Record<string, { seenMs: number } | null> = {};
-  const records = new Map<string, string>();
   const copies: string[] = [];
   const spared: (readonly string[])[] = [];
   const clock = {
@@ -49,17 +50,18 @@ function keeper(own = nodes[1], change: object = {}) {
     await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
     return 'made' as const;
   };
-  const uploadBackups = async (
-    to: { remote: string; kept?: readonly string[] },
-    _from: string,
-    names: readonly string[],
-  ) => {
+  const uploadBackups: BackupTaskPorts['uploadBackups'] = async (to, archives, local) => {
     if (state.isAway) throw new Error('rclone: no route to host');
-    spared.push(to.kept ?? []);
-    copies.push(names.at(-1) ?? '');
-    return { isEncrypted: to.remote !== 'clear:' };
+    const name = archives.at(-1)?.name;
+    if (to.remote === 'disk:') return { isOffSite: false, notes: ['not off site'] };
+    if (name === undefined) return { isOffSite: true, notes: [] };
+    spared.push(to.kept);
+    copies.push(name);
+    await recordCopies(local, { last: { remote: to.remote, cluster: to.cluster, name } });
+    return { isOffSite: true, notes: [] };
   };
   const kept = tryTasks(backupTasks, {
+    clusterOfArchive: async (file) => (await readFile(file, 'utf8')) || null,
     local: {
       ...hostFiles(),
       read: async (path) => records.get(path) ?? null,
@@ -77,7 +79,10 @@ function keeper(own = nodes[1], change: object = {}) {
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
   const view = {
     addresses: own ? [own] : [],
-    memory: { settings: { backup, nodes, krill: state.krill, storage: {} } },
+    memory: {
+      cluster: { id: 'ours' },
+      settings: { backup, nodes, krill: state.krill, storage: {} },
+    },
   };
   const after = async (hours: number) => {
     state.now += hours * hourMs;
@@ -89,7 +94,7 @@ function keeper(own = nodes[1], change: object = {}) {
       problem: problemIn(kept),
     };
   };
-  return { state, after, kept, copies, spared, others };
+  return { state, after, kept, copies, spared, others, records };
 }
 
 test('a backup is made every day, after an hour at first, and the newest stay', async () => {
@@ -201,7 +206,7 @@ test('the third node makes backups while another one is away for more than an ho
   expect(await after(24)).toMatchObject({ made: 1, last: undefined });
 });
 
-test('each backup is copied to the remote, and after a failure again every hour', async () => {
+test('each backup is copied to the remote, and after a failure again', async () => {
   const { state, after, kept, copies } = keeper(nodes[0], { remote: 's3:b' });
   await after(1);
   await after(1);
@@ -211,27 +216,58 @@ test('each backup is copied to the remote, and after a failure again every hour'
   const missing =
     'backups are not copied to s3:b since 2026-12-23T01:00:00Z: rclone: no route to host';
   expect(await after(23)).toMatchObject({ problem: null, last: '2026-12-24T01:00:00Z' });
-  expect(kept.notes.join()).toBe(missing);
+  expect(kept.notes.join()).toContain(missing);
   expect(await after(24)).toMatchObject({ problem: expect.stringContaining(missing) });
   state.isAway = false;
-  await after(0.5);
-  expect(copies).toHaveLength(1);
   expect(await after(0.5)).toMatchObject({ problem: null });
   expect(kept).toMatchObject({ status: { lastCopiedBackup: '2026-12-25T01:00:00Z' }, notes: [] });
 });
 
-test('backups that leave in clear are a note', async () => {
-  const { after, kept } = keeper(nodes[0], { remote: 'clear:' });
-  expect(await after(1)).toMatchObject({ problem: null });
-  expect(kept.notes.join()).toContain('backups go to clear: without encryption');
+test('after a restart without the store, the node still knows its last copy', async () => {
+  const before = keeper(nodes[0], { remote: 's3:b' });
+  await before.after(1);
+  const { state, after, kept } = keeper(nodes[0], { remote: 's3:b' }, before.records);
+  state.isAway = true;
+  expect(await after(2)).toMatchObject({ problem: null });
+  expect(kept.status.lastCopiedBackup).toBe('2026-12-23T01:00:00Z');
+  const moved = keeper(nodes[0], { remote: 's3:other' }, before.records);
+  moved.state.isAway = true;
+  expect((await moved.after(2)).problem).toContain('[backup-not-copied]');
+  expect(moved.kept.status.lastCopiedBackup).toBeNull();
 });
 
-test('a remote that never worked is a problem at once', async () => {
-  const { state, after } = keeper(nodes[0], { remote: 's3:b' });
+test('copies that stay on the server are a note, and none is off site', async () => {
+  const { after, kept } = keeper(nodes[0], { remote: 'disk:' });
+  expect(await after(1)).toMatchObject({ made: 1, problem: null });
+  expect(kept).toMatchObject({ status: { lastCopiedBackup: null }, notes: ['not off site'] });
+});
+
+test('a remote that never worked is a problem before the first backup, until it is corrected', async () => {
+  const { state, after, kept } = keeper(nodes[0], { remote: 's3:b' });
   state.isAway = true;
   const problem =
-    'backups are not copied to s3:b: rclone: no route to host; check the remote with "rclone lsd" on this node [backup-not-copied]';
-  expect(await after(1)).toMatchObject({ problem });
+    'backups are not copied to s3:b: rclone: no route to host; the store is unreachable or down: check the remote with "rclone lsf s3:b" on this node [backup-not-copied]';
+  expect(await after(0)).toMatchObject({ made: 0, problem });
+  expect(kept.status.lastCopiedBackup).toBeUndefined();
+  state.isAway = false;
+  expect(await after(1 / 60)).toMatchObject({ problem: null });
+});
+
+test('a node that makes no backups notes that it could not copy them', async () => {
+  const { state, after, kept } = keeper(nodes[2], { remote: 's3:b' });
+  state.isAway = true;
+  expect(await after(0)).toMatchObject({ problem: null });
+  expect(kept.notes.join()).toContain('could not take over the copies to s3:b');
+});
+
+test("another cluster's backup in the directory is not deleted", async () => {
+  await writeFile(join(directory, 'backup-20260101-000000.tgz'), 'lost');
+  await writeFile(join(directory, 'backup-20260102-000000.tgz'), 'ours');
+  await keeper(nodes[0], { keep: 1 }).after(1);
+  expect(await readdir(directory)).toEqual([
+    'backup-20260101-000000.tgz',
+    'backup-20261223-010000.tgz',
+  ]);
 });
 
 test('a backup waits for that of another node, but not for ever', async () => {

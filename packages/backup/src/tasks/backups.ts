@@ -25,6 +25,8 @@ type BackupPorts = Pick<
   | 'jobs'
   | 'served'
   | 'uploadBackups'
+  | 'clusterOfArchive'
+  | 'isChosen'
   | 'brick'
   | 'keysSinceMs'
   | 'clockReport'
@@ -101,7 +103,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
       await keepIfGood(view, (await backupsIn(ports, directory)).at(-1));
-      await deleteOldBackups(ports, settingsOf(view));
+      await deleteOldBackups(ports, settingsOf(view), view.memory.cluster?.id);
       made = await backupsIn(ports, directory);
       say(`backup made in ${directory}`);
     },
@@ -120,7 +122,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       return backupFails(`${which}: ${why}`, view);
     },
   };
-  return [list, make, copyOffSite(ports, (view) => (isScheduled(view) ? (made ?? []) : []))];
+  return [list, make, copyOffSite(ports, () => made ?? [])];
 }
 
 const isScheduled = ({ memory }: NodeView): boolean =>

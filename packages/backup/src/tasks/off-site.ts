@@ -1,59 +1,89 @@
-import { dayMs, fault, hourMs, membersOnly, messageOf } from '@krillmanager/core';
+import { join } from 'node:path';
+import { dayMs, fault, hourMs, membersOnly, messageOf, minuteMs } from '@krillmanager/core';
+import { remoteAdvice } from '@krillmanager/host';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { settingsOf } from '@krillmanager/tasks';
+import { backOff, settingsOf } from '@krillmanager/tasks';
+import { recallCopies } from '../retention/copies-record.ts';
 import { keptBackups } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
-import { isOlder } from '../retention/list-backups.ts';
+import { isOlder, timeOfBackup } from '../retention/list-backups.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
+type Ports = Pick<
+  BackupTaskPorts,
+  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'say'
+>;
+
 /**
- * Copies backups to `backup.remote`: a new one at once, and all that are missing there.
+ * Copies backups to `backup.remote`: a new one at once, and all that are missing there. A node without
+ * backups checks the remote, so that a mistake shows before the node has to take over.
  * @param made this node's backups, the oldest first
  */
-export function copyOffSite(
-  ports: Pick<BackupTaskPorts, 'local' | 'served' | 'clock' | 'uploadBackups' | 'say'>,
-  made: (view: NodeView) => readonly MadeBackup[],
-): Task {
-  const { clock, uploadBackups, say } = ports;
-  let copied: { readonly remote: string; readonly at: string | null } | null = null;
+export function copyOffSite(ports: Ports, made: () => readonly MadeBackup[]): Task {
+  const { clock, local, uploadBackups, isChosen, say } = ports;
+  /** When the newest backup that is off site was made. */
+  let copiedAt: string | null = null;
   const remoteOf = (view: NodeView): string => view.memory.settings?.backup.remote ?? '';
+  const makesBackups = (view: NodeView): boolean => isChosen('first-two', view);
+  const backupsOf = (view: NodeView) => (makesBackups(view) ? made() : []);
+  const statusOf = (view: NodeView) =>
+    backupsOf(view).length === 0 ? {} : { lastCopiedBackup: copiedAt };
+
+  const copy = async (view: NodeView) => {
+    const [settings, remote] = [settingsOf(view), remoteOf(view)];
+    const { backup } = settings;
+    const cluster = view.memory.cluster?.id ?? '';
+    const archives = backupsOf(view).map(({ name }) => ({
+      name,
+      file: join(backup.directory, name),
+    }));
+    try {
+      const kept = await keptBackups(ports, settings);
+      return await uploadBackups(
+        { ...settings, ...backup, remote, cluster, kept },
+        archives,
+        local,
+      );
+    } finally {
+      const { last } = await recallCopies(local);
+      copiedAt =
+        last?.remote === remote && last.cluster === cluster ? timeOfBackup(last.name) : null;
+    }
+  };
+
   return {
     name: 'off-site',
     roles: membersOnly,
-    runsOn: 'first-two',
     everyMs: Number.POSITIVE_INFINITY,
     timeoutMs: dayMs,
-    isNeeded: (view) => remoteOf(view) !== '' && made(view).length > 0,
-    dependsOn: (view) =>
-      JSON.stringify([made(view).at(-1), remoteOf(view), settingsOf(view).proxy]),
-    retryMs: hourMs,
+    isNeeded: (view) =>
+      view.memory.cluster !== null &&
+      remoteOf(view) !== '' &&
+      settingsOf(view).backup.everyHours > 0,
+    dependsOn: (view) => {
+      const { backup, proxy } = settingsOf(view);
+      return JSON.stringify([backupsOf(view).at(-1), backup.remote, backup.keepRemote, proxy]);
+    },
+    retryMs: backOff(minuteMs, hourMs),
     run: async (view) => {
-      const [{ backup, proxy }, remote, all] = [settingsOf(view), remoteOf(view), made(view)];
-      const names = all.map(({ name }) => name);
-      const { isEncrypted } = await uploadBackups(
-        { ...backup, remote, proxy, kept: await keptBackups(ports, settingsOf(view)) },
-        backup.directory,
-        names,
-      );
-      copied = { remote, at: all.at(-1)?.at ?? null };
-      say(`backup copied to ${remote}`);
-      return {
-        notes: isEncrypted ? [] : [inClear(remote)],
-        status: { lastCopiedBackup: copied.at },
-      };
+      const hasBackups = backupsOf(view).length > 0;
+      const { isOffSite, notes } = await copy(view);
+      if (hasBackups)
+        say(`backup copied to ${remoteOf(view)}${isOffSite ? '' : ', which is not off site'}`);
+      return { notes, status: statusOf(view) };
     },
     explain: ({ error }, view) => {
       const remote = remoteOf(view);
-      const at = copied?.remote === remote ? copied.at : null;
-      const what = `backups are not copied to ${remote}${at === null ? '' : ` since ${at}`}: ${messageOf(error)}`;
-      const todo = 'check the remote with "rclone lsd" on this node';
-      const status = { lastCopiedBackup: at };
-      return isOlder(at, 2 * settingsOf(view).backup.everyHours, clock.now())
+      const [why, todo] = [messageOf(error), remoteAdvice(error, remote)];
+      if (!makesBackups(view))
+        return {
+          notes: [`this node could not take over the copies to ${remote}: ${why}; ${todo}`],
+        };
+      const what = `backups are not copied to ${remote}${copiedAt === null ? '' : ` since ${copiedAt}`}: ${why}`;
+      const status = statusOf(view);
+      return isOlder(copiedAt, 2 * settingsOf(view).backup.everyHours, clock.now())
         ? { status, faults: [fault('backup-not-copied', what, todo)] }
-        : { status, notes: [what] };
+        : { status, notes: [`${what}; ${todo}`] };
     },
   };
 }
-
-const inClear = (remote: string): string =>
-  `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;

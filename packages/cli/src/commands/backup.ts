@@ -2,7 +2,8 @@ import { archiveFile } from '@krillmanager/backup/archive/archive-file';
 import { backupName } from '@krillmanager/backup/archive/make-backup';
 import { backUp } from '@krillmanager/backup/back-up';
 import { keptBackups } from '@krillmanager/backup/retention/kept-backup';
-import { uploadBackup } from '@krillmanager/backup/retention/off-site';
+import { uploadBackups } from '@krillmanager/backup/retention/off-site';
+import { placeOfCopies } from '@krillmanager/backup/retention/remote-copies';
 import { findKrill } from '@krillmanager/backup/source/find-krill';
 import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
@@ -13,7 +14,7 @@ import {
   messageOf,
   UserError,
 } from '@krillmanager/core';
-import { recallMembership } from '@krillmanager/host';
+import { recallMembership, remoteAdvice } from '@krillmanager/host';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
@@ -25,7 +26,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const name = backupName(now);
   const file = await archiveFile(given, name);
   const { settings } = await recallMembership(machine.local);
-  const { remote, keepRemote } = settings.backup;
+  const { remote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
     const krill = await findKrill(settings, machine, say);
@@ -37,18 +38,15 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const backup = await backUp(file, now, context);
   const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
   if (copies) say(`Copying it to ${remote} …`);
-  const copy = copies
-    ? await copyTo(
-        { remote, keepRemote, proxy: settings.proxy, kept: await keptBackups(machine, settings) },
-        file,
-        name,
-      )
-    : null;
+  const copied = copies ? await copyTo(remote, { file, name }, context) : null;
   const without = missingInBackup(settings);
   for (const each of without) say(`! The backup cannot contain ${each}`);
-  const where = copy === null ? '' : `Copied to ${copy}.\n`;
+  const where =
+    copied === null
+      ? ''
+      : `Copied to ${copied.copy}${copied.offSite ? '' : ', which is not off site'}.\n`;
   print(
-    { ...backup, ...(copy !== null && { copy }), ...(without.length > 0 && { without }) },
+    { ...backup, ...copied, ...(without.length > 0 && { without }) },
     `${file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
   return exitCodes.ok;
@@ -65,12 +63,21 @@ function missingInBackup(settings: ClusterSettings): readonly string[] {
   ];
 }
 
-async function copyTo(settings: Parameters<typeof uploadBackup>[0], file: string, name: string) {
+async function copyTo(
+  remote: string,
+  archive: { readonly file: string; readonly name: string },
+  { machine, say }: Context,
+) {
+  const { cluster, settings } = await recallMembership(machine.local);
+  const kept = await keptBackups(machine, settings);
+  const target = { ...settings, ...settings.backup, remote, cluster: cluster.id, kept };
   try {
-    return await uploadBackup(settings, file, name);
+    const { isOffSite, notes } = await uploadBackups(target, [archive], machine.local);
+    for (const note of notes) say(`! ${note}`);
+    return { copy: `${placeOfCopies(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
-    throw new UserError(`${file} is complete, but it was not copied: ${messageOf(cause)}`, {
-      hint: `see "rclone lsd ${settings.remote}"; --local makes a backup without a copy`,
+    throw new UserError(`${archive.file} is complete, but it was not copied: ${messageOf(cause)}`, {
+      hint: `${remoteAdvice(cause, remote)}; --local makes a backup without a copy`,
       cause,
     });
   }

@@ -13,12 +13,13 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, withoutLinks } from '@krillmanager/host';
+import { type LastUpload, uploadRecord } from './last-upload.ts';
 import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
 
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
 const batchBytes = 64 * mebibyte;
 
-interface State extends PackState {
+interface State extends PackState, LastUpload {
   /** When Krill's messages were last copied, milliseconds since the epoch. */
   readonly messagesAtMs?: number;
 }
@@ -44,7 +45,7 @@ type Settings = Pick<LogSettings, 'format' | 'keepDays'> & {
 /** Uploads what is new in the access logs, and Krill's messages once an hour. */
 export async function uploadLogs(settings: Settings, setup = usual): Promise<void> {
   const { accessLogs: from, upload, host, now } = setup;
-  const [ready, record] = [join(upload, 'ready'), join(upload, 'state.json')];
+  const [ready, record] = [join(upload, 'ready'), uploadRecord(upload)];
   const files = hostFiles();
   const recalled = await recallRecord(files, record, stateSchema);
   let state = recalled ?? { next: now(), packed: {} };
@@ -58,6 +59,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
     await rclone(['move', ready, settings.remote], settings);
     // Only empty directories are left.
     await rm(ready, { recursive: true });
+    await save({ uploaded: { remote: settings.remote, atMs: now() } });
   };
 
   await mkdir(upload, { recursive: true, mode: 0o700 });

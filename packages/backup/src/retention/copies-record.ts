@@ -1,0 +1,33 @@
+import { field, type HostFiles, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
+
+/** What this node knows of its copies. If it is lost or damaged, the copies are read again. */
+export interface CopiesRecord {
+  /**
+   * The cluster that made each copy, by "NAME BYTES"; empty if it is no backup. With this, no copy
+   * is read twice, and those that this node has written need no right to read.
+   */
+  readonly origins: Readonly<Record<string, string>>;
+  /** The newest backup that was stored off site. */
+  readonly last?: { readonly remote: string; readonly cluster: string; readonly name: string };
+}
+
+const schema = recordOf<CopiesRecord>(() => ({
+  origins: field.map(field.text),
+  last: field.object({ remote: field.text, cluster: field.text, name: field.text }).optional(),
+}));
+const file = `${paths.local}/backup-copies.json`;
+/** Twice the largest `backup.keepRemote`. */
+const mostOrigins = 20_000;
+
+export type RecordDisk = Pick<HostFiles, 'read' | 'write'>;
+
+export const recallCopies = async (local: Pick<HostFiles, 'read'>): Promise<CopiesRecord> =>
+  (await recallRecord(local, file, schema).catch(() => null)) ?? { origins: {} };
+
+/** It reads the record again, because the command and the agent both add to it. */
+export async function recordCopies(local: RecordDisk, news: Partial<CopiesRecord>): Promise<void> {
+  const former = await recallCopies(local);
+  const origins = Object.entries({ ...former.origins, ...news.origins }).slice(-mostOrigins);
+  const record = { ...former, ...news, origins: Object.fromEntries(origins) };
+  await local.write(file, JSON.stringify(record), rootOnly);
+}

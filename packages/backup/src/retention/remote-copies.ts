@@ -1,0 +1,42 @@
+import { hostname } from 'node:os';
+import type { ProxySettings } from '@krillmanager/core';
+import { below, rclone } from '@krillmanager/host';
+import { clusterInHead, headBytes } from './archive-origin.ts';
+import { backupNames } from './list-backups.ts';
+
+export interface Copy {
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** Each server has a directory of its own on the remote. */
+export const placeOfCopies = (remote: string): string => below(remote, hostname());
+
+/** This server's directory on a remote. Each operation needs one right of the store, and no other. */
+export function remoteCopies(remote: string, proxy: ProxySettings | undefined) {
+  const place = placeOfCopies(remote);
+  return {
+    /** The oldest first. A backup that was renamed is left out. */
+    list: async (): Promise<readonly Copy[]> => {
+      const argv = ['lsf', '--files-only', '--format=ps', '--include=/backup-*.tgz', place];
+      const lines = (await rclone(argv, { proxy, mayBeMissing: true })).split('\n').toSorted();
+      return lines.flatMap((line) => {
+        const [name = '', bytes] = line.split(';');
+        return backupNames.test(name) ? [{ name, bytes: Number(bytes) }] : [];
+      });
+    },
+    write: (file: string, name: string) =>
+      rclone(['copyto', '--no-check-dest', file, `${place}/${name}`], { proxy, isSecret: true }),
+    readCluster: async (name: string): Promise<string | null> => {
+      const argv = ['cat', `--head=${headBytes}`, `${place}/${name}`];
+      const head = await rclone(argv, { proxy, isBinary: true });
+      // To rclone, an S3 object that it may not read is an empty directory.
+      if (head === '') throw new Error(`${name} cannot be read`);
+      return clusterInHead(Buffer.from(head, 'latin1'));
+    },
+    delete: (names: readonly string[]) =>
+      rclone(['delete', '--files-from-raw=-', place], { names, proxy }),
+  };
+}
+
+export type RemoteCopies = ReturnType<typeof remoteCopies>;
