@@ -210,7 +210,7 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
 
     test('all but writing, the newest backup is stored', async () => {
       refusal = (method) => method !== 'PUT' && 'AccessDenied';
-      expect((await copyThrough(1, 2)).notes.join()).toContain('let the key list and delete');
+      expect((await copyThrough(1, 2)).notes.join()).toContain('cannot be listed');
       expect(there()).toEqual([name(2)]);
     });
 

@@ -2,7 +2,13 @@
 // Invariant: only own copies are deleted, and only while `keepRemote` newer own ones are stored.
 import { stat } from 'node:fs/promises';
 import { count, messageOf, type ProxySettings } from '@krillmanager/core';
-import { hasOtherPassword, isRefusal, locateRemote, orWhenMissing } from '@krillmanager/host';
+import {
+  hasOtherPassword,
+  isRefusal,
+  locateRemote,
+  orWhenMissing,
+  remoteAdvice,
+} from '@krillmanager/host';
 import { clusterOfArchive } from './archive-origin.ts';
 import { type RecordDisk, recallCopies, recordCopies } from './copies-record.ts';
 import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
@@ -43,10 +49,11 @@ export async function uploadBackups(
   await recordCopies(local, { origins });
 
   // A key may be unable to list. It then gets only the newest backup.
-  let obstacle: unknown;
+  let listError: unknown;
+  let deleteError: unknown;
   const listed = await store.list().catch((error: unknown) => {
     if (!isRefusal(error)) throw error;
-    obstacle = error;
+    listError = error;
     return [];
   });
   const stored = new Set(await ownNames(listed, target, store, local));
@@ -56,15 +63,15 @@ export async function uploadBackups(
 
   const deleteSurplus = async (): Promise<void> => {
     const surplus = surplusOf([...stored], newest, target);
-    if (obstacle !== undefined || surplus.length === 0) return;
-    obstacle = await store.delete(surplus).then(
+    if (deleteError !== undefined || surplus.length === 0) return;
+    deleteError = await store.delete(surplus).then(
       () => undefined,
       (error: unknown) => error,
     );
     for (const name of surplus) stored.delete(name);
   };
 
-  const newestFirst = (obstacle === undefined ? wanted : wanted.slice(-1)).toReversed();
+  const newestFirst = (listError === undefined ? wanted : wanted.slice(-1)).toReversed();
   // A full store may have room after this.
   await deleteSurplus();
   for (const { file, name } of newestFirst) {
@@ -80,7 +87,11 @@ export async function uploadBackups(
     whyHere !== null && `backups in ${remote} are not off site: ${whyHere}`,
     !isEncrypted && inClear(remote),
     isMixed && otherPassword(remote),
-    obstacle !== undefined && keepRemote > 0 && notDeleted(remote, obstacle),
+    // With keepRemote 0, a stored copy shows that the key is meant to be so.
+    listError !== undefined &&
+      (keepRemote > 0 || wanted.length === 0) &&
+      notListed(remote, listError),
+    deleteError !== undefined && notDeleted(remote, deleteError),
     others > 0 && keepRemote > 0 && notOwn(remote, others),
   ];
   return { isOffSite: whyHere === null, notes: notes.filter((note) => note !== false) };
@@ -147,8 +158,11 @@ const inClear = (remote: string): string =>
 const otherPassword = (remote: string): string =>
   `${remote} also has backups that this node's password does not decrypt: compare its rclone.conf with your saved one`;
 
+const notListed = (remote: string, error: unknown): string =>
+  `${remote} cannot be listed (${messageOf(error)}), so missed backups are not copied, and old ones are not deleted: ${remoteAdvice(error, remote)}`;
+
 const notDeleted = (remote: string, error: unknown): string =>
-  `old backups in ${remote} are not deleted (${messageOf(error)}): let the key list and delete, or set backup.keepRemote to 0`;
+  `old backups in ${remote} are not deleted (${messageOf(error)}): give the key the right to delete, or set backup.keepRemote to 0`;
 
 const notOwn = (remote: string, copies: number): string =>
   `${placeOfCopies(remote)} has ${count(copies, 'backup')} of another cluster or of unknown origin, which this cluster never deletes`;

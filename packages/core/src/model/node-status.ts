@@ -123,7 +123,7 @@ export interface NodeStatus {
   readonly lastBackup?: string | null;
   /** The path of that backup. */
   readonly lastBackupFile?: string;
-  /** Time of the newest backup that this node copied to `backup.remote`; null: none is known. */
+  /** Time of the newest backup that this node copied off site; null: none is known. */
   readonly lastCopiedBackup?: string | null;
   /** The texts of `faults`, for earlier releases and for people. */
   readonly problems: readonly string[];

@@ -33,7 +33,7 @@ beforeAll(async () => {
   // The manual's remote, before a store of this suite.
   const password = await lab.sh('h1', 'rclone obscure -', { stdin: 'a password of the operator' });
   const [vault = ''] = blocksOf('backup-and-restore.md', 'ini');
-  remotesOfRclone = `[store]\ntype = webdav\nurl = http://127.0.0.1:8080\n${vault
+  remotesOfRclone = `[store]\ntype = webdav\nurl = http://127.0.0.1:8080\noff_site = true\n${vault
     .replace('s3:bucket/krill', 'store:backups')
     .replace('…', password.trim())}`;
   await configureRclone();
@@ -73,7 +73,8 @@ test('each request reaches the remote once, after a power cut', async () => {
 
 test('a backup is copied there, encrypted', async () => {
   await cluster.awaitHealthy();
-  const { copy, sha256 } = JSON.parse(await lab.sh('h1', 'krillmanager backup --json'));
+  const { copy, sha256, offSite } = JSON.parse(await lab.sh('h1', 'krillmanager backup --json'));
+  expect(offSite).toBe(true);
   expect(await lab.sh('h1', `rclone cat ${copy} | sha256sum`)).toContain(sha256);
   const beginnings = `find ${store}/backups -type f -exec head -qc 6 {} +`;
   expect(await lab.sh('h1', beginnings)).toMatch(/^(RCLONE)+$/);

@@ -56,7 +56,11 @@ async function runRclone(
     runCommand([...start, ...usual, ...more, ...argv], options);
   // rclone makes an S3 bucket before it writes, and a key for one bucket may not do that.
   const first = await run('--s3-no-check-bucket');
-  const result = first.stderr.includes('NoSuchBucket') ? await run() : first;
+  let result = first.stderr.includes('NoSuchBucket') ? await run() : first;
+  // It also asks whether a path is an object, which a key without s3:GetObject may not. The option is
+  // no default, because wrappers such as compress rely on the answer.
+  if (result.exitCode !== 0 && result.stderr.includes('Forbidden: Forbidden'))
+    result = await run('--s3-no-check-bucket', '--s3-no-head-object');
   const { exitCode, stderr } = result;
   if (exitCode === 0 || (mayBeMissing && exitCode === noDirectory)) return result;
   if (exitCode === notFound)
@@ -79,6 +83,8 @@ export function lastWords(stderr: string): string {
   return lines
     .slice(last < 0 ? -3 : last)
     .join(' ')
+    .replace(/^(?:NOTICE|CRITICAL): /, '')
+    .replaceAll(/\s+/g, ' ')
     .replaceAll(/(\w:\/\/)(?:[^\s/"@]*@)?([^\s"?]*)(?:\?[^\s"]*)?/g, '$1$2');
 }
 
