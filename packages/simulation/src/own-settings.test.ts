@@ -6,6 +6,7 @@ import {
   configurationJsonSchema,
   type Ip,
   onVolume,
+  paths,
   readableToAll,
   rootOnly,
 } from '@krillmanager/core';
@@ -235,6 +236,17 @@ test('backup says what it cannot contain', async () => {
     expect.stringContaining('the keys in the HSM "Safe"'),
     expect.stringContaining(vendorFiles),
   ]);
+});
+
+test('backup takes a new remote before the agent has seen it', async () => {
+  const world = await formedWorld(1);
+  const { local } = world.at(h1);
+  const file = `${paths.local}/settings.json`;
+  const remembered = await local.read(file);
+  await initWith(world, [h1], { more: { backup: { remote: 'vault:' } } });
+  await local.write(file, remembered ?? '', readableToAll);
+  const { stdout } = await krillmanager(world, h1, 'backup --dry-run');
+  expect(stdout).toContain('and copy it to vault:');
 });
 
 test('status --quiet prints only if something is wrong', async () => {

@@ -15,6 +15,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { recallMembership, remoteAdvice } from '@krillmanager/host';
+import { presentSettings } from '../configuration/present-settings.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
@@ -25,7 +26,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const now = new Date(machine.clock.now());
   const name = backupName(now);
   const file = await archiveFile(given, name);
-  const { settings } = await recallMembership(machine.local);
+  const settings = await newestSettings(context);
   const { remote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
@@ -38,7 +39,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const backup = await backUp(file, now, context);
   const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
   if (copies) say(`Copying it to ${remote} …`);
-  const copied = copies ? await copyTo(remote, { file, name }, context) : null;
+  const copied = copies ? await copyTo(remote, { file, name }, settings, context) : null;
   const without = missingInBackup(settings);
   for (const each of without) say(`! The backup cannot contain ${each}`);
   const where =
@@ -50,6 +51,12 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     `${file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
   return exitCodes.ok;
+}
+
+/** Right after `edit`, only the volume has a new remote. But a backup must work without the volume. */
+async function newestSettings({ machine }: Context): Promise<ClusterSettings> {
+  const { settings } = await recallMembership(machine.local);
+  return (await presentSettings(machine).catch(() => null))?.settings ?? settings;
 }
 
 /** What Krill needs after a restore, and what is not on the volume. */
@@ -66,9 +73,10 @@ function missingInBackup(settings: ClusterSettings): readonly string[] {
 async function copyTo(
   remote: string,
   archive: { readonly file: string; readonly name: string },
+  settings: ClusterSettings,
   { machine, say }: Context,
 ) {
-  const { cluster, settings } = await recallMembership(machine.local);
+  const { cluster } = await recallMembership(machine.local);
   const kept = await keptBackups(machine, settings);
   const target = { ...settings, ...settings.backup, remote, cluster: cluster.id, kept };
   try {
