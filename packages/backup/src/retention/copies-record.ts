@@ -1,7 +1,7 @@
 import { field, type HostFiles, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
 
 /** What this node knows of its copies. If it is lost or damaged, the copies are read again. */
-export interface CopiesRecord {
+interface CopiesRecord {
   /**
    * The cluster that made each copy, by "NAME BYTES"; empty if it is no backup. With this, no copy
    * is read twice, and those that this node has written need no right to read.

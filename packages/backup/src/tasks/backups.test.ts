@@ -61,7 +61,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     return { isOffSite: true, notes: [] };
   };
   const kept = tryTasks(backupTasks, {
-    clusterOfArchive: async (file) => (await readFile(file, 'utf8')) || null,
+    clusterOfArchive: async (file: string) => (await readFile(file, 'utf8')) || null,
     local: {
       ...hostFiles(),
       read: async (path) => records.get(path) ?? null,
