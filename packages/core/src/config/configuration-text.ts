@@ -25,7 +25,9 @@ export function configurationText(wanted: Configuration, before: string | null =
     return canonicalJson(value) !== canonicalJson(known);
   });
   if (before !== null && gone.length + changed.length === 0) return before;
-  for (const key of gone) document.deleteIn(key.split('.'));
+  // A key that only had its default is not in the file, and its section may be missing, too.
+  for (const path of gone.map((key) => key.split('.')))
+    if (document.hasIn(path)) document.deleteIn(path);
   for (const [key, value] of changed) put(document, key.split('.'), value);
   const text = document.toString({ lineWidth: 0 });
   return before === null ? `${header}${text}` : text;
