@@ -5,17 +5,19 @@ groups:
       # What relying parties get.
       - alert: KrillManagerContentEnds
         # The limit follows timing_publish_hours_before_next. Releases before 1.1.0 may not give it.
-        # PublishersExpiring covers a repository with only third parties.
+        # Third parties may have short lifetimes. With only them, it waits until none is current, or all has expired.
         expr: >-
           krillmanager_content_end_timestamp_seconds - time()
           < (krillmanager_manifest_warning_seconds or 0 * krillmanager_content_end_timestamp_seconds + 4 * 3600)
           unless on (cluster, instance) (krillmanager_third_party_publishers > 0
+          and on (cluster, instance) krillmanager_publishers{state="current"} > 0
+          and on (cluster, instance) krillmanager_content_end_timestamp_seconds > time()
           unless on (cluster, instance) krillmanager_own_manifest_expiry_timestamp_seconds)
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "Relying parties lose all that {{ $labels.instance }} serves in {{ humanizeDuration $value }}"
-          todo: 'See "krillmanager status" why nothing new is published. Start Krill, or accept the update that is held.'
+          todo: 'See "krillmanager status" why nothing new is published. Start Krill, accept the update that is held, or ask the publishers that "krillmanager publishers" lists.'
           manual: "docs/troubleshooting.md#all-manifests-of-a-node-have-expired"
       - alert: KrillManagerManifestEnds
         # At most 4 hours, because other publishers have lifetimes of their own.

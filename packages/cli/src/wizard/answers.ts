@@ -22,6 +22,8 @@ export interface Answers {
   readonly tls: TlsSettings;
   /** Clients of Krill's interface. */
   readonly clients: readonly string[];
+  /** `publishers.own`; undefined if it is not set and was not asked. */
+  readonly ownPublishers?: readonly string[] | undefined;
 }
 
 /** Initial TLS answers for each mode. */
@@ -44,6 +46,7 @@ export function firstAnswers(present: Configuration | null, others: readonly Ip[
     domains,
     tls,
     clients: present?.access.krill ?? [],
+    ownPublishers: present?.publishers?.own,
   };
 }
 
@@ -59,13 +62,15 @@ const smallest = parseConfiguration({
  * @throws UserError if the answers do not go together
  */
 export function fileOf(
-  { backup, krill, domains, tls, clients }: Answers,
+  { backup, krill, domains, tls, clients, ownPublishers: own }: Answers,
   present: Configuration | null,
   before: string | null,
 ): string {
   // The command line names the nodes, and the cluster keeps them.
   const { nodes: _, ...kept } = backup?.configuration ?? present ?? smallest;
   const access = { ...kept.access, krill: clients };
-  const defaults = { ...kept, krill, domains, tls, access };
+  const isListed = own !== undefined && backup?.text == null;
+  const publishers = isListed ? { ...kept.publishers, own } : kept.publishers;
+  const defaults = { ...kept, krill, domains, tls, access, publishers };
   return configurationText(parseConfiguration({ file: null, defaults }), backup?.text ?? before);
 }

@@ -6,10 +6,18 @@ import { clients } from './pages/clients.ts';
 import { domains } from './pages/domains.ts';
 import { krill } from './pages/krill.ts';
 import { lifetimes } from './pages/lifetimes.ts';
+import { ownPublishers } from './pages/own-publishers.ts';
 import { servers } from './pages/servers.ts';
 import type { Surroundings } from './pages/surroundings.ts';
 
 export const pagesFor = (around: Surroundings): readonly Page<Answers>[] =>
-  [...servers, ...backup, ...krill, ...domains, ...certificates, ...clients, ...lifetimes].map(
-    (page) => page(around),
-  );
+  [
+    ...servers,
+    ...backup,
+    ...krill,
+    ...ownPublishers,
+    ...domains,
+    ...certificates,
+    ...clients,
+    ...lifetimes,
+  ].map((page) => page(around));

@@ -196,10 +196,11 @@ test(
     await terminal.answer('Servers:');
     await terminal.answer('Krill:');
     await choose('Repository:', 2);
-    await terminal.shows("Krill's interface (permanent):");
+    await terminal.shows('Your own CAs:');
     terminal.press('escape');
     for (const question of [
       'Repository:',
+      'Your own CAs:',
       "Krill's interface",
       'for RRDP',
       'for rsync',
@@ -212,6 +213,28 @@ test(
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toContain('mode: repository');
     expect(terminal.text).not.toMatch(/Name of your CA|outage of| ca:/);
+  },
+  timeoutMs,
+);
+
+test(
+  "a repository without a CA asks for the operator's own publishers",
+  async () => {
+    start(
+      80,
+      {},
+      'domains: rpki.example.net\ntls: { mode: private }\npublishers: { independent: true }\n',
+    );
+    await terminal.answer('Servers:');
+    await terminal.answer('Krill:');
+    await choose('Repository:', 2);
+    await terminal.answer('Your own CAs:', 'our.ca');
+    await terminal.shows('expected');
+    await terminal.answer('', `${eraseLine}ours, lab`);
+    for (const page of ["Krill's interface", 'for RRDP', 'for rsync', 'Certificates', 'Who may'])
+      await terminal.answer(page);
+    expect(await terminal.end()).toBe(0);
+    expect(terminal.text).toMatch(/independent: true.*own:\W+ours\W+lab/s);
   },
   timeoutMs,
 );

@@ -86,6 +86,11 @@ const hosting: Series = {
   ...publisher('gone', 3, 99),
 };
 const allExpired = one('content_end_timestamp_seconds', steady(0));
+const endsInFourHours = one('content_end_timestamp_seconds', steady(4 * 3600));
+const onlyPublisherExpiring = {
+  ...expiring(1),
+  ...one('publishers', steady(0), ',state="current"'),
+};
 
 /** Each fault, the only alert that it raises, and after how many minutes at the latest. */
 const faults: readonly (readonly [alert: string, fault: Series, minutes: number])[] = [
@@ -114,6 +119,8 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
   ['PublishersExpiring', { ...hosting, ...expiring(400) }, 17],
   ['ManifestEnds', { ...hosting, ...ownManifest(5 * 3600) }, 80],
   ['ContentEnds', { ...hosting, ...allExpired, ...ownManifest(0) }, 6],
+  ['ContentEnds', { ...hosting, ...allExpired }, 6],
+  ['ContentEnds', { ...hosting, ...onlyPublisherExpiring, ...endsInFourHours }, 7],
   ['PublisherSilent', { ...hosting, ...ownManifest(day), ...publisher('ours', 3, 25) }, 17],
   ['ChildSilent', child('gone', 48), 17],
   ['NotReady', one('ready', steady(0)), 3],
@@ -191,7 +198,9 @@ test('each fault raises its own alert, and two healthy nodes raise none', () => 
         expected(firing, minutes, `KrillManager${alert}`),
       ]),
     ),
-    scenario('third parties', { ...healthy, ...hosting, ...allExpired }, [expected(firing, 200)]),
+    scenario('third parties', { ...healthy, ...hosting, ...endsInFourHours }, [
+      expected(firing, 200),
+    ]),
     scenario('a drained server is off', { ...healthy, ...drainedAway }, [expected(firing, 200)]),
     // Krill renews an hour before the end.
     scenario('short-lived manifests', { ...healthy, ...shortManifests }, [
