@@ -189,7 +189,7 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'start', allRoles, [dryRun, json], startCommand).description(
     'start what "stop" stopped',
   );
-  add(program, 'stop', allRoles, [dryRun, json], stopCommand).description(
+  add(program, 'stop', allRoles, [dryRun, yes, json], stopCommand).description(
     'stop Krill, RRDP and rsync on all nodes, until "start"',
   );
   add(program, 'restart', allRoles, [dryRun, json], restartCommand)

@@ -3,6 +3,7 @@ import { type Ip, onVolume, paths, rootOnly, servingNames } from '@krillmanager/
 import { addresses, crashAnywhere, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 
@@ -78,4 +79,36 @@ test.each(['start', 'restart'])('%s can die anywhere', async (name) => {
     check: async (world) => expect((await krillmanager(world, h2, 'status')).code).toBe(0),
   });
   expect(changes).toBeGreaterThan(3);
+});
+
+const onTerminal: Conditions = {
+  replace: ({ stderr }) => ({ stderr: Object.assign(stderr, { isTTY: true }) }),
+};
+
+test('on a terminal, stop says that it stops all nodes, and counts down', async () => {
+  const world = await formedWorld(3);
+  const { stderr } = await krillmanager(world, h1, 'stop', onTerminal);
+  expect(stderr).toMatch(/on ALL nodes.*"krillmanager drain".* 10 9 8 7 6 5 4 3 2 1\n/s);
+  expect(await runningOn(world, h2)).toEqual([]);
+  expect((await krillmanager(world, h1, 'stop', onTerminal)).stderr).not.toContain('Ctrl-C');
+});
+
+test('Ctrl-C during the countdown changes nothing', async () => {
+  const world = await formedWorld(3);
+  await expect(
+    krillmanager(world, h1, 'stop', { ...onTerminal, interruptedAfter: 0 }),
+  ).rejects.toMatchObject({
+    message: 'cancelled',
+    exitCode: 3,
+  });
+  expect((await krillmanager(world, h2, 'status')).code).toBe(0);
+});
+
+test.each([
+  ['stop', {}],
+  ['stop --yes', onTerminal],
+  ['stop --dry-run', onTerminal],
+])('%s does not count down in a script, with --yes or in a dry run', async (line, conditions) => {
+  const { code, stderr } = await krillmanager(await formedWorld(1), h1, line, conditions);
+  expect([code, stderr.includes('Ctrl-C')]).toEqual([0, false]);
 });

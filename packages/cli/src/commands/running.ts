@@ -11,6 +11,7 @@ import {
 } from '@krillmanager/core';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
+import { countDown } from '../run/count-down.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 
@@ -30,7 +31,12 @@ export const stopCommand = (context: Context): Promise<number> =>
     change: (settings) => ({ ...settings, stopped: true }),
     services: serviceNames,
     done: 'Stopped.',
+    // A mirror stops only itself.
+    ...(context.machine.role === 'member' && { confirm: () => countDown(context, stopWarning) }),
   });
+
+const stopWarning =
+  'This stops Krill, RRDP and rsync on ALL nodes, until "krillmanager start". To take out only this server, use "krillmanager drain".';
 
 /** Restarts one service or all, one node after the other, and waits for each. */
 export function restartCommand(context: Context, name?: string): Promise<number> {
@@ -61,11 +67,12 @@ interface Change {
   /** The other services do not change. */
   readonly services: readonly ServiceName[];
   readonly done: string;
+  readonly confirm?: () => Promise<void>;
 }
 
-const changeServices = (context: Context, { name, change, services, done }: Change) =>
+const changeServices = (context: Context, { change, services, done, ...command }: Change) =>
   changeCluster(context, {
-    name,
+    ...command,
     scope: servicesOnly({ krill: services.includes('krill') }),
     mirrorScope: mirrorOnly,
     desired: () => presentCluster(context.machine, change),
