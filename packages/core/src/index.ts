@@ -22,6 +22,7 @@ export * from './events/event.ts';
 export * from './events/pause.ts';
 export * from './execute/await-clients.ts';
 export * from './execute/converge.ts';
+export { isWaitingSlave } from './execute/enrolment-facts.ts';
 export * from './execute/execute.ts';
 export * from './execute/observe.ts';
 export * from './execute/observe-drain-safety.ts';

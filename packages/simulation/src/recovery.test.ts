@@ -4,6 +4,7 @@ import { addresses, crashAnywhere, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
 import { initWith, krillmanager } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 const [h1, h2, h3, h4, h5] = addresses(5) as unknown as [Ip, Ip, Ip, Ip, Ip];
 
@@ -96,4 +97,45 @@ test('recover expects a leader by the surviving managers, not by the nodes', asy
   });
   await krillmanager(world, h1, 'recover --dry-run');
   expect(clock.now()).toBeGreaterThanOrEqual(noticedAtMs);
+});
+
+describe('with waiting slaves at the addresses of two nodes', () => {
+  const allUp: Conditions = {
+    replace: ({ network }) => ({ network: { ...network, reaches: async () => true } }),
+  };
+
+  async function answerAsSlaves(world: FakeWorld): Promise<void> {
+    const blank = world.at(h5);
+    const [facts, status] = [await blank.facts(), await blank.status()];
+    for (const ip of [h2, h3]) {
+      world.at(ip).impostor = {
+        facts: async () => ({ ...facts, addresses: [ip] }),
+        status: async () => status && { ...status, ip },
+        peerReport: blank.peerReport,
+      };
+    }
+    await world.settle();
+  }
+
+  test('recover lists them in its question, and takes them for lost', async () => {
+    const world = await formed([h1, h2, h3]);
+    lose(world, [h2, h3]);
+    await answerAsSlaves(world);
+    await expect(krillmanager(world, h1, 'recover --no-input', allUp)).rejects.toMatchObject({
+      message: expect.stringMatching(/10.55.0.3 answers as a new server.*not authenticated/),
+      exitCode: 3,
+    });
+    expect((await recover(world, allUp)).json).toMatchObject({ reinstalled: [h2, h3] });
+    await expectRecovered(world, [h1]);
+  });
+
+  test('recover refuses if a brick still runs there', async () => {
+    const world = await formed([h1, h2, h3]);
+    lose(world, [h2]);
+    world.at(h3).agentActive = false;
+    await answerAsSlaves(world);
+    await expect(recover(world, allUp)).rejects.toMatchObject({
+      findings: [{ message: expect.stringMatching(/^10.55.0.3 is not lost.*brick still runs/) }],
+    });
+  });
 });

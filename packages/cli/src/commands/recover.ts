@@ -28,7 +28,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   machine.requireRoot('krillmanager recover');
   const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
   await awaitSwarm(context, survivors);
-  const { living, lost, epoch } = survivors;
+  const { living, lost, reinstalled, epoch } = survivors;
   const act = severity(survivors);
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.lost]) say(line);
   let { isBegun } = survivors;
@@ -37,7 +37,7 @@ export async function recoverCommand(context: Context): Promise<number> {
     const faults = scope.check(observed, desired);
     return faults.length > 0 || isBegun ? faults : checkRecoveryNeeded(observed, desired);
   };
-  const outcome = { nodes: living, lost, epoch };
+  const outcome = { nodes: living, lost, reinstalled, epoch };
   return changeCluster(context, {
     name: 'recover',
     scope: { ...scope, check },
@@ -87,14 +87,23 @@ async function survivingCluster({ machine }: Context, survivors: Survivors): Pro
   return desiredCluster(wanted, release, { self, slaveTimeoutSeconds: joinSeconds });
 }
 
-function severity({ living, lost }: Survivors): SevereAct {
+function severity({ living, lost, reinstalled }: Survivors): SevereAct {
   const ips = lost.join(', ');
+  const silentIps = lost.filter((ip) => !reinstalled.includes(ip)).join(', ');
   const swarm = `a new Docker Swarm begins on ${living.join(', ')}, and Krill is away until it runs there`;
   if (lost.length === 0) return { what: 'Recovering the Swarm', lost: [swarm], word: 'recover' };
   return {
     what: `Recovering the cluster without ${ips}`,
     lost: [
-      `${ips} must stay off for good, or be wiped before they start again: together, old servers may run a second Krill`,
+      ...(silentIps === ''
+        ? []
+        : [
+            `${silentIps} must stay off for good, or be wiped before they start again: together, old servers may run a second Krill`,
+          ]),
+      ...reinstalled.map(
+        (ip) =>
+          `${ip} answers as a new server that waits as a slave, so it counts as lost. That answer is not authenticated: go on only if it was reinstalled, and the old server never starts again`,
+      ),
       `changes that only their bricks had are lost. There are none if the brick on this server was good before`,
       swarm,
     ],

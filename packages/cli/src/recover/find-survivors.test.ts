@@ -25,10 +25,14 @@ beforeEach(() => {
   );
 });
 
-const find = (answering: readonly Ip[], up: readonly Ip[] = []) =>
+const find = (answering: readonly Ip[], up: readonly Ip[] = [], claim?: Partial<NodeFacts>) =>
   findSurvivors(
     machine,
-    { facts: async (ip) => (answering.includes(ip) ? ({} as NodeFacts) : null) },
+    {
+      facts: async (ip) => (answering.includes(ip) ? ({} as NodeFacts) : null),
+      plainFacts: async (ip) =>
+        up.includes(ip) && claim ? { unverified: claim as NodeFacts } : null,
+    },
     async (ip) => up.includes(ip),
   );
 
@@ -41,6 +45,16 @@ test('a server that is up without its agent is not lost', async () => {
     message: '10.0.0.3 is not lost: the server is up, but its agent is silent',
     hint: expect.stringContaining('systemctl start krillmanager-agent'),
   });
+});
+
+test.each<Partial<NodeFacts>>([
+  { cluster: null, brick: 'used' },
+  { cluster: null, brick: 'broken' },
+  { cluster: null, brick: 'empty', outlived: true },
+  { cluster: { id: 'c', epoch: 1 }, brick: 'empty' },
+  { cluster: { id: 'other', epoch: 1 }, brick: 'empty' },
+])('a server that answers %j is no waiting slave, and not lost', async (claim) => {
+  await expect(find([h2], [h3], claim)).rejects.toThrow('10.0.0.3 is not lost');
 });
 
 test('another run goes on with the nodes and the epoch of the first one', async () => {

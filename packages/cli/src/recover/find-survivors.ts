@@ -2,9 +2,11 @@ import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type Agents,
   agentPort,
+  answersOf,
   type ClusterSettings,
   field,
   type Ip,
+  isWaitingSlave,
   notAMember,
   paths,
   recallRecord,
@@ -38,6 +40,8 @@ export interface Survivors extends BegunRecovery {
   readonly self: Ip;
   readonly living: readonly Ip[];
   readonly lost: readonly Ip[];
+  /** The lost ones at whose addresses waiting slaves answer. */
+  readonly reinstalled: readonly Ip[];
   readonly isBegun: boolean;
   /** An earlier run has asked about all servers that are lost now. */
   readonly isConfirmed: boolean;
@@ -46,10 +50,13 @@ export interface Survivors extends BegunRecovery {
 type Places = Pick<Machine, 'local' | 'mount' | 'files' | 'addresses'>;
 type Reaches = (ip: Ip, port: number) => Promise<boolean>;
 
-/** The nodes whose agents answer, and those that are lost. @throws UserError if one of these is up */
+/**
+ * The nodes whose agents answer, and those that are lost.
+ * @throws UserError if a lost one is up, unless it waits as a slave
+ */
 export async function findSurvivors(
   machine: Places,
-  { facts }: Pick<Agents, 'facts'>,
+  { facts, plainFacts }: Pick<Agents, 'facts' | 'plainFacts'>,
   reaches: Reaches,
 ): Promise<Survivors> {
   const { cluster } = await localStore(machine.local).recall();
@@ -67,11 +74,18 @@ export async function findSurvivors(
   const self = ownAddressIn(nodes, machine.addresses());
   const answers = await Promise.all(nodes.map(async (ip) => ip === self || (await facts(ip))));
   const lost = nodes.filter((_ip, at) => answers[at] === null);
-  await requireOff(lost, reaches);
+  const claims = await answersOf(lost, plainFacts);
+  const reinstalled = [...claims].flatMap(([ip, { unverified }]) =>
+    isWaitingSlave(unverified) ? [ip] : [],
+  );
+  await requireOff(
+    lost.filter((ip) => !reinstalled.includes(ip)),
+    reaches,
+  );
   const living = nodes.filter((ip) => !lost.includes(ip));
   const isBegun = begun !== null;
   const isConfirmed = isBegun && lost.every((ip) => begun.lost?.includes(ip));
-  return { nodes, epoch, settings, self, living, lost, isBegun, isConfirmed };
+  return { nodes, epoch, settings, self, living, lost, reinstalled, isBegun, isConfirmed };
 }
 
 /** The settings without the lost servers. No server stays drained, because none can be spared now. */
@@ -96,7 +110,7 @@ async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> 
   const up = lost.filter((_ip, at) => answers[at]?.includes(true));
   if (up.length === 0) return;
   throw new UserError(`${up.join(', ')} is not lost: the server is up, but its agent is silent`, {
-    hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; to go on without that server, switch it off for good first',
+    hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; if it was reinstalled, run "krillmanager --slave=1 init" there; to go on without that server, switch it off for good first',
   });
 }
 

@@ -27,6 +27,10 @@ export function acceptFromOutsider<Answer extends Pick<NodeFacts, 'cluster'>>(
   return cluster === null || isForeign(cluster.id) ? answer.unverified : null;
 }
 
+/** A server that waits for a master, and has no data of any cluster. A reinstalled one does so. */
+export const isWaitingSlave = ({ cluster, leaving, outlived, brick }: NodeFacts): boolean =>
+  cluster === null && !leaving && !outlived && (brick === 'absent' || brick === 'empty');
+
 /** The facts are the agent's report about its server. Mutual TLS is tried first. */
 export const fetchEnrolmentFacts = async (
   agents: Pick<Agents, 'facts' | 'plainFacts'>,

@@ -30,6 +30,7 @@ import type { Ports } from '../ports/ports.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 import { inNoSwarm, type SwarmMembership } from '../ports/swarm.ts';
 import { readReplaced } from '../records/applied-configuration.ts';
+import { isWaitingSlave } from './enrolment-facts.ts';
 import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';
 import { readVolumeContents } from './read-volume-contents.ts';
 import { lacksQuorum } from './readable-volume.ts';
@@ -161,7 +162,7 @@ async function askCluster(nodeGroups: NodeGroups, local: LocalState, observation
   return { replies, status, onlineBricks, services };
 }
 
-function askOthersForFacts(
+async function askOthersForFacts(
   { all, recorded, leaving }: NodeGroups,
   local: LocalState,
   { self, lost, ports }: Observation,
@@ -170,12 +171,14 @@ function askOthersForFacts(
   // A leaving node gets extra time to answer. That would be wasted on a lost server.
   const worthAwaiting = leaving.filter((ip) => !lost?.includes(ip));
   const clusterId = (local.contents?.cluster ?? local.facts.cluster)?.id;
-  return fetchPeerFacts(
+  const replies = await fetchPeerFacts(
     otherNodes,
     { recordedNodes: recorded, leaving: worthAwaiting },
     clusterId,
     ports,
   );
+  // A new server at the address of a lost one takes no part in the recovery.
+  return replies.filter(({ ip, facts }) => !(lost?.includes(ip) && isWaitingSlave(facts)));
 }
 
 const hasLeader = ({ problem }: SwarmMembership): boolean => problem === null;
@@ -255,7 +258,7 @@ const explainSwarmFailure =
   (cause: unknown): never => {
     if (problem === null) throw cause;
     throw new UserError(`the Docker Swarm does not answer: ${problem}`, {
-      hint: 'start the managers that are down; if they are lost for good, run "krillmanager recover"',
+      hint: 'start the managers that are down; if they are lost for good or were reinstalled, run "krillmanager recover"',
       cause,
     });
   };

@@ -34,28 +34,44 @@ const reports = (status: NodeStatus, codes: readonly FaultCode[]): boolean =>
  * are up does not tell either, because a copy that is still being filled has no vote on a file.
  */
 function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): Fault | null {
-  const all = [...answers.values()];
+  const all = [...answers.values()].filter(({ cluster }) => cluster !== null);
+  const newServers = own.nodes.filter((ip) => answers.get(ip)?.cluster === null);
+  const missing = silent.length + newServers.length;
   const sound = all.filter((status) => !reports(status, volumeLost)).length;
   const isRefused = all.some((status) => reports(status, ['volume-copies-missing']));
   const runsKrill = all.some((status) => hasPart(status, 'krill'));
   const isLost =
     sound === 0
-      ? isRefused || (all.length > 0 && silent.length * 2 > own.nodes.length)
+      ? isRefused || (all.length > 0 && missing * 2 > own.nodes.length)
       : isRefused && !runsKrill && sound * 2 <= own.nodes.length;
   if (!isLost) return null;
   const names = silent.join(', ');
   const away =
     silent.length === 0 ? '' : `${names} ${silent.length === 1 ? 'does' : 'do'} not answer, and `;
+  const reinstalled =
+    newServers.length === 0
+      ? ''
+      : `${newServers.join(', ')} ${newServers.length === 1 ? 'is' : 'are'} in no cluster, as after a reinstallation, and `;
   const what = [
-    `the volume lacks its quorum: ${away}too few complete bricks are left`,
+    `the volume lacks its quorum: ${away}${reinstalled}too few complete bricks are left`,
     'Krill cannot run',
     ...(own.mode === 'third-party' ? [] : [stillServed(all)]),
   ];
-  const todo =
-    silent.length === 0
-      ? 'see with "gluster volume status" which bricks are down, and whether the nodes reach each other'
-      : `start ${names} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(own, answers)}`;
-  return fault('volume-no-quorum', what.join('. '), todo);
+  return fault('volume-no-quorum', what.join('. '), quorumAdvice(own, answers, silent, newServers));
+}
+
+function quorumAdvice(
+  own: NodeStatus,
+  answers: Answers,
+  silent: readonly Ip[],
+  newServers: readonly Ip[],
+): string {
+  if (silent.length > 0)
+    return `start ${silent.join(', ')} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(own, answers)}`;
+  // With fewer new servers, the other bricks still have a quorum once they run.
+  if (newServers.length * 2 >= (own.copyCount ?? 3))
+    return `${wayOut(own, answers)}. Then add the new servers with "krillmanager init"`;
+  return 'see with "gluster volume status" which bricks are down, and whether the nodes reach each other';
 }
 
 export const noSwarmLeader = fault(

@@ -322,6 +322,7 @@ const table = {
     explains: [
       'node-down',
       'node-cut-off',
+      'node-unfinished',
       'swarm-no-leader',
       'volume-not-mounted',
       'volume-silent',

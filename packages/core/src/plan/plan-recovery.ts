@@ -16,12 +16,13 @@
  * `init` builds a new Swarm.
  *
  * Invariant: a recovery starts only if no lost server answers, and only on a server with a complete
- * brick. The operator may accept an incomplete brick if there is no complete one.
+ * brick. The operator may accept an incomplete brick if there is no complete one. A waiting slave
+ * without a running brick is a new server, so its answer does not count.
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { copyState } from '../model/copy-state.ts';
-import { type Ip, ipOfHost } from '../model/ip.ts';
+import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import { inNoSwarm } from '../ports/swarm.ts';
@@ -35,6 +36,8 @@ import type { Plan, Step } from './step.ts';
 
 export interface Recovery {
   readonly lost: readonly Ip[];
+  /** The lost servers at whose addresses waiting slaves answer. Those answers are not authenticated. */
+  readonly reinstalled?: readonly Ip[];
   /** The epoch that begins. Servers that know an older one are out of date. */
   readonly epoch: number;
   /** `--last-copy`: the operator accepts an incomplete brick. */
@@ -102,8 +105,25 @@ function checkRecovery(
   if (returnedNodes.length > 0) {
     return finding(`${returnedNodes.join(', ')} answers again`, { hint: notLostHint });
   }
+  const nodesWithBrick = request.reinstalled?.filter((ip) => hasRunningBrick(observed, ip)) ?? [];
+  if (nodesWithBrick.length > 0) {
+    return finding(
+      `${nodesWithBrick.join(', ')} is not lost: it answers as a new server, but its brick still runs`,
+      {
+        hint: 'see which program has port 9655 there, and run "systemctl start krillmanager-agent"; to go on without that server, switch it off first',
+      },
+    );
+  }
   const brickErrors = checkOwnBrick(observed, desired, request);
   return brickErrors.length > 0 ? brickErrors : checkSurvivors(observed, desired);
+}
+
+/** Whether glusterd or the mount of any survivor reaches a brick of the volume there. */
+function hasRunningBrick({ online, status }: Observed, ip: Ip): boolean {
+  const isMounted = [...status.values()].some(({ copies }) =>
+    copies?.some((copy) => copy.startsWith(`${hostName(ip)}:`)),
+  );
+  return isMounted || nodesOfBricks(online ?? []).includes(ip);
 }
 
 function checkOwnBrick(

@@ -7,7 +7,7 @@ import { nodeStatus } from '../../status/node-status.ts';
 import { ageingOf } from '../../status/read-ageing.ts';
 import type { StatusSources } from '../../status/status-sources.ts';
 import { pageView } from './page-view.ts';
-import { first, ips, nowMs, second, third } from './testing/example-cluster.ts';
+import { first, ips, nowMs, second, statusOf, third } from './testing/example-cluster.ts';
 
 const stack = servingNames(true).map((name) => running(container(name)));
 const validUntil = '2026-12-23T21:00:00.000Z';
@@ -83,6 +83,28 @@ describe('a volume without its quorum', () => {
       expect.objectContaining({
         what: `The volume lacks its quorum: 10.0.0.2 does not answer, and too few complete bricks are left. Krill cannot run. Clients still get serial 1742 from 2 nodes, and its first manifest expires at ${validUntil}.`,
         todo: expect.stringMatching(/^Start 10\.0\.0\.2 again: .*"krillmanager recover"/),
+      }),
+    ]);
+  });
+
+  test('two nodes were reinstalled: it advises recover, before init', async () => {
+    const slaves = [second, third].map((ip) =>
+      statusOf(ip, {
+        release: 'r',
+        cluster: null,
+        nodes: [],
+        storage: 'absent',
+        swarm: 'absent',
+        parts: [],
+        serial: null,
+        serving: { hash: null, healthy: false, ready: false },
+      }),
+    );
+    const sources = { brick: { complete: true, aheadOf: [] } };
+    expect(problemsOf(await report(first, { ...cut, sources }), ...slaves)).toEqual([
+      expect.objectContaining({
+        what: expect.stringContaining('lacks its quorum: 10.0.0.2, 10.0.0.3 are in no cluster'),
+        todo: expect.stringMatching(/^Run "krillmanager recover" on 10.0.0.1\. Then add/),
       }),
     ]);
   });
