@@ -131,6 +131,24 @@ test('only the brick that is behind is shown as healing', () => {
   expect(notes.map(({ where }) => where)).toEqual(['', '']);
 });
 
+test('the arbiter is no complete brick', () => {
+  const { nodes } = pageView({ ...usual, answers: all({ [first]: { arbiter: third } }) });
+  expect(nodes.map(({ cells }) => cells[0]?.text)).toEqual([
+    'complete brick',
+    'complete brick',
+    'arbiter, no data',
+  ]);
+});
+
+test.each([
+  ['healing', true, 'complete brick, not compared'],
+  ['ok', false, 'brick is healing'],
+] as const)('the last brick with storage %s and complete %s is "%s"', (storage, complete, text) => {
+  const last = { storage, brick: { complete, aheadOf: [second, third] } };
+  const answers = all({ [first]: last, [second]: null, [third]: null });
+  expect(pageView({ ...usual, answers }).nodes[0]?.cells[0]).toMatchObject({ text, tone: 'note' });
+});
+
 test('no line breaks between a number and its unit', () => {
   const { since, facts, events } = pageView({ ...usual, answers: all() });
   const shown = JSON.stringify([since, facts, events]);

@@ -1,6 +1,5 @@
 import {
   type Answers,
-  brickHealth,
   type ClusterFault,
   type ClusterSummary,
   count,
@@ -21,6 +20,7 @@ import {
   timeText,
 } from '@krillmanager/core';
 import { type History, type HistoryEvent, slotMs } from '../../status/history.ts';
+import { brickCell } from './brick-cell.ts';
 import { mergeEvents, stateSinceMs } from './merge-events.ts';
 import { plottedMs, serialPlots } from './serial-plot.ts';
 
@@ -66,7 +66,13 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
     notes: notesOf(status),
     serialTitle: plotMs === 0 ? 'Serial' : `Serial, last ${durationText(plotMs + slotMs)}`,
     nodes: status.nodes.map((node) =>
-      nodeView(node, answers.get(node.ip), { status, plots, histories, nowMs }),
+      nodeView(node, answers.get(node.ip), {
+        status,
+        arbiter: ownStatus.arbiter,
+        plots,
+        histories,
+        nowMs,
+      }),
     ),
     facts: factsOf(status, ownStatus, { events, candidates, nowMs }),
     next: nextSteps(status).map(([what, how]) => ({ what, how })),
@@ -136,20 +142,20 @@ function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
 
 interface NodeContext {
   readonly status: ClusterSummary;
+  readonly arbiter: Ip | undefined;
   readonly plots: ReadonlyMap<Ip, string>;
   readonly histories: ReadonlyMap<Ip, History>;
   readonly nowMs: number;
 }
 
 function nodeView(
-  { ip, online, storage, copy, swarm, serial, problems }: ClusterSummary['nodes'][number],
+  { ip, online, copy, swarm, serial, problems }: ClusterSummary['nodes'][number],
   answer: NodeStatus | undefined,
-  { status, plots, histories, nowMs }: NodeContext,
+  { status, arbiter, plots, histories, nowMs }: NodeContext,
 ) {
   const cell = (text: string, tone: Tone = 'ok') => ({ text, tone });
   const tone: Tone = problems.length > 0 ? 'bad' : online ? 'ok' : 'note';
   const unknownCell = cell('unknown', 'quiet');
-  const brick = brickHealth({ storage, copy });
   return {
     ip,
     hostname: answer?.hostname ?? rememberedHostname(ip, histories),
@@ -159,7 +165,7 @@ function nodeView(
     runsKrill: status.krill.node === ip,
     serial: serial === null ? (online ? 'none' : 'unknown') : String(serial),
     cells: [
-      { name: 'Volume', ...(online ? cell(brickTexts[brick], brickTones[brick]) : unknownCell) },
+      { name: 'Volume', ...(answer ? brickCell(answer, copy, ip === arbiter) : unknownCell) },
       { name: 'Swarm', ...(online ? cell(swarm, swarm === 'down' ? 'bad' : 'ok') : unknownCell) },
       { name: 'Services', ...(answer ? servicesOf(answer) : unknownCell) },
       { name: 'Certificate', ...(answer ? certificateOf(answer, nowMs) : unknownCell) },
@@ -169,24 +175,6 @@ function nodeView(
 
 const rememberedHostname = (ip: Ip, histories: ReadonlyMap<Ip, History>): string =>
   [...histories.values()].flatMap(({ hostnames }) => hostnames?.[ip] ?? [])[0] ?? '';
-
-type Storage = NodeStatus['storage'];
-const brickTexts: Readonly<Record<Storage, string>> = {
-  ok: 'complete brick',
-  healing: 'brick is healing',
-  down: 'brick is down',
-  rejected: 'rejected',
-  absent: 'none yet',
-  client: 'mounted, no brick',
-};
-const brickTones: Readonly<Record<Storage, Tone>> = {
-  ok: 'ok',
-  client: 'ok',
-  healing: 'note',
-  absent: 'note',
-  down: 'bad',
-  rejected: 'bad',
-};
 
 function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone: Tone } {
   if (answer.stopped === true) return { text: 'stopped', tone: 'note' };

@@ -92,6 +92,18 @@ test('it goes on by itself while people look at it', async () => {
   await page.close();
 });
 
+test('the tab of a dead node says so, also in the background', async () => {
+  const { page } = await open();
+  await page.evaluate("Object.defineProperty(document, 'hidden', { value: true })");
+  server.close();
+  server.closeAllConnections();
+  await page.clock.runFor(10_000);
+  await page.getByText('This node does not answer any more.').waitFor();
+  expect(await page.title()).toBe('No answer · rpki.example.net');
+  expect(await page.locator('link').getAttribute('href')).toContain('c53030');
+  await page.close();
+});
+
 test('it works without JavaScript', async () => {
   const { page } = await open({ javaScriptEnabled: false });
   expect(await page.locator('tbody tr').count()).toBe(3);

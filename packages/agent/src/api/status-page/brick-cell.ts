@@ -1,0 +1,29 @@
+import { brickHealth, type CopyState, type NodeStatus } from '@krillmanager/core';
+
+/**
+ * A node's part in the volume. The manual sends `recover` to a "complete brick", so that name is
+ * given to every brick that can serve for it, and to no other.
+ */
+export function brickCell(
+  { storage, brick }: NodeStatus,
+  copy: CopyState | null,
+  isArbiter: boolean,
+) {
+  const name = isArbiter ? 'arbiter' : 'brick';
+  const completeName = isArbiter ? 'arbiter, no data' : 'complete brick';
+  const cells = {
+    ok: { text: completeName, tone: 'ok' },
+    healing: { text: `${name} is healing`, tone: 'note' },
+    down: { text: `${name} is down`, tone: 'bad' },
+    rejected: { text: 'rejected', tone: 'bad' },
+    absent: { text: 'none yet', tone: 'note' },
+    client: { text: 'mounted, no brick', tone: 'ok' },
+  } as const;
+  const health = brickHealth({ storage, copy });
+  if (health !== 'ok' && health !== 'healing') return cells[health];
+  if (copy === 'incomplete') return cells.healing;
+  // Too few other bricks answer to tell whether it lacks their latest changes.
+  if (copy === 'unknown' && brick?.complete)
+    return { text: `${completeName}, not compared`, tone: 'note' } as const;
+  return cells[health];
+}
