@@ -219,7 +219,7 @@ export const configurationSchema = z.strictObject({
     arbiter: address
       .optional()
       .describe(
-        'the node whose brick has file names but no data, for a small third server; permanent once the cluster is formed',
+        'the node whose brick has file names but no data, for a small third server; a formed cluster cannot gain or lose an arbiter, but a dead one can be replaced',
       ),
     allowTwo: z
       .boolean()

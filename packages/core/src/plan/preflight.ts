@@ -119,7 +119,7 @@ function checkArbiter(observed: Observed, desired: Desired): UserError[] {
   if (hasArbiter !== (desired.volume.arbiter === true)) {
     const [volumeText, settingText] = hasArbiter ? ['has an', 'is not set'] : ['has no', 'is set'];
     return finding(`the volume ${volumeText} arbiter, but storage.arbiter ${settingText}`, {
-      hint: 'this cannot change after the cluster was formed: set storage.arbiter as it was',
+      hint: 'a formed cluster cannot gain or lose an arbiter: set storage.arbiter as it was',
     });
   }
   if (!hasArbiter) return [];
