@@ -23,9 +23,15 @@ import {
 export interface LossContext extends ValidityContext {
   /**
    * Losing `least` payloads or more is harmful if they exceed `percent` of all payloads, or if a
-   * whole CA disappears with them.
+   * whole CA disappears with them. With `emptiedCas`, also if an own CA keeps none of its VRPs.
    */
-  readonly limits: { readonly percent: number; readonly least: number };
+  readonly limits: {
+    readonly percent: number;
+    readonly least: number;
+    readonly emptiedCas?: boolean | undefined;
+  };
+  /** The publishers that are known not to be the operator's own. */
+  readonly foreignPublishers?: ReadonlySet<string>;
   /** The URIs of the objects that third parties have withdrawn or replaced themselves. */
   readonly withdrawnUris: ReadonlySet<string>;
   readonly publisherNames?: ReadonlySet<string>;
@@ -42,7 +48,7 @@ const payloadsOf = (objects: readonly PublishedObject[], kind?: string): Readonl
 export function comparePayloads(
   served: Snapshot,
   offered: Snapshot,
-  { limits, withdrawnUris, publisherNames = new Set(), ...context }: LossContext,
+  { limits, withdrawnUris, publisherNames = new Set(), foreignPublishers, ...context }: LossContext,
 ) {
   const validServed = served.objects.filter(validityTest(served, context));
   const validOffered = offered.objects.filter(validityTest(offered, context));
@@ -50,7 +56,17 @@ export function comparePayloads(
   const protectedObjects = validServed.filter(({ uri }) => !withdrawnUris.has(uri));
   const objectsWithLosses = withoutCoveredVrps(lostObjects(protectedObjects, offered), newVrps);
   const losses = countLossesByKind(served, objectsWithLosses);
-  const points = findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least);
+  const publisherOf = publisherFinder(context.uri, publisherNames);
+  const lossesByPublisher = Map.groupBy(objectsWithLosses, publisherOf);
+  const ownLosses = [...lossesByPublisher].filter(([name]) => !foreignPublishers?.has(name));
+  const points = [
+    ...new Set([
+      ...findLostPoints(vanishedPoints(served, offered), objectsWithLosses, limits.least),
+      ...(limits.emptiedCas
+        ? findEmptiedPoints(ownLosses, [served, offered], publisherOf, limits.least)
+        : []),
+    ]),
+  ];
   const [example] = payloadsOf(objectsWithLosses, roaPayloads);
   // `exceedsShare` judges by `losses`. The counts of files only complete the type.
   const removal = { of: served.names.size, removed: objectsWithLosses.length, points, losses };
@@ -58,7 +74,7 @@ export function comparePayloads(
     isHarmless: points.length === 0 && !exceedsShare(removal, limits),
     losses,
     points: points.toSorted().slice(0, maxReportedPoints),
-    publishers: rankPublishers(objectsWithLosses, context.uri, publisherNames),
+    publishers: rankPublishers(lossesByPublisher),
     example: example === undefined ? null : publishedRoa(example),
     waiting: payloadsOf(validOffered).difference(payloadsOf(validServed)).size,
   };
@@ -66,16 +82,17 @@ export function comparePayloads(
 }
 
 /** A publisher that is no longer listed is known by its directory. */
-function rankPublishers(
-  objects: readonly PublishedObject[],
-  base: string,
-  names: ReadonlySet<string>,
-) {
-  const publisherOf = ({ uri }: PublishedObject): string =>
+const publisherFinder =
+  (base: string, names: ReadonlySet<string>) =>
+  ({ uri }: PublishedObject): string =>
     publisherAt(uri, base, names) ??
     /^[-\w]{1,255}(?=\/)/.exec(uri.slice(base.length))?.[0] ??
     'ta';
-  return [...Map.groupBy(objects, publisherOf)]
+
+type PublisherLosses = readonly [name: string, objectsWithLosses: readonly PublishedObject[]];
+
+function rankPublishers(losses: Iterable<PublisherLosses>) {
+  return [...losses]
     .map(([name, itsObjects]) => ({ name, loss: payloadsOf(itsObjects).size }))
     .toSorted((a, b) => b.loss - a.loss)
     .slice(0, maxReportedPoints)
@@ -102,6 +119,25 @@ function findLostPoints(
   return [...Map.groupBy(objectsWithLosses, ({ uri }) => directoryOf(uri))]
     .filter(([point, objects]) => vanishedUris.has(point) && payloadsOf(objects).size >= minLoss)
     .map(([point]) => point);
+}
+
+/**
+ * The points of the publishers that keep none of their VRPs, and lose enough. A publisher is judged
+ * as a whole, because a CA has one point for each resource class.
+ */
+function findEmptiedPoints(
+  losses: readonly PublisherLosses[],
+  snapshots: readonly [served: Snapshot, offered: Snapshot],
+  publisherOf: (object: PublishedObject) => string,
+  minLoss: number,
+) {
+  const [served, offered] = snapshots.map(({ objects }) => Map.groupBy(objects, publisherOf));
+  const vrpsOf = (objects: readonly PublishedObject[] = []) => payloadsOf(objects, roaPayloads);
+  return losses
+    .filter(([, objects]) => vrpsOf(objects).size >= minLoss)
+    .filter(([name]) => vrpsOf(served?.get(name)).isDisjointFrom(vrpsOf(offered?.get(name))))
+    .flatMap(([, objects]) => objects.filter(({ what }) => what === roaPayloads))
+    .map(({ uri }) => directoryOf(uri));
 }
 
 /** Drops the lost VRPs whose prefix a new VRP covers, and the objects that then lose nothing. */

@@ -15,6 +15,7 @@ import {
   count,
   coveringPrefixes,
   exitCodes,
+  holdsEmptiedCas,
   type Ip,
   messageOf,
   onChange,
@@ -96,18 +97,40 @@ export async function compareServed(
     (roa) => !all.has(roaText(roa)) && observed.get(roa.ca)?.holds(roa.prefix),
   );
   const replacing = coveringPrefixes(missing);
-  const lost = [...surplus].filter(
-    (text) => replacing(parseRoaText(text).prefix).length === 0,
-  ).length;
+  const lostVrps = new Set(
+    [...surplus].filter((text) => replacing(parseRoaText(text).prefix).length === 0),
+  );
+  const lost = lostVrps.size;
+  const isChecked = settings.hold.enabled && holdsEmptiedCas(settings);
+  const emptiedCas = isChecked
+    ? findEmptiedCas(published, rows, lostVrps, settings.hold.least)
+    : [];
   const aboveLimits =
     settings.hold.enabled &&
-    exceedsShare({ of: all.size, removed: lost, points: [] }, settings.hold);
+    (emptiedCas.length > 0 ||
+      exceedsShare({ of: all.size, removed: lost, points: [] }, settings.hold));
   return {
     surplus,
     differing: [...missing.map(roaText), ...surplus],
     elsewhere,
-    removal: { lost, of: all.size, aboveLimits },
+    removal: { lost, of: all.size, aboveLimits, emptiedCas },
   };
+}
+
+/** The CAs that keep none of their published VRPs, and lose enough of them to be held. */
+function findEmptiedCas(
+  published: readonly { readonly ca: string | undefined; readonly text: string }[],
+  rows: readonly Roa[],
+  lostVrps: ReadonlySet<string>,
+  minLoss: number,
+): readonly string[] {
+  const rowsByCa = Map.groupBy(rows, ({ ca }) => ca);
+  return [...Map.groupBy(published, ({ ca }) => ca)].flatMap(([ca, payloads]) => {
+    if (ca === undefined) return [];
+    const vrps = new Set(payloads.map(({ text }) => text));
+    const keepsVrp = rowsByCa.get(ca)?.some((roa) => vrps.has(roaText(roa)));
+    return !keepsVrp && vrps.intersection(lostVrps).size >= minLoss ? [ca] : [];
+  });
 }
 
 class OtherLoss extends UserError {}

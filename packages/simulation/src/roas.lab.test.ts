@@ -197,6 +197,19 @@ test("a removal above the hold's limits needs --allow-removal beside --yes", asy
   expect(vrps()).toHaveLength(25);
 });
 
+test('so does a file that keeps no ROA of a small CA', async () => {
+  const large = [header, ...rowsOf(0, 200)];
+  const unrelated = `${b},64496,10.0.1.99/32,32,`;
+  await apply([...large, ...rowsOf(1)]);
+  await expect(apply([header, unrelated])).rejects.toMatchObject(
+    failure(3, /all ROAs of benchmark-1/),
+  );
+  const keepingOne = await apply([header, ...rowsOf(1, 1)], '--dry-run --json');
+  expect(keepingOne.json.removal).toMatchObject({ lost: 19, aboveLimits: false });
+  await apply([header, unrelated], '--yes --allow-removal');
+  expect(vrps()).toHaveLength(201);
+});
+
 test('it does not release the loss of another CA', async () => {
   krillc(`roas update --ca ${b} --remove`, '10.0.1.0/32 => 64496');
   await expect(apply(few, '--yes --allow-removal')).rejects.toMatchObject(

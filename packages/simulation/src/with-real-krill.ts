@@ -25,7 +25,7 @@ export async function withRealKrill(cas: number, roas: number) {
       'https://rrdp.lab/rrdp/notification.xml',
       `--source-uri-base=${krill.data}/repo/rrdp/`,
       ...['state', 'rrdp', 'rsync'].map((name) => `--${name}-dir=${publish}/${name}`),
-      ...['--max-removal=20', '--max-removal-least=10'],
+      ...['--max-removal=20', '--max-removal-least=10', '--hold-emptied'],
     );
   const review = { isHarmless: false, losses: [], points: [], example: null, waiting: 0 };
   const isKrills = (path: string) => path.startsWith(onVolume.krillData);

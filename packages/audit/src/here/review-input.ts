@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import {
   type ClusterSettings,
+  holdsEmptiedCas,
+  isForeignPublisher,
   isListOutdated,
   isThirdParty,
   notificationName,
@@ -37,12 +39,14 @@ export async function readReviewInput(
   const isSameSession =
     offeredVersion !== null && offeredVersion.session === servedVersion?.session;
   const thirdParties = publishers.filter((each) => isSameSession && isThirdParty(each, settings));
+  const foreignPublishers = publishers.filter((each) => isForeignPublisher(each, settings));
   return {
     served,
     offered,
     data,
     uri: repositoryUris(settings).rsync,
-    limits: settings.hold,
+    limits: { ...settings.hold, emptiedCas: holdsEmptiedCas(settings) },
+    foreignPublishers: new Set(foreignPublishers.map(({ name }) => name)),
     publisherNames: new Set(publishers.map(({ name }) => name)),
     thirdParties: new Set(thirdParties.map(({ name }) => name)),
     nowMs,

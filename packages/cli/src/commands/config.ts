@@ -15,6 +15,7 @@ import {
   healsFast,
   holdDelayMinutes,
   holdPassesRenewals,
+  holdsEmptiedCas,
   limitsUnsentData,
   removesRefusedObjects,
   serviceSettings,
@@ -62,7 +63,12 @@ export async function configShow(context: Context): Promise<number> {
           waitForKrillSeconds: waitForKrillSeconds(settings),
         },
         krill: { ...parsedConfiguration.krill, bgp, removeRefusedObjects },
-        hold: { ...parsedConfiguration.hold, maxDelayMinutes, passRenewals },
+        hold: {
+          ...parsedConfiguration.hold,
+          emptiedCas: holdsEmptiedCas(settings),
+          maxDelayMinutes,
+          passRenewals,
+        },
         publishers: {
           ...parsedConfiguration.publishers,
           independent: hasIndependentPublishers(settings),

@@ -1,4 +1,11 @@
-import { type ClusterSettings, count, exitCodes, UserError, until } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  count,
+  exitCodes,
+  listNames,
+  UserError,
+  until,
+} from '@krillmanager/core';
 import { checkRoutes, observeCas, requireOneCall, updateCa } from '@krillmanager/roas/change-cas';
 import { describeBgp } from '@krillmanager/roas/check-bgp';
 import { warnOfOwnAddresses } from '@krillmanager/roas/own-addresses';
@@ -30,7 +37,9 @@ export async function applyRoas(
   const here = steps.filter(({ ca }) => !elsewhere.includes(ca));
   const notes = await warnOfOwnAddresses(here, settings, machine.network.resolve);
   const plan = { version: 1, steps, bgp, removal, notes, commentLines: file.commentLines };
-  const loss = `relying parties would lose ${removal.lost} of ${removal.of} payloads, which is above the hold's limits`;
+  const emptied =
+    removal.emptiedCas.length > 0 ? `, with all ROAs of ${listNames(removal.emptiedCas)}` : '';
+  const loss = `relying parties would lose ${removal.lost} of ${removal.of} payloads${emptied}, which is above the hold's limits`;
   const comments = describeComments(file);
   const effects = [
     ...(steps.length > 0 ? comments : []),

@@ -11,7 +11,7 @@ import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
 
 /** Of a new cluster. */
-export const defaultsVersion = 6;
+export const defaultsVersion = 7;
 
 export const releaseOfDefaults = {
   2: '1.1.0',
@@ -19,6 +19,7 @@ export const releaseOfDefaults = {
   4: '1.2.0',
   5: '1.3.0',
   6: '1.4.0',
+  7: '1.5.0',
 } as const;
 
 export interface ChangedDefault {
@@ -153,6 +154,14 @@ export const changedDefaults = {
     page: 'publishers.md#third-parties',
     exceptModes: ['third-party'],
   },
+  holdEmptiedCas: {
+    since: 7,
+    ...switchedOn,
+    keys: ['hold.emptiedCas'],
+    effect: 'An own CA that loses all its VRPs is held',
+    page: 'holds.md#which-updates-are-held',
+    exceptModes: ['third-party'],
+  },
 } as const satisfies Record<string, ChangedDefault>;
 
 type Table = typeof changedDefaults;
@@ -185,6 +194,9 @@ export const holdDelayMinutes = (settings: Settings<'hold'>): number =>
 
 export const holdPassesRenewals = (settings: Settings<'hold'>): boolean =>
   settings.hold.passRenewals ?? defaultOf('passRenewals', settings);
+
+export const holdsEmptiedCas = (settings: Settings<'hold'>): boolean =>
+  settings.hold.emptiedCas ?? defaultOf('holdEmptiedCas', settings);
 
 export const removesRefusedObjects = (settings: Settings<'krill'>): boolean =>
   settings.krill.removeRefusedObjects ?? defaultOf('removeRefusedObjects', settings);

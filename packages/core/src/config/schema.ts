@@ -324,6 +324,12 @@ export const configurationSchema = z.strictObject({
       'it is held if relying parties lose more than this share of all payloads, or a whole CA',
     ),
     least: whole(1, 1_000_000, 10).describe('it is never held if they lose fewer payloads'),
+    emptiedCas: z
+      .boolean()
+      .optional()
+      .describe(
+        'it is also held if a CA of this Krill or of `publishers.own` loses all its VRPs; if not set, on in a new cluster',
+      ),
     marginHours: whole(1, 8760, 4).describe(
       'a hold ends by itself this long before the first served manifest expires',
     ),

@@ -50,12 +50,15 @@ test('it gets settings that it can read as a configuration', () => {
   expect(knownSettings(settings, configurationJsonSchema())).toEqual(settings);
 });
 
-test('the limit of a hold never blocks a rollback', () => {
+test('neither the limit of a hold nor its rule for emptied CAs blocks a rollback', () => {
   const before = configurationSchema.extend({
-    hold: shape.hold.unwrap().omit({ maxDelayMinutes: true }),
+    hold: shape.hold.unwrap().omit({ maxDelayMinutes: true, emptiedCas: true }),
   });
   const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
-  const settings = { ...settingsOf({ hold: { maxDelayMinutes: 10 } }), defaultsVersion: 3 };
+  const settings = {
+    ...settingsOf({ hold: { maxDelayMinutes: 10, emptiedCas: true } }),
+    defaultsVersion: 3,
+  };
   expect(ignoredSettings(settings, itsSchema)).toEqual([]);
   expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });

@@ -56,7 +56,8 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   // The comparison with BGP may be on without its key.
   const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
   // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
-  const { maxDelayMinutes: _, ...hold } = settings.hold;
+  // Nor is it one that an earlier release holds fewer updates.
+  const { maxDelayMinutes: _, emptiedCas: _e, ...hold } = settings.hold;
   // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
   const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
   // Or that such a node serves what it has, or that requests do not wait for Krill, or that it

@@ -11,7 +11,7 @@ export interface HeldUpdate {
   /** The number of objects served now. */
   readonly of: number;
   readonly removed: number;
-  /** Publication points, by URI, that would lose all objects. At most 100. */
+  /** Publication points, by URI, that would lose all objects, or all VRPs. At most 100. */
   readonly points: readonly string[];
   /** What relying parties would lose; absent if an earlier krillsync holds the update. */
   readonly losses?: readonly HeldLoss[];

@@ -76,10 +76,12 @@ export type PublisherState = (typeof publisherStates)[number];
 
 type Settings = Pick<ClusterSettings, 'krill' | 'publishers' | 'defaultsVersion'>;
 
-export const isThirdParty = ({ name, origin }: Publisher, settings: Settings): boolean =>
-  origin === 'remote' &&
-  hasIndependentPublishers(settings) &&
-  !settings.publishers?.own?.includes(name);
+/** It is known to be neither a CA of this Krill nor in `publishers.own`. */
+export const isForeignPublisher = ({ name, origin }: Publisher, settings: Settings): boolean =>
+  origin === 'remote' && !settings.publishers?.own?.includes(name);
+
+export const isThirdParty = (publisher: Publisher, settings: Settings): boolean =>
+  hasIndependentPublishers(settings) && isForeignPublisher(publisher, settings);
 
 /** The present publishers with their states, those with problems first. */
 export const assessPublishers = (

@@ -1,6 +1,7 @@
 import {
   hasIndependentPublishers,
   holdPassesRenewals,
+  holdsEmptiedCas,
   staysCurrent,
   waitForKrillSeconds,
 } from '../config/changed-defaults.ts';
@@ -188,6 +189,7 @@ function holdOptions(settings: ClusterSettings): readonly string[] {
     `--max-removal=${percent}`,
     `--max-removal-least=${least}`,
     `--hold-margin=${marginHours * 3600}`,
+    ...(holdsEmptiedCas(settings) ? ['--hold-emptied'] : []),
     ...(holdPassesRenewals(settings) ? ['--hold-pass-renewals'] : []),
     ...(holdPassesRenewals(settings) && hasIndependentPublishers(settings)
       ? [`--hold-grace=${holdReviewSeconds}`]

@@ -12,6 +12,8 @@ export interface RemovalRule {
   readonly percent: number;
   /** `percent` applies from this many losses on. A lost CA needs this many payloads. */
   readonly least: number;
+  /** A CA that keeps none of its VRPs counts as lost, although it keeps its manifest. */
+  readonly holdsEmptied?: boolean | undefined;
   /** A hold ends this many seconds before the first served manifest expires. Undefined: never. */
   readonly marginSeconds?: number | undefined;
   /** CAs whose manifests expire within the margin are published, and the others stay held. */
@@ -25,7 +27,7 @@ export interface Removal {
   readonly of: number;
   /** How many of their URIs disappear. Their content may still exist under other URIs. */
   readonly removed: number;
-  /** Publication points (URI) that lose all their objects, i.e. a whole CA's. */
+  /** Publication points (URI) that lose all their objects or, with `holdsEmptied`, all their VRPs. */
   readonly points: readonly string[];
   /** Undefined in a record of an earlier release, which compared only names. */
   readonly losses?: readonly Loss[] | undefined;
@@ -40,9 +42,9 @@ export interface Loss {
   readonly of: number;
 }
 
-/** Whether a whole CA disappears, or too large a share of the repository. */
+/** Whether a whole CA is lost, or too large a share of the repository. */
 export const requiresHold = (removal: Removal, rule: RemovalRule): boolean =>
-  (removal.points.length > 0 && removal.removed > 0) || exceedsShare(removal, rule);
+  removal.points.length > 0 || exceedsShare(removal, rule);
 
 export function exceedsShare(removal: Removal, { percent, least }: RemovalRule): boolean {
   const { lost, of } = measureRemoval(removal);

@@ -5,6 +5,7 @@
  */
 
 import { KrillsyncError } from '../krillsync-error.ts';
+import { readPayloads } from '../objects/read-payloads.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
@@ -19,6 +20,14 @@ export interface Change {
 
 /** Manifests and CRLs are no loss. They have other names after a CA has changed its key. */
 export const hasPayloads = (uri: string): boolean => !/\.(mft|crl)$/.test(uri);
+
+export const isRoa = (uri: string): boolean => uri.endsWith('.roa');
+
+/** An object without readable payloads counts as one payload, which its URI identifies. */
+export function payloadsOf(uri: string, base64: Buffer): readonly string[] {
+  if (!hasPayloads(uri)) return [];
+  return readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64'))?.keys ?? [uri];
+}
 
 /** Logs a warning and returns undefined if the served files are invalid. */
 export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {

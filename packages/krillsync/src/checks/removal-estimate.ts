@@ -1,18 +1,18 @@
 /**
  * Cheaply tells whether an update may lose so many payloads of the served version that it is held.
- * A publication point has vanished if it had a manifest and keeps none of its URIs.
+ * A publication point has vanished if it had a manifest and keeps none of its URIs. It may be
+ * emptied if none of its ROAs is unchanged.
  *
  * Invariant: it never underestimates the loss, and never overestimates what is served.
  */
 
 import { directoryOf } from '@krillmanager/core/validator-limits';
-import { readPayloads } from '../objects/read-payloads.ts';
 import { eachObject } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { RemovalRule } from './hold-rule.ts';
 import { KeyTable } from './key-table.ts';
-import { hasPayloads, tryReadServed } from './removal-change.ts';
+import { isRoa, payloadsOf, tryReadServed } from './removal-change.ts';
 
 /** What the update does to a served object. */
 export type FateOf = (uri: string, base64: Buffer) => 'unchanged' | 'replaced' | 'withdrawn';
@@ -21,7 +21,7 @@ export async function estimateLoss(
   setup: Setup,
   served: VersionFiles,
   fateOf: FateOf,
-  { least, percent }: RemovalRule,
+  { least, percent, holdsEmptied }: RemovalRule,
 ) {
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
   const counts = { of: 0, removed: 0 };
@@ -37,6 +37,8 @@ export async function estimateLoss(
     point.hasManifest ||= uri.endsWith('.mft');
     point.keepsUri ||= fate !== 'withdrawn';
     point.maxLoss += loss;
+    point.keepsRoa ||= isRoa(uri) && fate === 'unchanged';
+    point.maxVrpLoss += isRoa(uri) ? loss : 0;
     maxLoss += loss;
     counts.of += 1;
     counts.removed += Number(fate === 'withdrawn');
@@ -44,8 +46,12 @@ export async function estimateLoss(
   const vanishedPoints = [...points]
     .filter(([, point]) => point.hasManifest && !point.keepsUri && point.maxLoss >= least)
     .map(([uri]) => uri);
+  const rewritten = [...points].filter(([, point]) => !point.keepsRoa && point.maxVrpLoss > 0);
+  const maxVrpLoss = rewritten.reduce((sum, [, point]) => sum + point.maxVrpLoss, 0);
+  const mayBeEmptied = holdsEmptied && maxVrpLoss >= least ? rewritten.map(([uri]) => uri) : [];
+  const estimate = { counts, vanishedPoints, mayBeEmptied };
   if (maxLoss < least || vanishedPoints.length > 0)
-    return { counts, vanishedPoints, mayBeLarge: maxLoss >= least };
+    return { ...estimate, mayBeLarge: maxLoss >= least };
 
   // Parsing is slow, so it ends once enough payloads are served to make the loss a small share.
   const servedPayloads = new KeyTable();
@@ -53,13 +59,13 @@ export async function estimateLoss(
   await scan((uri, base64) => {
     if (isLargeShare()) for (const key of payloadsOf(uri, base64)) servedPayloads.set(key);
   });
-  return { counts, vanishedPoints, mayBeLarge: isLargeShare() };
+  return { ...estimate, mayBeLarge: isLargeShare() };
 }
 
-const emptyPoint = () => ({ maxLoss: 0, hasManifest: false, keepsUri: false });
-
-/** An object without readable payloads counts as one payload, which its URI identifies. */
-function payloadsOf(uri: string, base64: Buffer): readonly string[] {
-  if (!hasPayloads(uri)) return [];
-  return readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64'))?.keys ?? [uri];
-}
+const emptyPoint = () => ({
+  maxLoss: 0,
+  maxVrpLoss: 0,
+  hasManifest: false,
+  keepsUri: false,
+  keepsRoa: false,
+});

@@ -11,18 +11,20 @@ import type { ObjectSink } from '../rrdp/scan-objects.ts';
 import type { Setup } from '../setup.ts';
 import type { Loss, Removal } from './hold-rule.ts';
 import { KeyTable } from './key-table.ts';
-import { type Change, hasPayloads, tryReadServed } from './removal-change.ts';
+import { type Change, hasPayloads, isRoa, tryReadServed } from './removal-change.ts';
 
 /**
  * Finds the served payloads that no offered object has. A ROA's payloads are compared one
  * by one. Any other object is lost only if both its URI and its payload disappear.
  * @param vanishedPoints the points that lose all their URIs.
+ * @param emptiedPoints the points that keep none of their VRPs. Their losses are added up, because a
+ *   CA has one point for each resource class, and the snapshot does not say which belong together.
  * @param minLoss points that lose fewer payloads are not reported.
  */
 export async function comparePayloads(
   setup: Setup,
   { before, after }: Change,
-  vanishedPoints: readonly string[],
+  { vanishedPoints, emptiedPoints }: Record<'vanishedPoints' | 'emptiedPoints', readonly string[]>,
   minLoss: number,
 ): Promise<Pick<Removal, 'points' | 'losses'>> {
   const [offeredUris, offeredPayloads] = [new KeyTable(), new KeyTable()];
@@ -39,7 +41,9 @@ export async function comparePayloads(
     new KeyTable(),
   ];
   const lossByKind = new Map<string, { lost: number; of: number }>();
-  const lossByPoint = new Map(vanishedPoints.map((uri) => [uri, { lost: 0 }]));
+  const lossByPoint = new Map(
+    [...vanishedPoints, ...emptiedPoints].map((uri) => [uri, { lost: 0, lostVrps: 0 }]),
+  );
   const servedSink = payloadSink((uri, what, keys) => {
     const isReplaced = what !== 'ROA payloads' && offeredUris.has(uri);
     const loss = lossByKind.get(what) ?? { lost: 0, of: 0 };
@@ -49,14 +53,20 @@ export async function comparePayloads(
       loss.of += Number(servedPayloads.set(key));
       if (isReplaced || offeredPayloads.has(key)) continue;
       loss.lost += Number(lostPayloads.set(key));
-      if (point) point.lost += Number(lostInPoints.set(`${directoryOf(uri)} ${key}`));
+      if (!point || !lostInPoints.set(`${directoryOf(uri)} ${key}`)) continue;
+      point.lost += 1;
+      point.lostVrps += Number(isRoa(uri));
     }
   });
   await tryReadServed(setup, () => before.scanSnapshot(servedSink));
+  const lossAt = (uri: string) => lossByPoint.get(uri) ?? { lost: 0, lostVrps: 0 };
+  const emptiedLoss = emptiedPoints.reduce((sum, uri) => sum + lossAt(uri).lostVrps, 0);
+  const lostPoints = new Set([
+    ...vanishedPoints.filter((uri) => lossAt(uri).lost >= minLoss),
+    ...emptiedPoints.filter((uri) => emptiedLoss >= minLoss && lossAt(uri).lostVrps > 0),
+  ]);
   return {
-    points: [...lossByPoint]
-      .flatMap(([uri, { lost }]) => (lost >= minLoss ? [uri] : []))
-      .toSorted(),
+    points: [...lostPoints].toSorted(),
     losses: [...lossByKind].map(([what, loss]): Loss => ({ what, ...loss })),
   };
 }

@@ -16,12 +16,17 @@ const singleRoas = (count: number, from = 0): Ca => range(count, from).map((n) =
 const unchanged = (ca: Ca): CaChange => [ca, ca];
 
 /** The rule of docs/holds.md, without any shortcut. */
-function isHeldByRule(changes: readonly CaChange[]): boolean {
+function isHeldByRule(changes: readonly CaChange[], holdsEmptied: boolean): boolean {
   const served = new Set(changes.flatMap(([before]) => before?.flat() ?? []));
   const lost = served.difference(new Set(changes.flatMap(([, after]) => after?.flat() ?? [])));
   const losesCa = changes.some(
     ([before, after]) => !after && new Set(before?.flat()).intersection(lost).size >= rule.least,
   );
+  const emptiedLoss = changes
+    .map(([before, after]) => [new Set(before?.flat()), new Set(after?.flat())] as const)
+    .filter(([before, after]) => before.isDisjointFrom(after))
+    .reduce((sum, [before]) => sum + before.intersection(lost).size, 0);
+  if (holdsEmptied && emptiedLoss >= rule.least) return true;
   return losesCa || (lost.size >= rule.least && lost.size * 100 > served.size * rule.percent);
 }
 
@@ -43,11 +48,17 @@ function commit(repository: RrdpRepository, cas: readonly Ca[]): void {
   repository.commit();
 }
 
-async function isHeld(changes: readonly CaChange[], isLarge: boolean): Promise<boolean> {
+async function isHeld(
+  changes: readonly CaChange[],
+  isLarge: boolean,
+  holdsEmptied = false,
+): Promise<boolean> {
   const scene = new Scene();
   const repository = new RrdpRepository({ dir: scene.sourceDir });
   const limits = isLarge ? { namesFreeBytes: 0 } : {};
-  const { rsync: _, ...setup } = scene.node().setup({ maxRemoval: rule, limits });
+  const { rsync: _, ...setup } = scene
+    .node()
+    .setup({ maxRemoval: { ...rule, holdsEmptied }, limits });
   try {
     for (const side of [0, 1] as const) {
       commit(repository, [[], ...changes.map((change) => change[side])]);
@@ -77,6 +88,34 @@ test.each<[string, boolean, readonly CaChange[]]>([
   expect([await isHeld(changes, false), await isHeld(changes, true)]).toEqual([expected, expected]);
 });
 
+test.each<[string, boolean, readonly CaChange[]]>([
+  ['withdraws its ten ROAs', true, [[singleRoas(10), []]]],
+  ['withdraws its nine ROAs', false, [[singleRoas(9), []]]],
+  ['keeps one of eleven ROAs', false, [[singleRoas(11), singleRoas(1)]]],
+  ['aggregates its ROAs', false, [[singleRoas(10), [range(10)]]]],
+  ['replaces all prefixes of its only ROA', true, [[[range(10)], [range(10, 50)]]]],
+  [
+    'empties two resource classes',
+    true,
+    [
+      [singleRoas(5), []],
+      [singleRoas(5, 5), []],
+    ],
+  ],
+  [
+    'hands its ROAs to another CA',
+    false,
+    [
+      [singleRoas(10), []],
+      [[], singleRoas(10)],
+    ],
+  ],
+])('with --hold-emptied, a small CA that %s is held: %s', async (_what, expected, changes) => {
+  for (const isLarge of [false, true])
+    expect(await isHeld([others, ...changes], isLarge, true)).toBe(expected);
+  expect(await isHeld([others, ...changes], false)).toBe(false);
+});
+
 test('the shortcuts decide as the exact count does', async () => {
   const prefixes = (maxLength: number) => fc.uniqueArray(fc.nat(400), { maxLength, size: 'max' });
   const ca = fc.oneof(fc.array(prefixes(1)), fc.array(prefixes(20), { maxLength: 2 }));
@@ -87,10 +126,16 @@ test('the shortcuts decide as the exact count does', async () => {
     fc.tuple(fc.option(ca), fc.option(ca, { freq: 2 })),
   );
   const outcomes = new Set<boolean>();
-  const property = fc.asyncProperty(fc.array(change), fc.boolean(), async (changes, isLarge) => {
-    outcomes.add(isHeldByRule(changes));
-    expect(await isHeld(changes, isLarge)).toBe(isHeldByRule(changes));
-  });
+  const property = fc.asyncProperty(
+    fc.array(change),
+    fc.boolean(),
+    fc.boolean(),
+    async (changes, isLarge, holdsEmptied) => {
+      const expected = isHeldByRule(changes, holdsEmptied);
+      outcomes.add(expected);
+      expect(await isHeld(changes, isLarge, holdsEmptied)).toBe(expected);
+    },
+  );
   await fc.assert(property, { seed: 1, numRuns: 200, endOnFailure: true });
   expect(outcomes.size).toBe(2);
 }, 120_000);

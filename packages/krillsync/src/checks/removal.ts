@@ -16,6 +16,7 @@ import type { VersionFiles } from '../update/rrdp-directory.ts';
 import { type Removal, type RemovalRule, requiresHold } from './hold-rule.ts';
 import { KeyTable } from './key-table.ts';
 import { type Change, hasPayloads } from './removal-change.ts';
+import { findEmptiedPoints } from './removal-emptied.ts';
 import { estimateLoss, type FateOf } from './removal-estimate.ts';
 import { comparePayloads } from './removal-payloads.ts';
 
@@ -38,9 +39,16 @@ export async function findLargeRemoval(
   const { snapshot } = after.notification;
   const fateOf =
     byDeltas?.fateOf ?? (await compareBySnapshot(after.pathOf(snapshot), snapshot.uri, setup.stop));
-  const { counts, vanishedPoints, mayBeLarge } = await estimateLoss(setup, before, fateOf, rule);
-  if (!mayBeLarge) return undefined;
-  const losses = await comparePayloads(setup, change, vanishedPoints, rule.least);
+  const estimate = await estimateLoss(setup, before, fateOf, rule);
+  const { counts, vanishedPoints, mayBeEmptied, mayBeLarge } = estimate;
+  const emptiedPoints = await findEmptiedPoints(setup, change, mayBeEmptied);
+  if (!mayBeLarge && emptiedPoints.length === 0) return undefined;
+  const losses = await comparePayloads(
+    setup,
+    change,
+    { vanishedPoints, emptiedPoints },
+    rule.least,
+  );
   const removal = { ...counts, ...losses };
   return requiresHold(removal, rule) ? removal : undefined;
 }

@@ -120,6 +120,10 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       wholeNumber(1),
     )
     .option(
+      '--hold-emptied',
+      'with --max-removal: also hold an update in which a CA keeps none of its VRPs',
+    )
+    .option(
       '--hold-margin <seconds>',
       'with --max-removal: end a hold this long before the first served manifest expires (default: never)',
       wholeNumber(0),

@@ -176,12 +176,14 @@ function removalRuleOf(flags: Flags): RemovalRule | undefined {
   if (maxRemoval === undefined) {
     if (maxRemovalLeast !== undefined) throw usage('--max-removal-least needs --max-removal');
     if (holdMargin !== undefined) throw usage('--hold-margin needs --max-removal');
+    if (flags.holdEmptied) throw usage('--hold-emptied needs --max-removal');
     return undefined;
   }
   if (maxRemoval > 100) throw usage('--max-removal is a percentage');
   return {
     percent: maxRemoval,
     least: maxRemovalLeast ?? 1,
+    holdsEmptied: flags.holdEmptied,
     marginSeconds: holdMargin,
     passesRenewals: holdPassRenewals,
     graceSeconds: holdGrace,
