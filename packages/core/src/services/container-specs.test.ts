@@ -212,3 +212,12 @@ test('an upgraded cluster lets renewals through a hold only if it is asked to', 
   expect([passes(3), passes(3, { passRenewals: true })]).toEqual([false, true]);
   expect([passes(4), passes(4, { passRenewals: false })]).toEqual([true, false]);
 });
+
+test('an upgraded cluster holds an emptied CA only if it is asked to', () => {
+  const holds = (defaultsVersion: number, more: object = {}) => {
+    const given = { ...settings, defaultsVersion, hold: { ...settings.hold, ...more } };
+    return krillsyncSpec(release, given).argv.includes('--hold-emptied');
+  };
+  expect([holds(6), holds(6, { emptiedCas: true })]).toEqual([false, true]);
+  expect([holds(7), holds(7, { emptiedCas: false })]).toEqual([true, false]);
+});
